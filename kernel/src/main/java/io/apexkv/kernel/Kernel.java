@@ -149,7 +149,7 @@ public final class Kernel implements Inputs, RaftListener {
   public void peerDown(long nowNanos, int peer) {
     rollbackGuard.peerDown();
     outbox.peerDown(peer);
-    groups.peerDown(peer);
+    groups.peerDown(nowNanos, peer);
     service.peerDown(peer);
   }
 
@@ -196,7 +196,10 @@ public final class Kernel implements Inputs, RaftListener {
   @Override
   public void admin(long nowNanos, AdminOrder order) {
     switch (order) {
-      case DRAIN -> service.stop();
+      case DRAIN -> {
+        service.stop();
+        groups.onStopping(nowNanos);
+      }
     }
   }
 
@@ -239,7 +242,7 @@ public final class Kernel implements Inputs, RaftListener {
     slabs.expect(groups.unpromisedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(slabs.isShort());
-    if (service.drained() && !ending) {
+    if (service.drained() && !ending && !groups.isAnyHandingOver()) {
       prepareEnd();
     }
     if (groups.wantsStage() && wal.idle()) {

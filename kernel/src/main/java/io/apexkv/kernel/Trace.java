@@ -72,5 +72,11 @@ public enum Trace {
   /** The replica has all committed entries again: term, last index that it holds. */
   DOUBT_ENDED,
   /** The source has replaced the snapshot that was fetched: its node, bytes that had come. */
-  FETCH_ABANDONED
+  FETCH_ABANDONED,
+  /** A leader begins to hand its group over: term, the target's node. */
+  HANDS_OVER,
+  /** The target did not take over in time: term, its node. */
+  HAND_OVER_FAILED,
+  /** The connection to the leader closed: term, its node. */
+  LEADER_DISCONNECTED
 }

@@ -44,7 +44,7 @@ final class BackPressureTest {
   private void assertNothingIsPending(MiniServer server) {
     assertEquals(0, pendingBytes(server));
     server.kernel.admin(cluster.now, AdminOrder.DRAIN);
-    cluster.run(5);
+    cluster.run(20); // a leader hands over first
     assertEquals(1, server.traced("DRAINED"), "every request was counted out once");
   }
 

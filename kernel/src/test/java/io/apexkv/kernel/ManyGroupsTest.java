@@ -22,7 +22,7 @@ final class ManyGroupsTest {
       Limits.DEFAULT.but().walSegmentBytes(8 << 20).pendingBytes(16 << 20).build();
 
   @Test
-  void aThousandGroupsFitInto256Megabytes() {
+  void aThousandGroupsFitInto256MegabytesAndChangeLeadersTogether() {
     MiniCluster cluster =
         new MiniCluster(3, GROUPS, LIMITS, EngineFactory.MEMORY, CHUNK_BYTES, CHUNKS);
     cluster.await(
@@ -53,6 +53,28 @@ final class ManyGroupsTest {
           () -> server.kernel.groups().active().isEmpty(),
           "a flush that visits none of a thousand idle groups");
     }
+    cluster.run(50);
+    cluster.disconnect(1, 2);
+    cluster.disconnect(1, 3);
+    cluster.run(30);
+    assertLedBy(cluster, 2, 3, 450);
+
+    cluster.connectAll();
+    cluster.run(100);
+    cluster.server(2).kernel.admin(cluster.now, AdminOrder.DRAIN);
+    cluster.run(30);
+    assertLedBy(cluster, 1, 3, 150);
+  }
+
+  /** Both have taken some of the third node's groups. */
+  private static void assertLedBy(MiniCluster cluster, int one, int other, int leastEach) {
+    int[] led = new int[4];
+    for (int group = 1; group <= GROUPS; group++) {
+      MiniServer leader = cluster.leader(group);
+      led[leader == null ? 0 : leader.node]++;
+    }
+    assertEquals(GROUPS, led[one] + led[other]);
+    assertTrue(Math.min(led[one], led[other]) >= leastEach, led[one] + " and " + led[other]);
   }
 
   /** Only tables are for each group: a page of 16 KiB for its keys, and one for its sessions. */

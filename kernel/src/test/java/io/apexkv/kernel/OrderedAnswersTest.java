@@ -128,11 +128,7 @@ final class OrderedAnswersTest {
   void aGroupWithoutALeaderHoldsUpTheConnection() {
     MiniServer lost = cluster.elect(2);
     assertNotEquals(server, lost, "leaders are spread");
-    for (MiniServer peer : cluster.servers) {
-      if (peer != lost) {
-        cluster.disconnect(lost.node, peer.node);
-      }
-    }
+    cluster.isolate(lost);
     client.get(keys[1]);
     client.get(keys[0]);
     cluster.run(50);

@@ -58,6 +58,7 @@ public final class PeerRouter {
           PeerFrame.PRE_VOTE_ANSWER,
           PeerFrame.VOTE,
           PeerFrame.VOTE_ANSWER,
+          PeerFrame.TRANSFER,
           PeerFrame.APPEND,
           PeerFrame.APPEND_ANSWER,
           PeerFrame.SNAPSHOT ->

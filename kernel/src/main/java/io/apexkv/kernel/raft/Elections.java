@@ -16,25 +16,31 @@ final class Elections {
   private final HardState hardState;
   private final RaftLog log;
   private final Standing standing;
+  private final Takeover takeover;
   private final VoteCount count;
 
-  Elections(Replicas replicas, HardState hardState, RaftLog log, Standing standing) {
+  Elections(
+      Replicas replicas, HardState hardState, RaftLog log, Standing standing, Takeover takeover) {
     this.replicas = replicas;
     this.hardState = hardState;
     this.log = log;
     this.standing = standing;
+    this.takeover = takeover;
     count = new VoteCount(replicas);
   }
 
   // The voter's side.
 
-  /** A pre-vote is asked for a campaign in {@code askedTerm}; nothing changes here. */
+  /** A pre-vote is asked for a campaign in {@code askedTerm}; term and vote do not change. */
   void onPreVote(long nowNanos, Replica candidate, long askedTerm, long lastIndex, long lastTerm) {
     boolean granted =
         askedTerm > hardState.term()
             && !standing.attendsLeader(nowNanos)
             && LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex());
     VoteAnswers.owePreVote(candidate, Ballot.of(granted, standing.doubt().isInDoubt()), askedTerm);
+    if (granted) {
+      standing.grantedPreVote(nowNanos, candidate);
+    }
   }
 
   /** A vote is asked. */
@@ -73,6 +79,8 @@ final class Elections {
         && asked == hardState.term() + 1) {
       count.granted(voter, ballot);
       voteIfWouldWin(nowNanos);
+    } else {
+      takeover.onPreVoteAnswer(nowNanos, voter, ballot, asked);
     }
   }
 
@@ -107,11 +115,11 @@ final class Elections {
   }
 
   /** Writes what is owed to candidates, and questions while this replica is one. */
-  void send(GroupWriter writer) {
+  void send(long nowNanos, GroupWriter writer) {
     VoteAnswers.send(replicas, writer, hardState, standing.doubt().isInDoubt());
     // To ask for votes is to tell that it has voted for itself, so this waits for the disk too.
     boolean votes = standing.role() == Role.CANDIDATE && hardState.isDurable();
-    if (votes || standing.role() == Role.PRE_CANDIDATE) {
+    if (votes || standing.role() == Role.PRE_CANDIDATE || takeover.asksForPreVotes(nowNanos)) {
       for (Replica voter : replicas.others()) {
         voter.isUnasked = voter.isUnasked && !ask(writer, voter);
       }
@@ -131,8 +139,9 @@ final class Elections {
 
   /** Asks one voter for what this replica campaigns for; false if there was no room. */
   private boolean ask(GroupWriter writer, Replica voter) {
+    boolean follows = standing.role() == Role.FOLLOWER;
     return standing.role() == Role.CANDIDATE
-        ? writer.vote(voter, log.lastIndex(), log.lastTerm())
-        : writer.preVote(voter, hardState.term() + 1, log.lastIndex(), log.lastTerm());
+        ? writer.vote(voter, log.lastIndex(), log.lastTerm(), takeover.asksForVotes())
+        : writer.preVote(voter, hardState.term() + 1, log.lastIndex(), log.lastTerm(), follows);
   }
 }

@@ -4,7 +4,6 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.Ballot;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -13,6 +12,8 @@ import java.util.List;
  *
  * <pre>
  * FOLLOWER       silence for an election timeout                     -> PRE_CANDIDATE
+ *                the leader's connection closed (QuickFailover)      -> PRE_CANDIDATE
+ *                the leader hands over, a majority agrees (Takeover) -> CANDIDATE, in the next term
  * PRE_CANDIDATE  a majority would vote for it                        -> CANDIDATE, in the next term
  *                an election timeout                                 -> PRE_CANDIDATE, asks again
  * CANDIDATE      a majority's votes, its own durable one among them  -> LEADER
@@ -55,6 +56,10 @@ public final class Group {
   private final GroupHeartbeats heartbeats;
   private final GroupSnapshots snapshots;
   private final GroupWriter writer;
+  private final LeadershipTransfer transfer;
+  private final Takeover takeover;
+  private final GroupVotes votes;
+  private final FollowerAnswers answers;
   private final Invariants invariants = new Invariants();
   private final Activity activity;
 
@@ -69,7 +74,6 @@ public final class Group {
     log = new RaftLog(group, node.tail(), config.durability());
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
     view = new LiveGroupView(group, replicas, hardState, standing, log);
-    elections = new Elections(replicas, hardState, log, standing);
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);
     replication = new Replication(group, node, replicas, log);
@@ -79,6 +83,15 @@ public final class Group {
     snapshots =
         new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
     writer = new GroupWriter(node, group, replicas, hardState);
+    Successors successors = new Successors(node, group, replicas, log, writer);
+    transfer =
+        new LeadershipTransfer(node, view, replicas, standing, leadership, readIndex, successors);
+    takeover = new Takeover(replicas, hardState, log, standing, transfer, electionTimeoutNanos);
+    elections = new Elections(replicas, hardState, log, standing, takeover);
+    votes = new GroupVotes(elections, takeover, leadership, this::stepped);
+    answers =
+        new FollowerAnswers(
+            hardState, log, standing, replication, leadership, readIndex, this::stepped);
   }
 
   /** Where the {@link GroupRegistry} has it, and sets, timers and arrays too. */
@@ -206,6 +219,9 @@ public final class Group {
   /** This node's disk has become full or hangs, or works again. */
   void onDisk(long nowNanos) {
     standing.reconsider(nowNanos);
+    if (standing.isLeader() && standing.reluctance().isStalled()) {
+      transfer.giveUp(nowNanos);
+    }
     heartbeats.oweLeaderAnAnswer();
     stepped();
   }
@@ -219,9 +235,9 @@ public final class Group {
     return standing.isLeader();
   }
 
-  /** See {@link Leadership#isUpToDate}. */
+  /** See {@link Leadership#isUpToDate}; false while requests wait for a hand-over. */
   public boolean leadsUpToDate() {
-    return leadership.isUpToDate();
+    return leadership.isUpToDate() && !transfer.holdsRequests();
   }
 
   /** The node of the leader of this term as far as it is known, else 0. */
@@ -230,9 +246,29 @@ public final class Group {
     return leader == null ? 0 : leader.node();
   }
 
+  /** How this replica hands the group over. */
+  public LeadershipTransfer leadershipTransfer() {
+    return transfer;
+  }
+
+  /** See {@link Takeover#oldLeaderAnswersUntilNanos}. */
+  public long oldLeaderAnswersUntilNanos() {
+    return takeover.oldLeaderAnswersUntilNanos();
+  }
+
+  /** The node was told to stop: a leader hands over, and a follower takes over no more. */
+  void onStopping(long nowNanos) {
+    standing.reluctance().setStopping();
+    transfer.consider(nowNanos);
+    heartbeats.oweLeaderAnAnswer();
+    activity.happened();
+  }
+
   /** Prepares to stop: leads and campaigns no more, but votes and follows. */
   public void drain(long nowNanos) {
+    standing.reluctance().setStopping();
     standing.drain(nowNanos);
+    transfer.end();
     stepped();
   }
 
@@ -240,6 +276,7 @@ public final class Group {
 
   /** Fires what is due. */
   void onTime(long nowNanos) {
+    transfer.onTime(nowNanos);
     if (standing.isLeader()) {
       if (nowNanos >= leadership.quorumLostAtNanos(nowNanos)) {
         listener.trace(Trace.QUORUM_LOST, group, hardState.term(), 0);
@@ -258,9 +295,9 @@ public final class Group {
     if (readIndex.hasFates()) {
       return nowNanos; // confirmed too late for this flush
     }
-    return standing.isLeader()
-        ? leadership.nextDeadlineNanos(nowNanos)
-        : standing.electionAtNanos();
+    return Math.min(
+        transfer.nextDeadlineNanos(),
+        standing.isLeader() ? leadership.nextDeadlineNanos(nowNanos) : standing.electionAtNanos());
   }
 
   /** A connection to a replica's server came up or went: what is under way may be lost. */
@@ -273,33 +310,15 @@ public final class Group {
     activity.happened();
   }
 
+  void onDisconnected(long nowNanos, Replica other) {
+    standing.disconnected(nowNanos, other);
+    onConnection(other);
+  }
+
   /** What heartbeats say of this node's memory has changed: leaders hear it at once. */
   void onMemory() {
     heartbeats.oweLeaderAnAnswer();
     activity.happened();
-  }
-
-  void onPreVote(long nowNanos, Replica from, long askedTerm, long lastIndex, long lastTerm) {
-    elections.onPreVote(nowNanos, from, askedTerm, lastIndex, lastTerm);
-    stepped();
-  }
-
-  void onVote(long nowNanos, Replica from, long term, long lastIndex, long lastTerm) {
-    elections.onVote(nowNanos, from, term, lastIndex, lastTerm);
-    stepped();
-  }
-
-  void onPreVoteAnswer(long nowNanos, Replica from, long term, Ballot ballot, long asked) {
-    elections.onPreVoteAnswer(nowNanos, from, term, ballot, asked);
-    stepped();
-  }
-
-  void onVoteAnswer(
-      long nowNanos, long wallMillis, Replica from, long term, Ballot ballot, long asked) {
-    if (elections.onVoteAnswer(nowNanos, from, term, ballot, asked)) {
-      leadership.begin(nowNanos, wallMillis);
-    }
-    stepped();
   }
 
   // Replication.
@@ -332,47 +351,11 @@ public final class Group {
     stepped();
   }
 
-  void onAppendAnswer(
-      long nowNanos,
-      Replica from,
-      long term,
-      boolean accepted,
-      long index,
-      long hintTerm,
-      long readRound) {
-    if (!isAnswerToLeader(nowNanos, from, term)) {
-      return;
-    }
-    // First the reads: one that came before a write must not see it, also if both are decided here.
-    readIndex.answered(from, readRound);
-    if (accepted) {
-      replication.accepted(nowNanos, from, index);
-      leadership.advanceCommit();
-    } else {
-      replication.refused(from, index, hintTerm);
-    }
-    Invariants.matches(from.progress, log);
-    stepped();
-  }
-
   void onHeartbeat(long nowNanos, Replica from, long term, long commit, long readRound) {
     from.heartbeatOwed = true;
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
       receiver.heartbeat(commit, readRound);
-    }
-    stepped();
-  }
-
-  void onHeartbeatAnswer(
-      long nowNanos, Replica from, long term, long readRound, int memoryLevel, int diskLevel) {
-    if (isAnswerToLeader(nowNanos, from, term)) {
-      readIndex.answered(from, readRound);
-      from.memoryLevel = memoryLevel;
-      from.diskLevel = diskLevel;
-      if (standing.reluctance().yieldsTo(from, log.lastIndex())) {
-        standing.becomeFollower(nowNanos, null);
-      }
     }
     stepped();
   }
@@ -416,6 +399,7 @@ public final class Group {
   void batchDurable(long nowNanos, long wallMillis) {
     hardState.durable();
     log.durable();
+    takeover.onDurable(nowNanos);
     if (standing.isLeader()) {
       leadership.advanceCommit();
     } else if (elections.onDurable()) {
@@ -425,8 +409,8 @@ public final class Group {
   }
 
   /** Writes what is owed or asked about votes, and answers to appends. */
-  void sendAnswers() {
-    elections.send(writer);
+  void sendAnswers(long nowNanos) {
+    elections.send(nowNanos, writer);
     standing.doubt().reconsider();
     receiver.sendAnswers(writer);
   }
@@ -441,11 +425,20 @@ public final class Group {
     if (standing.isLeader()) {
       readIndex.beginRound();
       replication.send(nowNanos, hardState.term(), readIndex.sentRound(), writer);
+      transfer.send(nowNanos, writer);
     }
   }
 
   Replicas replicas() {
     return replicas;
+  }
+
+  GroupVotes votes() {
+    return votes;
+  }
+
+  FollowerAnswers answers() {
+    return answers;
   }
 
   /** What frames of heartbeats carry of this group: they have rows of many. */
@@ -465,24 +458,13 @@ public final class Group {
     if (from == Role.LEADER) {
       readIndex.stepDown();
     }
+    if (leader != null) {
+      transfer.end();
+    }
     if (from != to) {
       activity.leads(to == Role.LEADER);
       listener.roleChanged(this, from, to);
     }
-  }
-
-  /** Whether a follower's answer is for this leader in this term; a later term deposes it. */
-  private boolean isAnswerToLeader(long nowNanos, Replica from, long term) {
-    if (term > hardState.term()) {
-      standing.enterTerm(nowNanos, term);
-      stepped();
-      return false;
-    }
-    if (!standing.isLeader() || term != hardState.term()) {
-      return false;
-    }
-    replication.heard(nowNanos, from);
-    return true;
   }
 
   private void stepped() {

@@ -86,6 +86,11 @@ final class GroupHeartbeats {
     return sender == standing.leader() ? receiver.readRound() : 0;
   }
 
+  /** Whether an answer says that the leader may hand over to this replica. */
+  boolean canTakeOver() {
+    return standing.canTakeOver();
+  }
+
   /** What an answer says of this node's disk: a {@link RoomLevel}. */
   int diskLevel() {
     return room.level();

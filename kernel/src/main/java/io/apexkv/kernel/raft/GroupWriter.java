@@ -45,12 +45,20 @@ final class GroupWriter {
     return outbox.isUp(to.node());
   }
 
-  boolean preVote(Replica to, long campaignTerm, long lastIndex, long lastTerm) {
-    return voteRequest(to, PeerFrame.PRE_VOTE, campaignTerm, lastIndex, lastTerm);
+  boolean preVote(Replica to, long campaignTerm, long lastIndex, long lastTerm, boolean takesOver) {
+    return voteRequest(to, PeerFrame.PRE_VOTE, campaignTerm, lastIndex, lastTerm, takesOver);
   }
 
-  boolean vote(Replica to, long lastIndex, long lastTerm) {
-    return voteRequest(to, PeerFrame.VOTE, hardState.term(), lastIndex, lastTerm);
+  boolean vote(Replica to, long lastIndex, long lastTerm, boolean takesOver) {
+    return voteRequest(to, PeerFrame.VOTE, hardState.term(), lastIndex, lastTerm, takesOver);
+  }
+
+  boolean transfer(Replica to) {
+    if (begin(to, PeerFrame.TRANSFER, hardState.term(), 0) < 0) {
+      return false;
+    }
+    outbox.end(0);
+    return true;
   }
 
   boolean preVoteAnswer(Replica to, Ballot ballot, long asked) {
@@ -126,13 +134,18 @@ final class GroupWriter {
     outbox.end(Append.FIXED_BYTES + entriesBytes);
   }
 
-  private boolean voteRequest(Replica to, int kind, long term, long lastIndex, long lastTerm) {
-    int body = begin(to, kind, term, VoteRequest.BYTES);
+  private boolean voteRequest(
+      Replica to, int kind, long term, long lastIndex, long lastTerm, boolean takesOver) {
+    int bytes = takesOver ? VoteRequest.TAKEOVER_BYTES : VoteRequest.BYTES;
+    int body = begin(to, kind, term, bytes);
     if (body < 0) {
       return false;
     }
     VoteRequest.put(outbox.buffer(), body, lastIndex, lastTerm);
-    outbox.end(VoteRequest.BYTES);
+    if (takesOver) {
+      VoteRequest.putTakeover(outbox.buffer(), body);
+    }
+    outbox.end(bytes);
     return true;
   }
 

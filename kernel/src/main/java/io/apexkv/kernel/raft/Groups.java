@@ -213,13 +213,13 @@ public final class Groups implements PeerReceiver {
   }
 
   /** The connection to a peer is gone. */
-  public void peerDown(int peer) {
+  public void peerDown(long nowNanos, int peer) {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
       Replica other = group.replicas().onNode(peer);
       if (other != null) {
-        group.onConnection(other);
+        group.onDisconnected(nowNanos, other);
       }
     }
   }
@@ -228,6 +228,25 @@ public final class Groups implements PeerReceiver {
   public @Nullable FrameError accept(
       long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     return drained ? null : messages.accept(nowNanos, wallMillis, peer, buffer, offset, length);
+  }
+
+  /** The node was told to stop, and hands over what it leads. */
+  public void onStopping(long nowNanos) {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      groups.at(place).onStopping(nowNanos);
+    }
+  }
+
+  /** Whether a {@link LeadershipTransfer} is under way. */
+  public boolean isAnyHandingOver() {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      if (groups.at(place).leadershipTransfer().isUnderWay()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Leads nothing, campaigns for nothing and hears nobody from now on, so that the log can end. */
@@ -364,7 +383,7 @@ public final class Groups implements PeerReceiver {
    */
   public void send(long nowNanos) {
     for (int place = active.first(); place >= 0; place = active.next(place)) {
-      groups.at(place).sendAnswers();
+      groups.at(place).sendAnswers(nowNanos);
     }
     heartbeats.sendAnswers();
     heartbeats.sendDue(nowNanos);

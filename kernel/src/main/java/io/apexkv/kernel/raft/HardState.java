@@ -22,6 +22,11 @@ final class HardState {
   private long durableTerm;
   private long durableVote = NOBODY;
 
+  /** A {@linkplain #testDisk test of the disk} waits for a batch, or is in one. */
+  private boolean testWanted;
+
+  private boolean testStaged;
+
   long term() {
     return term;
   }
@@ -56,9 +61,18 @@ final class HardState {
     return term == durableTerm && votedFor == durableVote;
   }
 
+  /** Saves term and vote once more, to find out whether the disk could save a new vote. */
+  void testDisk() {
+    testWanted = true;
+  }
+
+  boolean isTestingDisk() {
+    return testWanted || testStaged;
+  }
+
   /** Whether there is something to stage. */
   boolean isStaged() {
-    return term == stagedTerm && votedFor == stagedVote;
+    return term == stagedTerm && votedFor == stagedVote && !testWanted;
   }
 
   /** Stages the current state, if it is not yet; false if the batch is full. */
@@ -76,12 +90,15 @@ final class HardState {
   void staged() {
     stagedTerm = term;
     stagedVote = votedFor;
+    testStaged |= testWanted;
+    testWanted = false;
   }
 
   /** That batch is durable. */
   void durable() {
     durableTerm = stagedTerm;
     durableVote = stagedVote;
+    testStaged = false;
   }
 
   /** What recovery found in one place; of several, the newer counts (docs/disk-format.md). */

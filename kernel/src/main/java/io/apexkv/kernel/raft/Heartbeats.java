@@ -87,7 +87,8 @@ final class Heartbeats {
               group.view().term(),
               group.heartbeats().answeredRound(sender),
               group.heartbeats().memoryLevel(memoryIsShort),
-              group.heartbeats().diskLevel());
+              group.heartbeats().diskLevel(),
+              group.heartbeats().canTakeOver());
           sender.heartbeatOwed = false;
           row += HeartbeatRow.BYTES;
         }

@@ -19,6 +19,8 @@ final class Leadership {
   /** The index of the first entry of this term. */
   private long firstIndexOfTerm;
 
+  private long beganNanos;
+
   Leadership(
       Config config,
       Replicas replicas,
@@ -45,8 +47,14 @@ final class Leadership {
       return;
     }
     firstIndexOfTerm = log.lastIndex();
+    beganNanos = nowNanos;
     standing.becomeLeader(log.lastIndex());
     standing.doubt().heard(log.commitIndex());
+  }
+
+  /** When this replica was elected. */
+  long beganNanos() {
+    return beganNanos;
   }
 
   /** More is held, here or on a follower. */

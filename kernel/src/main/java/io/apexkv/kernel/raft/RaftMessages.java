@@ -68,7 +68,7 @@ final class RaftMessages {
     if (!isPlausible(term, group)) {
       return FrameError.TERM;
     }
-    dispatch(nowNanos, wallMillis, group, sender, kind, term, buffer, body);
+    dispatch(nowNanos, wallMillis, group, sender, kind, term, buffer, body, bodyBytes);
     return null;
   }
 
@@ -82,6 +82,7 @@ final class RaftMessages {
       case PeerFrame.PRE_VOTE, PeerFrame.VOTE -> VoteRequest.valid(buffer, body, bodyBytes);
       case PeerFrame.PRE_VOTE_ANSWER, PeerFrame.VOTE_ANSWER ->
           VoteAnswer.valid(buffer, body, bodyBytes);
+      case PeerFrame.TRANSFER -> bodyBytes == 0;
       case PeerFrame.APPEND -> Append.valid(buffer, body, bodyBytes, term);
       case PeerFrame.SNAPSHOT -> SnapshotOffer.valid(buffer, body, bodyBytes, term);
       default -> AppendAnswer.valid(buffer, body, bodyBytes);
@@ -96,37 +97,49 @@ final class RaftMessages {
       int kind,
       long term,
       ByteBuffer buffer,
-      int body) {
+      int body,
+      int bodyBytes) {
     switch (kind) {
       case PeerFrame.PRE_VOTE ->
-          group.onPreVote(
-              nowNanos,
-              sender,
-              term,
-              VoteRequest.lastIndex(buffer, body),
-              VoteRequest.lastTerm(buffer, body));
+          group
+              .votes()
+              .onPreVote(
+                  nowNanos,
+                  sender,
+                  term,
+                  VoteRequest.lastIndex(buffer, body),
+                  VoteRequest.lastTerm(buffer, body),
+                  VoteRequest.isTakeover(buffer, body, bodyBytes));
       case PeerFrame.PRE_VOTE_ANSWER ->
-          group.onPreVoteAnswer(
-              nowNanos,
-              sender,
-              term,
-              VoteAnswer.ballot(buffer, body),
-              VoteAnswer.asked(buffer, body));
+          group
+              .votes()
+              .onPreVoteAnswer(
+                  nowNanos,
+                  sender,
+                  term,
+                  VoteAnswer.ballot(buffer, body),
+                  VoteAnswer.asked(buffer, body));
       case PeerFrame.VOTE ->
-          group.onVote(
-              nowNanos,
-              sender,
-              term,
-              VoteRequest.lastIndex(buffer, body),
-              VoteRequest.lastTerm(buffer, body));
+          group
+              .votes()
+              .onVote(
+                  nowNanos,
+                  sender,
+                  term,
+                  VoteRequest.lastIndex(buffer, body),
+                  VoteRequest.lastTerm(buffer, body),
+                  VoteRequest.isTakeover(buffer, body, bodyBytes));
       case PeerFrame.VOTE_ANSWER ->
-          group.onVoteAnswer(
-              nowNanos,
-              wallMillis,
-              sender,
-              term,
-              VoteAnswer.ballot(buffer, body),
-              VoteAnswer.asked(buffer, body));
+          group
+              .votes()
+              .onVoteAnswer(
+                  nowNanos,
+                  wallMillis,
+                  sender,
+                  term,
+                  VoteAnswer.ballot(buffer, body),
+                  VoteAnswer.asked(buffer, body));
+      case PeerFrame.TRANSFER -> group.votes().onTransfer(nowNanos, sender, term);
       case PeerFrame.APPEND ->
           group.onAppend(
               nowNanos,
@@ -141,14 +154,16 @@ final class RaftMessages {
               body + Append.FIXED_BYTES);
       case PeerFrame.SNAPSHOT -> group.snapshots().onOffer(nowNanos, sender, term, buffer, body);
       default ->
-          group.onAppendAnswer(
-              nowNanos,
-              sender,
-              term,
-              AppendAnswer.accepted(buffer, body),
-              AppendAnswer.index(buffer, body),
-              AppendAnswer.hintTerm(buffer, body),
-              AppendAnswer.readRound(buffer, body));
+          group
+              .answers()
+              .onAppendAnswer(
+                  nowNanos,
+                  sender,
+                  term,
+                  AppendAnswer.accepted(buffer, body),
+                  AppendAnswer.index(buffer, body),
+                  AppendAnswer.hintTerm(buffer, body),
+                  AppendAnswer.readRound(buffer, body));
     }
   }
 
@@ -192,13 +207,16 @@ final class RaftMessages {
           HeartbeatRow.commit(buffer, row),
           HeartbeatRow.readRound(buffer, row));
     } else {
-      group.onHeartbeatAnswer(
-          nowNanos,
-          sender,
-          term,
-          HeartbeatRow.answeredRound(buffer, row),
-          HeartbeatRow.memoryLevel(buffer, row),
-          HeartbeatRow.diskLevel(buffer, row));
+      group
+          .answers()
+          .onHeartbeatAnswer(
+              nowNanos,
+              sender,
+              term,
+              HeartbeatRow.answeredRound(buffer, row),
+              HeartbeatRow.memoryLevel(buffer, row),
+              HeartbeatRow.diskLevel(buffer, row),
+              HeartbeatRow.canTakeOver(buffer, row));
     }
     return null;
   }

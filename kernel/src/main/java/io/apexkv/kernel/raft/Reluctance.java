@@ -12,7 +12,8 @@ package io.apexkv.kernel.raft;
  * </ul>
  *
  * <p>It campaigns only after a silence in which any other replica would have been elected. If it
- * leads, it gives up: at once if it can answer nobody, else when a follower could do better.
+ * leads, it hands over when a follower could do better ({@link LeadershipTransfer}). So does the
+ * leader on a node that stops.
  */
 final class Reluctance {
 
@@ -22,6 +23,7 @@ final class Reluctance {
   private final DiskRoom disk;
   private boolean stalled;
   private boolean loading;
+  private boolean stopping;
 
   Reluctance(DiskRoom disk) {
     this.disk = disk;
@@ -43,25 +45,38 @@ final class Reluctance {
     loading = isLoading;
   }
 
-  /** How much longer than others it waits for a leader before it campaigns. */
-  long moreNanos(long electionTimeoutNanos) {
-    boolean isReluctant = stalled || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
-    return isReluctant ? MORE_TIMEOUTS * electionTimeoutNanos : 0;
+  /** The node was told to stop. */
+  void setStopping() {
+    stopping = true;
   }
 
-  /** Whether it must not go on leading, whoever leads next. */
-  boolean givesUp() {
+  boolean diskHangs() {
+    return disk.hangs();
+  }
+
+  boolean isReluctant() {
+    return stalled || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
+  }
+
+  /** How much longer than others it waits for a leader before it campaigns. */
+  long moreNanos(long electionTimeoutNanos) {
+    return isReluctant() ? MORE_TIMEOUTS * electionTimeoutNanos : 0;
+  }
+
+  /** Whether a leader may hand over to it. With a full disk it may still be the better one. */
+  boolean canTakeOver() {
+    return !stalled && !loading && !stopping && !disk.hangs();
+  }
+
+  /** Whether it may be unable to finish the requests that it has accepted. */
+  boolean isStuck() {
     return stalled || disk.hangs();
   }
 
   /**
-   * Whether a follower would lead better, by what it said of itself last, and has the whole log, so
-   * that it can be elected. Without that condition the two could take turns for ever.
+   * A follower that can take over leads better if the {@link RoomLevel} of its disk is below this.
    */
-  boolean yieldsTo(Replica follower, long lastIndex) {
-    boolean isBetter = stalled || disk.level() > follower.diskLevel;
-    return isBetter
-        && follower.memoryLevel != RoomLevel.NONE
-        && follower.progress.matchIndex() == lastIndex;
+  int betterBelow() {
+    return stopping || isStuck() ? RoomLevel.NONE + 1 : disk.level();
   }
 }

@@ -35,6 +35,12 @@ final class Replica {
   /** The same of the disk under its log. */
   int diskLevel;
 
+  /** Whether it said last, in this term, that the leader may hand over to it. */
+  boolean canTakeOver;
+
+  /** When a hand-over to it last failed in this term; {@link Long#MIN_VALUE} if none did. */
+  long takeoverFailedNanos;
+
   // While this replica campaigns: VoteCount.
 
   boolean isUnasked;
@@ -78,6 +84,7 @@ final class Replica {
     if (newBootId != bootId) {
       bootId = newBootId;
       heldIndex = 0;
+      canTakeOver = false;
       progress.forgetMatch();
     }
   }

@@ -34,6 +34,8 @@ final class Replication {
     for (Replica follower : replicas.others()) {
       follower.progress.begin(log.lastIndex() + 1);
       follower.heldIndex = 0;
+      follower.canTakeOver = false;
+      follower.takeoverFailedNanos = Long.MIN_VALUE;
       follower.diskLevel = RoomLevel.ENOUGH;
       follower.memoryLevel = RoomLevel.ENOUGH;
       follower.heardNanos = nowNanos; // an elected leader has just been heard by a majority

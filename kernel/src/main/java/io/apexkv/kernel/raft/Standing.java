@@ -30,6 +30,7 @@ final class Standing {
   private final Changes changes;
   private final Reluctance reluctance;
   private final Doubt doubt;
+  private final QuickFailover failover;
 
   private Role role = Role.FOLLOWER;
 
@@ -60,6 +61,7 @@ final class Standing {
     listener = node.listener();
     reluctance = new Reluctance(node.room());
     doubt = new Doubt(group, hardState, log, listener);
+    failover = new QuickFailover(group, replicas, electionTimeoutNanos);
   }
 
   Role role() {
@@ -93,8 +95,33 @@ final class Standing {
   void reconsider(long nowNanos) {
     if (role != Role.LEADER) {
       resetElectionTimer(nowNanos);
-    } else if (reluctance.givesUp() && replicas.others().length > 0) {
-      becomeFollower(nowNanos, null);
+    }
+  }
+
+  /** Whether this replica could be elected now, and would stay to serve. */
+  boolean canTakeOver() {
+    return reluctance.canTakeOver() && !doubt.isInDoubt();
+  }
+
+  /** The connection to a replica's server has closed. If it led, see {@link QuickFailover}. */
+  void disconnected(long nowNanos, Replica other) {
+    if (other != leader || draining) {
+      return;
+    }
+    listener.trace(Trace.LEADER_DISCONNECTED, group, hardState.term(), other.node());
+    becomeFollower(nowNanos, null);
+    if (canTakeOver() && !reluctance.isReluctant()) {
+      electionAtNanos = failover.begin(nowNanos, hardState.term(), other);
+    }
+  }
+
+  /** In a quick failover, turns are short. This replica stands back, so that votes do not split. */
+  void grantedPreVote(long nowNanos, Replica candidate) {
+    if (failover.isOn(nowNanos, hardState.term())) {
+      if (role == Role.PRE_CANDIDATE && failover.isEarlier(candidate)) {
+        becomeFollower(nowNanos, null);
+      }
+      resetElectionTimer(nowNanos);
     }
   }
 
@@ -149,6 +176,7 @@ final class Standing {
       becomeFollower(nowNanos, newLeader);
     }
     leaderHeardNanos = nowNanos;
+    failover.end();
     resetElectionTimer(nowNanos);
   }
 
@@ -167,6 +195,10 @@ final class Standing {
    */
   void resetElectionTimer(long nowNanos) {
     if (draining) {
+      return;
+    }
+    if (failover.isOn(nowNanos, hardState.term()) && !reluctance.isReluctant()) {
+      electionAtNanos = nowNanos + failover.roundNanos();
       return;
     }
     long replica = replicas.self().id();

@@ -38,7 +38,10 @@ final class VoteCount {
    * in any case: then the winner has every committed entry that still exists.
    */
   boolean isWon() {
-    return replicas.voters().isMajority(voter -> voter.ballot == Ballot.GRANTED)
-        || replicas.voters().isAll(voter -> voter.ballot.isGranted());
+    return isMajority() || replicas.voters().isAll(voter -> voter.ballot.isGranted());
+  }
+
+  boolean isMajority() {
+    return replicas.voters().isMajority(voter -> voter.ballot == Ballot.GRANTED);
   }
 }

@@ -34,6 +34,9 @@ final class ForwardLine {
   /** It had no room for the answer to a read, which has to be sent again. */
   boolean hadNoRoom;
 
+  /** It has handed over, and its last answers are still on their way. */
+  boolean awaitsOldLeader;
+
   private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
   private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
 
@@ -43,6 +46,16 @@ final class ForwardLine {
 
   boolean isEmpty() {
     return sent.isEmpty() && waiting.isEmpty();
+  }
+
+  /** Whether the leader has neither answered nor refused something that was sent. */
+  boolean awaitsAnswer() {
+    for (ForwardedRequest each : sent) {
+      if (!each.answered && !each.refused) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Puts one that was sent behind all that were. */

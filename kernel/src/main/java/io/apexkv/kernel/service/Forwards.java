@@ -1,6 +1,5 @@
 package io.apexkv.kernel.service;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -61,16 +60,19 @@ final class Forwards {
   /** Whether requests that waited are being served here. */
   private boolean serving;
 
-  Forwards(ServiceContext context, Groups groups, ForwardLink link, KeptFrames kept) {
+  Forwards(
+      ServiceContext context,
+      Groups groups,
+      ForwardLink link,
+      KeptFrames kept,
+      ByteBuffer scratch) {
     this.context = context;
     this.groups = groups;
     this.link = link;
     this.kept = kept;
     Timing timing = context.config.timing();
     patienceNanos = Math.min(TIMEOUTS * timing.electionTimeoutNanos(), MOST_NANOS);
-    scratch =
-        ByteBuffer.allocate(
-            2 * context.config.limits().maxValueBytes() + Limits.MAX_KEY_BYTES + 128);
+    this.scratch = scratch;
   }
 
   /** Numbers go up from here: above those of every earlier boot. */
@@ -125,7 +127,7 @@ final class Forwards {
       return false;
     }
     follow(line(group));
-    return line(group).firstWaiting() != null;
+    return line(group).firstWaiting() != null || line(group).awaitsOldLeader;
   }
 
   /** The leader's answer to a forwarded request. */
@@ -220,7 +222,7 @@ final class Forwards {
         recall(line, false);
       }
       expire(line);
-      if (groups.group(line.group).leadsUpToDate()) {
+      if (isServedHere(line)) {
         serve(line, here);
       } else {
         send(line);
@@ -244,8 +246,11 @@ final class Forwards {
     for (int i = busy.first(); i >= 0; i = busy.next(i)) {
       ForwardLine line = busy.valueAt(i);
       ForwardedRequest first = line.first();
-      if (line.firstWaiting() != null && groups.group(line.group).leadsUpToDate()) {
+      if (line.firstWaiting() != null && isServedHere(line)) {
         return flushedNanos; // it came to that in the flush itself
+      }
+      if (line.awaitsOldLeader) {
+        deadline = Math.min(deadline, groups.group(line.group).oldLeaderAnswersUntilNanos());
       }
       if (first != null) {
         deadline = Math.min(deadline, first.request.startedNanos + patienceNanos);
@@ -254,12 +259,22 @@ final class Forwards {
     return deadline;
   }
 
-  /** Learns of another leader, before anything goes there. */
+  private boolean isServedHere(ForwardLine line) {
+    return groups.group(line.group).leadsUpToDate() && !line.awaitsOldLeader;
+  }
+
+  /**
+   * Learns of another leader, before anything goes there. After a hand-over it first waits for the
+   * old leader's answers: without them, writes would end as UNKNOWN.
+   */
   private void follow(ForwardLine line) {
     Group group = groups.group(line.group);
     int leader = group.leaderNode();
     long term = group.view().term();
-    if (leader != 0 && (leader != line.leader || term != line.term)) {
+    boolean isNew = leader != 0 && (leader != line.leader || term != line.term);
+    line.awaitsOldLeader =
+        isNew && context.nowNanos < group.oldLeaderAnswersUntilNanos() && line.awaitsAnswer();
+    if (isNew && !line.awaitsOldLeader) {
       recall(line, true);
       line.leader = leader;
       line.term = term;
@@ -293,6 +308,7 @@ final class Forwards {
   /** Whether the leader is known, has not refused to be it, and is connected. */
   private boolean isReachable(ForwardLine line) {
     return !line.refuses
+        && !line.awaitsOldLeader
         && groups.group(line.group).leaderNode() == line.leader
         && link.isConnected(line.leader);
   }

@@ -80,7 +80,7 @@ final class Requests {
     }
   }
 
-  /** A client's request that has waited until this node leads its group. */
+  /** A request that has waited until this node leads its group, or for the end of a hand-over. */
   void again(Request waited, ByteBuffer frame, int length) {
     Connection connection = context.admission.connection(waited.origin);
     if (connection != null) {
@@ -124,6 +124,7 @@ final class Requests {
       case ClientCommand.READ_INDEX -> readIndex(frame, offset, length);
       case ClientCommand.SAVE_SNAPSHOT -> saveSnapshot(frame, offset, length);
       case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(frame, offset, length);
+      case ClientCommand.TRANSFER_LEADER -> transferLeader(frame, offset, length);
       case ClientCommand.PING -> {
         if (isEmpty(length)) {
           context.answers.empty(request, ClientAnswer.PONG);
@@ -260,7 +261,7 @@ final class Requests {
    */
   private boolean hadItsShare(Connection connection, GroupService group) {
     boolean isCounted =
-        request.ordered() ? !hasWaited : !request.forwarded() && group.raft().isLeader();
+        !hasWaited && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
     if (!isCounted || !group.newSessions().areScarce()) {
       return false;
     }
@@ -303,6 +304,21 @@ final class Requests {
     GroupService group = named == null ? null : lead(named.number(), true, frame, offset, length);
     if (group != null) {
       group.read(request, frame, offset + PAYLOAD, 8);
+    }
+  }
+
+  private void transferLeader(ByteBuffer frame, int offset, int length) {
+    long node = length == PAYLOAD + 16 ? frame.getLong(offset + PAYLOAD + 8) : -1;
+    if (node < 0 || node > Integer.MAX_VALUE) {
+      refuse("MALFORMED: TRANSFER_LEADER has a payload of 16 bytes: group, and a node or 0");
+      return;
+    }
+    GroupService named = groupNamed(frame, offset);
+    GroupService group = named == null ? null : lead(named.number(), false, frame, offset, length);
+    if (group != null
+        && !isRefused(group.raft().leadershipTransfer().ask(context.nowNanos, (int) node))) {
+      group.raft().visitAgain();
+      context.answers.empty(request, ClientAnswer.OK);
     }
   }
 

@@ -18,11 +18,13 @@ final class Routes {
   private final ServiceContext context;
   private final GroupServices groups;
   private final Forwards forwards;
+  private final HeldRequests held;
 
-  Routes(ServiceContext context, GroupServices groups, Forwards forwards) {
+  Routes(ServiceContext context, GroupServices groups, Forwards forwards, HeldRequests held) {
     this.context = context;
     this.groups = groups;
     this.forwards = forwards;
+    this.held = held;
   }
 
   /** The service of a group, wherever that is led; null if this node has no replica of it. */
@@ -54,6 +56,8 @@ final class Routes {
       forwards.add(request, number, read, frame, offset, length);
     } else if (context.state == NodeState.RECOVERING) {
       context.answers.error(request, RECOVERING);
+    } else if (held.holds(group)) {
+      held.add(request, number, read, frame, offset, length);
     } else if (leadsFor(request, group.raft())) {
       return group;
     } else if (request.forwarded() || group.raft().leaderNode() == 0) {

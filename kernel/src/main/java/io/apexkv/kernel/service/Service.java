@@ -2,6 +2,7 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.LongLongMap;
@@ -42,6 +43,7 @@ public final class Service implements PeerReceiver {
   private final Admission admission;
   private final AnswerOrder order;
   private final Forwards forwards;
+  private final HeldRequests held;
   private final Requests requests;
   private final ReplayOrder replayOrder;
 
@@ -92,12 +94,15 @@ public final class Service implements PeerReceiver {
     order = new AnswerOrder(admission, replies, kept);
     Answers answers = new Answers(replies, order, forwardAnswers, config.node());
     context = new ServiceContext(config, answers, admission, traces, logReads, snapshots);
-    forwards = new Forwards(context, rafts, link, kept);
+    ByteBuffer scratch =
+        ByteBuffer.allocate(2 * config.limits().maxValueBytes() + Limits.MAX_KEY_BYTES + 128);
+    forwards = new Forwards(context, rafts, link, kept, scratch);
+    held = new HeldRequests(context, rafts, kept, scratch);
     active = rafts.active();
     this.slabs = slabs;
     groups = new GroupServices(rafts);
     replayOrder = new ReplayOrder(slabs, config.timing());
-    Routes routes = new Routes(context, groups, forwards);
+    Routes routes = new Routes(context, groups, forwards, held);
     BackupRequests backups = new BackupRequests(context, transfers);
     requests = new Requests(context, routes, new Descriptions(context, groups), backups);
   }
@@ -249,6 +254,7 @@ public final class Service implements PeerReceiver {
     for (int place = active.first(); place >= 0; place = active.next(place)) {
       groups.at(place).settleDeposed();
     }
+    held.flush(requests);
     forwards.flush(requests);
     int budgetBytes = FLUSH_BUDGET_BYTES;
     int usedBytes;

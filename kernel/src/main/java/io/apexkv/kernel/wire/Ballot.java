@@ -4,7 +4,10 @@ package io.apexkv.kernel.wire;
 public enum Ballot {
   REFUSED,
   GRANTED,
-  /** Granted by a replica that may have lost entries which it had acknowledged. */
+  /**
+   * Granted by a replica that may have lost entries which it had acknowledged. Also the pre-vote of
+   * a leader that hands over, but cannot give its own vote.
+   */
   GRANTED_IN_DOUBT;
 
   /** The answer of a voter. */

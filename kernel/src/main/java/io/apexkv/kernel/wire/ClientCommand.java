@@ -31,5 +31,8 @@ public final class ClientCommand {
   /** Asks a node for a piece of that snapshot; the payload is a {@link Fetch}. */
   public static final int FETCH_SNAPSHOT = 0x28;
 
+  /** Asks a group's leader to hand over to another node. */
+  public static final int TRANSFER_LEADER = 0x29;
+
   private ClientCommand() {}
 }

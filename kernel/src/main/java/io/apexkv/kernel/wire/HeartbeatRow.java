@@ -13,6 +13,9 @@ public final class HeartbeatRow {
   /** An answer's room has two levels of so many bits: of the memory, and above it of the disk. */
   private static final int LEVEL_BITS = 2;
 
+  /** The bit above the levels. */
+  private static final int CAN_TAKE_OVER = 16;
+
   private HeartbeatRow() {}
 
   /** Writes a leader's row. */
@@ -38,6 +41,7 @@ public final class HeartbeatRow {
    *
    * @param memoryLevel for values: 0 enough, 1 short, 2 none for the next entry
    * @param diskLevel for the log: 0 enough, 1 for deletions, 2 for no entry of a client
+   * @param canTakeOver whether the leader may hand over to this follower
    */
   public static void putAnswer(
       ByteBuffer buffer,
@@ -48,8 +52,9 @@ public final class HeartbeatRow {
       long term,
       long readRound,
       int memoryLevel,
-      int diskLevel) {
-    int room = diskLevel << LEVEL_BITS | memoryLevel;
+      int diskLevel,
+      boolean canTakeOver) {
+    int room = (canTakeOver ? CAN_TAKE_OVER : 0) | diskLevel << LEVEL_BITS | memoryLevel;
     put(buffer, row, group, sender, receiver, term, readRound, room);
   }
 
@@ -92,6 +97,11 @@ public final class HeartbeatRow {
   /** Of a follower's row. */
   public static int diskLevel(ByteBuffer buffer, int row) {
     return (int) buffer.getLong(row + 40) >>> LEVEL_BITS & (1 << LEVEL_BITS) - 1;
+  }
+
+  /** Of a follower's row. */
+  public static boolean canTakeOver(ByteBuffer buffer, int row) {
+    return (buffer.getLong(row + 40) & CAN_TAKE_OVER) != 0;
   }
 
   /** Whether the body is whole rows, each without a negative number. */

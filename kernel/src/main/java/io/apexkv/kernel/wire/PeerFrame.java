@@ -30,6 +30,7 @@ public final class PeerFrame {
   public static final int PRE_VOTE_ANSWER = 11;
   public static final int VOTE = 12;
   public static final int VOTE_ANSWER = 13;
+  public static final int TRANSFER = 14;
   public static final int APPEND = 20;
   public static final int APPEND_ANSWER = 21;
   public static final int SNAPSHOT = 22;

@@ -7,11 +7,22 @@ public final class VoteRequest {
 
   public static final int BYTES = 16;
 
+  /** With the flag that the leader has asked for this campaign. */
+  public static final int TAKEOVER_BYTES = 24;
+
   private VoteRequest() {}
 
   public static void put(ByteBuffer buffer, int body, long lastIndex, long lastTerm) {
     buffer.putLong(body, lastIndex);
     buffer.putLong(body + 8, lastTerm);
+  }
+
+  public static void putTakeover(ByteBuffer buffer, int body) {
+    buffer.putLong(body + BYTES, 1);
+  }
+
+  public static boolean isTakeover(ByteBuffer buffer, int body, int length) {
+    return length == TAKEOVER_BYTES && buffer.getLong(body + BYTES) == 1;
   }
 
   public static long lastIndex(ByteBuffer buffer, int body) {
@@ -23,6 +34,8 @@ public final class VoteRequest {
   }
 
   public static boolean valid(ByteBuffer buffer, int body, int length) {
-    return length == BYTES && lastIndex(buffer, body) >= 0 && lastTerm(buffer, body) >= 0;
+    return (length == BYTES || isTakeover(buffer, body, length))
+        && lastIndex(buffer, body) >= 0
+        && lastTerm(buffer, body) >= 0;
   }
 }

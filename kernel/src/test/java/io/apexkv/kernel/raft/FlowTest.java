@@ -19,7 +19,6 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.wire.Append;
-import io.apexkv.kernel.wire.Ballot;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.Arrays;
 import java.util.List;
@@ -143,7 +142,7 @@ class FlowTest {
     node.propose(1, 10);
     node.propose(1, 10);
     assertEquals(2, entries(appendsTo(2, node.flush())));
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0, true);
     node.elapse(TIMEOUT / 2 - 1);
     assertEquals(0, entries(appendsTo(2, node.flush())));
     node.elapse(1);
@@ -411,12 +410,12 @@ class FlowTest {
     node.elapse(2 * TIMEOUT);
     node.flush();
     for (int id = 1; id <= 3; id++) {
-      node.group(id).onPreVoteAnswer(node.nowNanos, node.from(id, SECOND), 0, Ballot.GRANTED, 1);
+      Scenario.preVoteFrom(node, id, SECOND);
     }
     node.flush();
     node.diskDone();
     for (int id = 1; id <= 2; id++) {
-      node.group(id).onVoteAnswer(node.nowNanos, 0, node.from(id, SECOND), 1, Ballot.GRANTED, 1);
+      Scenario.voteFrom(node, id, SECOND);
     }
     node.flush();
     node.nowNanos += Timing.DEFAULT.heartbeatNanos();

@@ -27,6 +27,7 @@ final class FrameText {
           case PeerFrame.VOTE -> "VOTE" + term + lastEntry(b, body);
           case PeerFrame.PRE_VOTE_ANSWER -> "PRE_VOTE_ANSWER" + term + answer(b, body);
           case PeerFrame.VOTE_ANSWER -> "VOTE_ANSWER" + term + answer(b, body);
+          case PeerFrame.TRANSFER -> "TRANSFER";
           case PeerFrame.APPEND -> "APPEND" + term + append(b, body);
           case PeerFrame.APPEND_ANSWER -> "APPEND_ANSWER" + term + appendAnswer(b, body);
           case PeerFrame.SNAPSHOT -> "SNAPSHOT" + term + snapshot(b, body);

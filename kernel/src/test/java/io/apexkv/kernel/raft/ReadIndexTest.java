@@ -50,10 +50,10 @@ class ReadIndexTest {
             "4: HEARTBEAT (group 1 term 1 commit 1 round 1)",
             "5: HEARTBEAT (group 1 term 1 commit 1 round 1)"),
         node.flushed());
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of(), polled(node), "one voter counts once");
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
     assertEquals(List.of("77 at 1"), polled(node));
   }
 
@@ -63,12 +63,12 @@ class ReadIndexTest {
     node.group(1).registerRead(0, 1);
     node.flush();
     node.group(1).registerRead(0, 2); // after the messages of round 1
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1"), polled(node));
     assertEquals(2, node.flush().size(), "a new round begins");
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of(), polled(node));
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
     assertEquals(List.of("2 at 1"), polled(node));
   }
 
@@ -77,8 +77,9 @@ class ReadIndexTest {
     TestNode node = ready(3);
     node.group(1).registerRead(0, 1);
     node.group(1)
+        .answers()
         .onHeartbeatAnswer(
-            node.nowNanos, node.from(SECOND), 1, 1, 0, 0); // of a round that did not begin
+            node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true); // of a round that did not begin
     node.flush();
     assertEquals(List.of(), polled(node));
   }
@@ -91,7 +92,7 @@ class ReadIndexTest {
     }
     assertEquals(2, node.flush().size());
     assertEquals(List.of(), node.flushed(), "the round was announced");
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1", "2 at 1", "3 at 9", "4 at 1"), polled(node));
   }
 
@@ -101,7 +102,7 @@ class ReadIndexTest {
     TestNode node = elected(withLog(3, 1, 1));
     node.group(1).registerRead(0, 1);
     node.flush();
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 2, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 2, 1, 0, 0, true);
     assertEquals(0, node.group(1).view().commitIndex());
     assertEquals(List.of("1 at 3"), polled(node));
   }
@@ -113,7 +114,7 @@ class ReadIndexTest {
     node.flush();
     node.group(1).registerRead(0, 2);
     append(node, THIRD, 2, 1, 1);
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 failed", "2 failed"), polled(node));
     assertFalse(node.group(1).registerRead(0, 3));
   }
@@ -123,7 +124,7 @@ class ReadIndexTest {
     TestNode node = ready(3);
     node.group(1).registerRead(0, 1);
     node.flush();
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     node.group(1).registerRead(0, 2);
     append(node, THIRD, 2, 1, 1);
     assertEquals(List.of("1 at 1", "2 failed"), polled(node));
@@ -140,10 +141,10 @@ class ReadIndexTest {
     assertEquals(3, node.group(1).view().term());
     node.group(1).registerRead(0, 2);
     node.flush();
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0);
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 1, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 1, 0, 0, true);
     assertEquals(List.of(), polled(node));
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 2, 0, 0);
+    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 2, 0, 0, true);
     assertEquals(List.of("2 at 2"), polled(node));
   }
 

@@ -7,6 +7,8 @@ import static io.apexkv.kernel.raft.Scenario.elected;
 import static io.apexkv.kernel.raft.Scenario.fresh;
 import static io.apexkv.kernel.raft.Scenario.withLog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +31,9 @@ class ReluctanceTest {
 
   /** An answer of node 2 to a heartbeat. */
   private static void answer(TestNode node, int diskLevel) {
-    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, diskLevel);
+    node.group(1)
+        .answers()
+        .onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, diskLevel, true);
   }
 
   @Test
@@ -58,10 +62,57 @@ class ReluctanceTest {
   }
 
   @Test
-  void aLeaderWhoseDiskHangsGivesUp() {
+  void aLeaderWhoseDiskHangsStaysUntilAFollowerCanTakeOver() {
     TestNode node = elected(fresh(3));
+    finish(node);
     hangs(node, true);
+    assertFalse(sendsTransfer(node));
+    assertEquals(Role.LEADER, role(node));
+    answer(node, RoomLevel.ENOUGH);
+    assertTrue(sendsTransfer(node));
+  }
+
+  @Test
+  void aStalledLeaderHandsOverAndStepsDownIfThatFails() {
+    TestNode node = elected(fresh(3));
+    accept(node, SECOND, 1);
+    answer(node, RoomLevel.ENOUGH);
+    node.group(1).setStalled(node.nowNanos, true);
+    assertFalse(sendsTransfer(node), "it may still apply its last entry");
+    for (int half = 1; half <= 3; half++) {
+      assertEquals(Role.LEADER, role(node));
+      answer(node, RoomLevel.ENOUGH);
+      node.elapse(TIMEOUT / 2);
+      assertEquals(half == 1, sendsTransfer(node));
+    }
     assertEquals(Role.FOLLOWER, role(node));
+  }
+
+  @Test
+  void aReplicaInDoubtNeitherTakesOverNorHurries() {
+    for (boolean isInDoubt : new boolean[] {false, true}) {
+      TestNode node = withLog(3, 1);
+      if (isInDoubt) {
+        node.groups.recoverInDoubt();
+      }
+      node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+      assertEquals(!isInDoubt, node.group(1).heartbeats().canTakeOver());
+      node.group(1).votes().onTransfer(node.nowNanos, node.from(SECOND), 1);
+      assertEquals(!isInDoubt, node.flushed().toString().contains("PRE_VOTE"));
+      node.groups.peerDown(node.nowNanos, 2);
+      node.flush();
+      node.elapse(TIMEOUT / 8);
+      assertEquals(isInDoubt ? Role.FOLLOWER : Role.PRE_CANDIDATE, role(node));
+    }
+  }
+
+  @Test
+  void clientsCannotSpendTheLastRoomOfADiskOnElections() {
+    TestNode node = elected(fresh(3));
+    finish(node);
+    answer(node, RoomLevel.SHORT);
+    String refusal = node.group(1).leadershipTransfer().ask(node.nowNanos, 2);
+    assertTrue(String.valueOf(refusal).startsWith("LOG_FULL"), refusal);
   }
 
   @Test
@@ -76,11 +127,27 @@ class ReluctanceTest {
     TestNode node = elected(fresh(3));
     disk(node, RoomLevel.SHORT);
     answer(node, RoomLevel.ENOUGH);
-    assertEquals(Role.LEADER, role(node), "that one could not be elected");
-    accept(node, SECOND, 1);
+    assertFalse(sendsTransfer(node), "that one could not be elected");
+    finish(node);
+    assertTrue(sendsTransfer(node));
+  }
+
+  @Test
+  void itStaysIfTheFollowerIsNoBetter() {
+    TestNode node = elected(fresh(3));
+    disk(node, RoomLevel.SHORT);
+    finish(node);
     answer(node, RoomLevel.SHORT);
-    assertEquals(Role.LEADER, role(node), "that one would be no better");
-    answer(node, RoomLevel.ENOUGH);
-    assertEquals(Role.FOLLOWER, role(node));
+    assertFalse(sendsTransfer(node));
+  }
+
+  /** Node 2 has the only entry, and the leader has applied it. */
+  private static void finish(TestNode node) {
+    accept(node, SECOND, 1);
+    node.group(1).applied(1);
+  }
+
+  private static boolean sendsTransfer(TestNode node) {
+    return node.flushed().contains("2: TRANSFER");
   }
 }

@@ -87,7 +87,7 @@ class ReplicationPaperTest {
   void anAnswerOfAnEarlierTermIsNotCounted() {
     TestNode node = elected(withLog(3, 1, 2));
     assertEquals(3, node.group(1).view().term());
-    node.group(1).onAppendAnswer(node.nowNanos, node.from(SECOND), 2, true, 3, 0, 0);
+    node.group(1).answers().onAppendAnswer(node.nowNanos, node.from(SECOND), 2, true, 3, 0, 0);
     assertEquals(0, node.group(1).view().commitIndex());
     accept(node, SECOND, 3);
     assertEquals(3, node.group(1).view().commitIndex());

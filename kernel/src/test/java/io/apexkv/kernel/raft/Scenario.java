@@ -87,14 +87,18 @@ final class Scenario {
 
   static void accept(TestNode node, int voter, long index, long round) {
     Group group = node.group(1);
-    group.onAppendAnswer(
-        node.nowNanos, node.from(voter), group.view().term(), true, index, 0, round);
+    group
+        .answers()
+        .onAppendAnswer(
+            node.nowNanos, node.from(voter), group.view().term(), true, index, 0, round);
   }
 
   static void refuse(TestNode node, int voter, long hintIndex, long hintTerm) {
     Group group = node.group(1);
-    group.onAppendAnswer(
-        node.nowNanos, node.from(voter), group.view().term(), false, hintIndex, hintTerm, 0);
+    group
+        .answers()
+        .onAppendAnswer(
+            node.nowNanos, node.from(voter), group.view().term(), false, hintIndex, hintTerm, 0);
   }
 
   /** Silence until it campaigns, and a flush. */
@@ -104,16 +108,28 @@ final class Scenario {
   }
 
   static void preVoteFrom(TestNode node, int voter) {
-    Group group = node.group(1);
+    preVoteFrom(node, 1, voter);
+  }
+
+  static void preVoteFrom(TestNode node, long id, int voter) {
+    Group group = node.group(id);
     long term = group.view().term();
-    group.onPreVoteAnswer(node.nowNanos, node.from(voter), term, Ballot.GRANTED, term + 1);
+    group
+        .votes()
+        .onPreVoteAnswer(node.nowNanos, node.from(id, voter), term, Ballot.GRANTED, term + 1);
   }
 
   static void voteFrom(TestNode node, int voter) {
-    Group group = node.group(1);
+    voteFrom(node, 1, voter);
+  }
+
+  static void voteFrom(TestNode node, long id, int voter) {
+    Group group = node.group(id);
     long term = group.view().term();
-    group.onVoteAnswer(
-        node.nowNanos, node.wallMillis, node.from(voter), term, Ballot.GRANTED, term);
+    group
+        .votes()
+        .onVoteAnswer(
+            node.nowNanos, node.wallMillis, node.from(id, voter), term, Ballot.GRANTED, term);
   }
 
   /** Elects the node, with the help of as many as it takes; its first entry is durable and sent. */

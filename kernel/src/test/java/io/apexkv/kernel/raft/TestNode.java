@@ -161,7 +161,7 @@ final class TestNode implements RaftListener {
 
   /** The connection to a node was lost, and is there again; that node lived on. */
   void reconnect(int peer) {
-    groups.peerDown(peer);
+    groups.peerDown(nowNanos, peer);
     groups.peerUp(peer, FIRST_BOOT);
   }
 

@@ -154,7 +154,7 @@ class BodyTest {
   @Test
   void heartbeatsAreWholeRows() {
     HeartbeatRow.put(b, 3, 1, 2, 3, 4, 5, 6);
-    HeartbeatRow.putAnswer(b, 51, 1, 2, 3, 4, 6, 2, 1);
+    HeartbeatRow.putAnswer(b, 51, 1, 2, 3, 4, 6, 2, 1, true);
     assertTrue(HeartbeatRow.valid(b, 3, 96));
     assertFalse(HeartbeatRow.valid(b, 3, 95));
     assertEquals(1, HeartbeatRow.group(b, 3));

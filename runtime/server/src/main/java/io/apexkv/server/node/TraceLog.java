@@ -55,6 +55,9 @@ public final class TraceLog implements RuntimeHost.Traces {
       case FETCH_RESUMED -> say(Level.DEBUG, event, group, "peer", first, "bytes", second);
       case SNAPSHOT_FETCHED -> say(Level.INFO, event, group, "index", first, "peer", second);
       case LOG_GIVEN_UP -> say(Level.INFO, event, group, "index", first, "lastIndex", second);
+      case HANDS_OVER -> say(Level.INFO, event, group, "term", first, "to", second);
+      case HAND_OVER_FAILED -> say(Level.WARN, event, group, "term", first, "to", second);
+      case LEADER_DISCONNECTED -> say(Level.INFO, event, group, "term", first, "leader", second);
       case IN_DOUBT -> say(Level.WARN, event, group, "term", first, "lastIndex", second);
       case DOUBT_ENDED -> say(Level.INFO, event, group, "term", first, "index", second);
       case PEER_OUTDATED -> say(Level.WARN, event, group, "peer", first, "itsBoot", second);

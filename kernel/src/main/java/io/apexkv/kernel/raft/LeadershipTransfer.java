@@ -1,0 +1,198 @@
+package io.apexkv.kernel.raft;
+
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+
+/**
+ * A leader hands its group over to a follower (thesis, 3.10): because a client asks, because its
+ * node stops, or because it is {@linkplain Reluctance reluctant}.
+ *
+ * <ol>
+ *   <li>New requests wait. The leader answers those that it has accepted, and the target gets the
+ *       whole log.
+ *   <li>The leader sends TRANSFER, and the target campaigns ({@link Takeover}).
+ * </ol>
+ *
+ * <p>The hand-over ends when the next leader is known. If a step takes an election timeout, it has
+ * failed, and the leader goes on. Safety never depends on it: the target needs ordinary votes.
+ */
+public final class LeadershipTransfer {
+
+  /**
+   * Election timeouts after an election or a failure in which clients get no hand-over. So a client
+   * that asks without end holds up a group for a sixth of the time at worst.
+   */
+  private static final int CLIENT_REST_TIMEOUTS = 10;
+
+  /** Election timeouts after a failure before the leader tries again by itself. */
+  private static final int OWN_REST_TIMEOUTS = 4;
+
+  private final GroupView view;
+  private final Replicas replicas;
+  private final Standing standing;
+  private final Leadership leadership;
+  private final ReadIndex readIndex;
+  private final Successors successors;
+  private final RaftListener listener;
+  private final long timeoutNanos;
+
+  /** The target that a client has asked for in this batch. */
+  private @Nullable Replica asked;
+
+  /** The target of the hand-over that is under way. */
+  private @Nullable Replica target;
+
+  private boolean holdsRequests;
+  private boolean isSent;
+  private boolean stepsDownOnFailure;
+  private long failsAtNanos;
+  private long failedNanos = Long.MIN_VALUE;
+
+  LeadershipTransfer(
+      RaftNode node,
+      GroupView view,
+      Replicas replicas,
+      Standing standing,
+      Leadership leadership,
+      ReadIndex readIndex,
+      Successors successors) {
+    this.view = view;
+    this.replicas = replicas;
+    this.standing = standing;
+    this.leadership = leadership;
+    this.readIndex = readIndex;
+    this.successors = successors;
+    listener = node.listener();
+    timeoutNanos = node.config().timing().electionTimeoutNanos();
+  }
+
+  public boolean isUnderWay() {
+    return target != null;
+  }
+
+  /** Whether new requests must wait for the end of a hand-over. */
+  public boolean holdsRequests() {
+    return target != null && holdsRequests;
+  }
+
+  /**
+   * A client asks this leader to hand over. That begins at the end of the next flush that visits
+   * the group.
+   *
+   * @param node the next leader, or 0 for any follower
+   * @return null, or the message of an error for the client
+   */
+  public @Nullable String ask(long nowNanos, int node) {
+    if (node == replicas.self().node()) {
+      return null;
+    }
+    Replica wanted = node == 0 ? successors.best(nowNanos, RoomLevel.SHORT) : replicas.onNode(node);
+    if (wanted == null && node != 0) {
+      return "MALFORMED: node " + node + " has no replica of group " + view.group();
+    }
+    if (successors.isAnyDiskFull()) {
+      return "LOG_FULL: a disk is full, and its last room is kept for necessary elections";
+    }
+    if (wanted == null) {
+      return "BUSY: no follower can take over now";
+    }
+    if (!successors.isReady(nowNanos, wanted)) {
+      return "BUSY: node " + node + " does not answer, or cannot lead now";
+    }
+    if (!successors.isClose(wanted)) {
+      return "BUSY: node " + node + " is too far behind";
+    }
+    long restBeganNanos = Math.max(failedNanos, leadership.beganNanos());
+    if (asked != null
+        || target != null
+        || nowNanos < restBeganNanos + CLIENT_REST_TIMEOUTS * timeoutNanos) {
+      return "BUSY: the last election or hand-over was a moment ago";
+    }
+    asked = wanted;
+    return null;
+  }
+
+  /** Begins a hand-over if this replica leads, and has a reason and a successor. */
+  void consider(long nowNanos) {
+    if (target != null || !standing.isLeader()) {
+      return;
+    }
+    target = asked;
+    asked = null;
+    if (target == null && nowNanos >= failedNanos + OWN_REST_TIMEOUTS * timeoutNanos) {
+      target = successors.best(nowNanos, standing.reluctance().betterBelow());
+    }
+    if (target != null) {
+      listener.trace(Trace.HANDS_OVER, view.group(), view.term(), target.node());
+      // With too few working disks in sight it will probably fail, so reads must not wait for it.
+      holdsRequests = !standing.reluctance().diskHangs() || successors.areMajority(nowNanos);
+      isSent = false;
+      stepsDownOnFailure = false;
+      failsAtNanos = nowNanos + timeoutNanos;
+    }
+  }
+
+  /** This leader can answer nobody. It hands over if it can, and steps down otherwise. */
+  void giveUp(long nowNanos) {
+    consider(nowNanos);
+    stepsDownOnFailure = true;
+    if (target == null && replicas.others().length > 0) {
+      standing.becomeFollower(nowNanos, null);
+    }
+  }
+
+  /** The leader's part of a flush. */
+  void send(long nowNanos, GroupWriter writer) {
+    consider(nowNanos);
+    Replica to = target;
+    if (to == null) {
+      return;
+    }
+    if (!successors.isReady(nowNanos, to)) {
+      failsAtNanos = nowNanos;
+    } else if (!isSent && (isFinished(to) || cannotFinish(nowNanos)) && writer.transfer(to)) {
+      isSent = true;
+      failsAtNanos = nowNanos + timeoutNanos;
+    }
+  }
+
+  private boolean isFinished(Replica to) {
+    return to.progress.matchIndex() == view.lastIndex()
+        && view.appliedIndex() == view.lastIndex()
+        && !readIndex.isBusy();
+  }
+
+  /** A leader that is stuck waits half of the time. Answers to heartbeats wake it after that. */
+  private boolean cannotFinish(long nowNanos) {
+    return standing.reluctance().isStuck() && nowNanos >= failsAtNanos - timeoutNanos / 2;
+  }
+
+  /** Whether this leader still wants a replica to campaign. */
+  boolean waitsFor(Replica candidate) {
+    return isSent && candidate == target;
+  }
+
+  long nextDeadlineNanos() {
+    return target == null ? TimerQueue.NONE : failsAtNanos;
+  }
+
+  void onTime(long nowNanos) {
+    Replica to = target;
+    if (to != null && nowNanos >= failsAtNanos) {
+      listener.trace(Trace.HAND_OVER_FAILED, view.group(), view.term(), to.node());
+      failedNanos = nowNanos;
+      to.takeoverFailedNanos = nowNanos;
+      end();
+      if (stepsDownOnFailure && standing.isLeader()) {
+        standing.becomeFollower(nowNanos, null);
+      }
+    }
+  }
+
+  /** The next leader is known, or nobody waits for it any more. */
+  void end() {
+    asked = null;
+    target = null;
+  }
+}
