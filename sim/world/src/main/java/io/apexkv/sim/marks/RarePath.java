@@ -56,7 +56,7 @@ public enum RarePath implements Mark {
       "a full disk has room again, and its node continues by itself",
       Needs.any(FaultKind.DISK_FULL)),
   DISK_HANGS(
-      "a disk has not ended a write of the log for a second: its node leads no more",
+      "a disk has not ended a write of the log for a second: its node hands over what it leads",
       Needs.any(FaultKind.SLOW_DISK)),
   DISK_GOES_ON("a disk that hung works again", Needs.any(FaultKind.SLOW_DISK)),
   SESSION_REFUSED(
@@ -107,6 +107,16 @@ public enum RarePath implements Mark {
   PEER_OUTDATED(
       "a node runs on an older copy of its disk, and another one refuses to hear it",
       Needs.PEERS.and(Needs.any(FaultKind.OLD_DISK))),
+  HANDS_OVER(
+      "a leader begins to hand its group over to a follower (thesis, 3.10)",
+      Needs.PEERS.and(Needs.any(FaultKind.TRANSFER, FaultKind.STOP))),
+  HAND_OVER_FAILED(
+      "the target of a hand-over did not take over in time: the requests that waited go on",
+      Needs.CHANGES.and(Needs.any(FaultKind.TRANSFER)),
+      60),
+  LEADER_DISCONNECTED(
+      "a follower's connection to its leader closed, so it campaigns early",
+      Needs.PEERS.and(Needs.DEATH)),
   DRAINED("a server that was told to stop has finished its work", Needs.any(FaultKind.STOP)),
 
   CRASH_WITH_WRITE_PENDING(

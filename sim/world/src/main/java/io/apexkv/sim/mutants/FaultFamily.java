@@ -20,6 +20,7 @@ public enum FaultFamily {
       FaultKind.CRASH_RECOVERING,
       FaultKind.CRASH_ELECTING,
       FaultKind.STOP,
+      FaultKind.TRANSFER,
       FaultKind.OLD_DISK,
       FaultKind.DISK_ERROR),
   /** When a process crashes in the simulator, by luck its machine loses power too. */

@@ -55,7 +55,7 @@ final class Leases {
             private long leaseNanos;
 
             /** The last round of an earlier term of its own: what was promised then has ended. */
-            private long endedRound;
+            long endedRound;
 
             private long leaseEndsNanos() {
               long heard = answeredByMajority();
@@ -148,7 +148,20 @@ final class Leases {
               }\
           """);
 
+  /** A campaign is a vote for oneself, so a promise rules out the quick failover. */
+  private static final Edit NEVER_HURRIES =
+      new Edit(STANDING, "if (canTakeOver() && !reluctance.isReluctant()) {", "if (false) {");
+
+  /** In a takeover voters break their promise, so the lease ends for the rest of the term. */
+  private static final Edit ENDS_WITH_A_TRANSFER =
+      new Edit(
+          "io.apexkv.kernel.raft.LeadershipTransfer",
+          "isSent = true;",
+          "isSent = true; readIndex.endedRound = Long.MAX_VALUE;");
+
   static final Edit[] ALL = {
+    NEVER_HURRIES,
+    ENDS_WITH_A_TRANSFER,
     TELLS_WHEN_A_READ_COMES,
     PASSES_ON_WHEN_IT_CAME,
     AND_ASKS,

@@ -3,6 +3,7 @@ package io.apexkv.sim.mutants;
 import static io.apexkv.sim.mutants.ElectionMutants.WHAT_CHANGES_LEADERS;
 
 import java.util.List;
+import java.util.Set;
 
 /** Bugs of sessions and answers: what clients are told about their writes. */
 final class OutcomeMutants {
@@ -58,7 +59,29 @@ final class OutcomeMutants {
           WHAT_CHANGES_LEADERS,
           Checker.EXACTLY_ONCE);
 
-  static final List<Mutant> ALL = List.of(SESSIONS_DROPPED, FAILED_AFTER_APPEND);
+  private static final Mutant FAILED_BY_HAND_OVER =
+      new Mutant(
+              80,
+              "failed-by-hand-over",
+              "A leader that hands over tells clients that the writes which it could not finish"
+                  + " failed, although its successor has them.",
+              "An answer that says FAILED promises that the command never takes effect.",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.service.GroupService",
+                      "      writes.removeFirst(answering);\n      if (answering.ordered()) {",
+"""
+writes.removeFirst(answering);
+if (raft.leadershipTransfer().isUnderWay()) {
+  fail("NO_LEADER: the leader has handed over");
+} else if (answering.ordered()) {\
+""")),
+              Set.of(FaultFamily.CRASH, FaultFamily.DISK, FaultFamily.MEMORY),
+              Checker.LINEARIZABLE)
+          .alsoIn("hand-over-cuts-off-a-write");
+
+  static final List<Mutant> ALL =
+      List.of(SESSIONS_DROPPED, FAILED_AFTER_APPEND, FAILED_BY_HAND_OVER);
 
   private OutcomeMutants() {}
 }

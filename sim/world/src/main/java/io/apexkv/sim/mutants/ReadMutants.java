@@ -11,7 +11,7 @@ import java.util.Set;
 /** Bugs of reads: stale answers. */
 final class ReadMutants {
 
-  private static final String GROUP = "io.apexkv.kernel.raft.Group";
+  private static final String ANSWERS = "io.apexkv.kernel.raft.FollowerAnswers";
   private static final String READ_INDEX = "io.apexkv.kernel.raft.ReadIndex";
   private static final String PROCESS = "io.apexkv.sim.world.Process";
 
@@ -34,7 +34,7 @@ final class ReadMutants {
           List.of(
               new Edit("io.apexkv.kernel.raft.Leadership", "return isAlone()", "return true"),
               ASKS_NOBODY),
-          Set.of(PARTITION, PAUSE, NOISE),
+          Set.of(PARTITION, PAUSE, NOISE, FaultFamily.CLIENT_RETRY),
           Checker.LINEARIZABLE);
 
   private static final Mutant READ_BEFORE_FIRST_COMMIT =
@@ -62,7 +62,7 @@ final class ReadMutants {
               "Thesis, 6.4, step 3: the leader issues a new round of heartbeats.",
               List.of(
                   new Edit(
-                      GROUP,
+                      ANSWERS,
                       "readIndex.answered(from, readRound);\n      from.memoryLevel",
                       "readIndex.answered(from, readIndex.sentRound());\n      from.memoryLevel")),
               Set.of(PARTITION, PAUSE, NOISE),

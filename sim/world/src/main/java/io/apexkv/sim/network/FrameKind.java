@@ -19,7 +19,8 @@ public enum FrameKind {
   FETCH(PeerFrame.FETCH),
   PIECE(PeerFrame.PIECE),
   POSITION(PeerFrame.POSITION),
-  REFUSED(PeerFrame.REFUSED);
+  REFUSED(PeerFrame.REFUSED),
+  TRANSFER(PeerFrame.TRANSFER);
 
   private final int code;
 

@@ -86,6 +86,7 @@ final class Phrases {
                   ? " completes nothing for " + lasts
                   : " is " + fault.magnitude() + " times slower");
       case DISK_FULL -> who + (plural ? " have" : " has") + " a full disk for " + lasts;
+      case TRANSFER -> who + (plural ? " are" : " is") + " asked to take the lead, for " + lasts;
       case HOARD_SESSIONS ->
           "a client opens sessions for "
               + lasts

@@ -76,13 +76,15 @@ public enum FaultKind {
    */
   OLD_DISK,
   /** A write or a sync fails. The node must halt, and is restarted in the end. */
-  DISK_ERROR;
+  DISK_ERROR,
+  /** A client asks again and again that one of these nodes shall lead. */
+  TRANSFER;
 
   /** Whether it makes things slow or unreliable for a while, and nobody has to recover from it. */
   public boolean isWeather() {
     return switch (this) {
       case DROP, DUPLICATE, REORDER, BIT_FLIP, DELAY -> true;
-      case CLOCK_DRIFT, CLOCK_STEP, SLOW_DISK, LATE_ENGINE, DISK_FULL -> true;
+      case CLOCK_DRIFT, CLOCK_STEP, SLOW_DISK, LATE_ENGINE, DISK_FULL, TRANSFER -> true;
       default -> false;
     };
   }

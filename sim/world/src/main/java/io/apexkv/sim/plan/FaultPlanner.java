@@ -190,6 +190,13 @@ final class FaultPlanner {
           faults.add(new Fault(kind, at, until, subsetOrAll(), 0, 0, 10 + below(2000)));
         }
       }
+      case TRANSFER -> {
+        for (int left = between ? count(1, 3) : 0; left > 0; left--) {
+          long at = moment();
+          faults.add(
+              new Fault(kind, at, at + span(100 * MILLI, 5000 * MILLI), subsetOrAll(), 0, 0, 0));
+        }
+      }
       case HOARD_SESSIONS -> {
         for (int left = count(1, 3); left > 0; left--) {
           long at = moment();

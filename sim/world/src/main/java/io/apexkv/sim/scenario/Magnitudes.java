@@ -43,7 +43,7 @@ record Magnitudes(int least, int most, String unit) {
       case HOARD_SESSIONS -> new Magnitudes(1, 1000, "sessions at once; 1: each is used once");
       case DEPOSE, CRASH_ELECTING -> new Magnitudes(0, Integer.MAX_VALUE, "microseconds");
       case CLIENT_PARTITION, CONNECTION_RESET, CRASH_WRITING, STOP, SWIZZLE, RING -> NONE;
-      case DISK_FULL, UNEVEN_MEMORY -> NONE;
+      case DISK_FULL, UNEVEN_MEMORY, TRANSFER -> NONE;
       case OLD_DISK -> new Magnitudes(0, Integer.MAX_VALUE, "milliseconds");
     };
   }

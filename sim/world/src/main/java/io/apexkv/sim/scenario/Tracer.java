@@ -134,6 +134,9 @@ final class Tracer implements WorldObserver {
       case LOG_GIVEN_UP ->
           "gives up its log, which ended at " + second + ", for a snapshot of index " + first;
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";
+      case HANDS_OVER -> "begins to hand over to node " + second;
+      case HAND_OVER_FAILED -> "ends its hand-over to node " + second + " without success";
+      case LEADER_DISCONNECTED -> "has lost the connection to its leader, node " + second;
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";

@@ -120,6 +120,7 @@ public final class FaultDirector {
                 agenda.untilLiveness(fault.untilNanos(), () -> node.disk().makeRoom());
               });
       case DISK_ERROR -> each(struck, node -> deaths.failDisk(fault, node));
+      case TRANSFER -> new TransferClient(world, agenda, fault.on(struck)).ask();
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));

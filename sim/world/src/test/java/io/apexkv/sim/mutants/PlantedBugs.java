@@ -75,6 +75,18 @@ final class PlantedBugs {
               replication.lead(nowNanos);\
           """);
 
+  static final List<Edit> WAITS_FOR_A_DEAD_LEADER =
+      edit("raft.Standing", "if (other != leader || draining) {", "if (true) {");
+
+  static final List<Edit> HAND_OVER_HOLDS_NOTHING =
+      edit("raft.LeadershipTransfer", "return target != null && holdsRequests;", "return false;");
+
+  static final List<Edit> TAKES_OVER_WITHOUT_CONSENT =
+      edit("raft.Takeover", "leader.ballot.isGranted()", "true");
+
+  static final List<Edit> GIVES_UP_WITHOUT_A_SUCCESSOR =
+      edit("raft.Group", "standing.reluctance().isStalled()", "standing.reluctance().isStuck()");
+
   // Replication.
 
   static final List<Edit> KEEPS_WHAT_CONFLICTS =
@@ -100,7 +112,7 @@ final class PlantedBugs {
           "raft.AppendReceiver", "    if (term == hardState.term()) {\n      return;\n    }\n", "");
 
   static final List<Edit> REFUSALS_ARE_IGNORED =
-      edit("raft.Group", "      replication.refused(from, index, hintTerm);\n", "");
+      edit("raft.FollowerAnswers", "      replication.refused(from, index, hintTerm);\n", "");
 
   static final List<Edit> NOTHING_IS_SENT_AGAIN =
       edit(

@@ -1,6 +1,10 @@
 package io.apexkv.sim.mutants;
 
 import static io.apexkv.sim.mutants.PlantedBugs.*;
+import static io.apexkv.sim.mutants.PlantedBugs.GIVES_UP_WITHOUT_A_SUCCESSOR;
+import static io.apexkv.sim.mutants.PlantedBugs.HAND_OVER_HOLDS_NOTHING;
+import static io.apexkv.sim.mutants.PlantedBugs.TAKES_OVER_WITHOUT_CONSENT;
+import static io.apexkv.sim.mutants.PlantedBugs.WAITS_FOR_A_DEAD_LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -106,6 +110,10 @@ class ScenarioTeethTest {
         told("one-node-loses-power", ALONE_IT_WAITS_FOR_NO_DISK, "client b was told ok"),
         told("whole-cluster-loses-power", ANSWERS_BEFORE_ANY_DISK, "client b was told ok"),
         told("leader-is-stopped-in-good-order", ENDS_WITHOUT_ANSWERING, "client b was told"),
+        told("killed-leader-is-replaced-quickly", WAITS_FOR_A_DEAD_LEADER, "within 50ms"),
+        told("leader-hands-over", HAND_OVER_HOLDS_NOTHING, "client b was told"),
+        told("late-transfer-does-nothing", TAKES_OVER_WITHOUT_CONSENT, "node 2 leads"),
+        told("all-disks-hang", GIVES_UP_WITHOUT_A_SUCCESSOR, "client c was told"),
         told("rolling-restart", NOTHING_IS_SENT_AGAIN, "node 2 has applied 0"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }

@@ -65,7 +65,7 @@ class ScenarioErrorsTest {
         "corrupt log 3|found '3', expected 'of'",
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused",
+            + " snapshot, fetch, piece, position, refused, transfer",
         "name leader = 1|found 'leader', expected a name of small letters that has no other"
             + " meaning",
         "name old 1|found '1', expected '='",
@@ -79,11 +79,11 @@ class ScenarioErrorsTest {
         "drop|found the end of the line, expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused",
+            + " snapshot, fetch, piece, position, refused, transfer",
         "hold append,forward|found 'append,forward', expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused",
+            + " snapshot, fetch, piece, position, refused, transfer",
         "copy append after x|found 'x', expected a whole number from 0 to 2147483647",
         "pass append until|found 'until', expected the end of the line",
         "fault crash on 1|found the end of the line, expected 'for'",
@@ -121,7 +121,8 @@ class ScenarioErrorsTest {
             + " drained, memory-full, disk-full, disk-has-room, disk-hangs, disk-goes-on,"
             + " replica-stalled, replica-goes-on, session-refused, snapshot-written,"
             + " snapshot-loaded, fetch-resumed, snapshot-fetched, log-given-up, peer-outdated,"
-            + " in-doubt, doubt-ended, fetch-abandoned",
+            + " in-doubt, doubt-ended, fetch-abandoned, hands-over, hand-over-failed,"
+            + " leader-disconnected",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {
