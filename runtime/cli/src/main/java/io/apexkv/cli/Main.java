@@ -10,6 +10,7 @@ import io.apexkv.cli.local.KillCommand;
 import io.apexkv.cli.local.LogsCommand;
 import io.apexkv.cli.local.RestartCommand;
 import io.apexkv.cli.local.StatusCommand;
+import io.apexkv.cli.local.TransferCommand;
 import io.apexkv.cli.local.UpCommand;
 import io.apexkv.cli.offline.InspectCommand;
 import io.apexkv.cli.offline.VerifyCommand;
@@ -117,6 +118,7 @@ public final class Main {
   /** Listed last, after those of {@link MoreCommands}. */
   private static final List<Class<?>> LAST =
       List.of(
+          TransferCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           VerifyCommand.class,

@@ -43,6 +43,7 @@ class BackupEndToEndTest {
   void aRestoredClusterHasEveryAcknowledgedWriteAndItsVersionsGrow() throws Exception {
     String file = directory.resolve("monday.backup").toString();
     done(apex("old", "up", "--ports", Ports.someFree(3).toString(), "--groups", "3"));
+    leadersMove();
     long version = saveUnderLoad(file);
     refused(64, "never overwrites", apex("old", "backup", file));
     refused(64, "has the data of a cluster", apex("old", "restore", file));
@@ -72,6 +73,16 @@ class BackupEndToEndTest {
     }
   }
 
+  /** {@code apex transfer} is tested here, because a cluster of its own would cost seconds. */
+  private void leadersMove() {
+    refused(64, "there is no group 4", apex("old", "transfer", "4"));
+    refused(64, "there is no node 4", apex("old", "transfer", "--to", "4"));
+    String moved = done(apex("old", "transfer", "1", "--timeout", "60"));
+    assertTrue(moved.matches("group 1: node . took over from node .\\R"), moved);
+    String json = done(apex("old", "transfer", "--to", "1", "--json", "--timeout", "60"));
+    assertEquals(4, json.split("\"leader\":1,\"done\":true", -1).length, json);
+  }
+
   /** Returns the version of the first key. */
   private long saveUnderLoad(String file) throws Exception {
     try (ApexClient client = connect("old")) {
@@ -83,7 +94,7 @@ class BackupEndToEndTest {
       while (!backup.isDone() && !hasFile(".part")) {
         Thread.sleep(1);
       }
-      // The backup asks node 1 first, and the first group prefers it as its leader.
+      // The backup asks node 1 first, and that node leads.
       Objects.requireNonNull(files("old").pid(1).living()).signal(Signal.KILL);
       while (!backup.isDone()) {
         client.put("load", VALUE);
@@ -94,6 +105,7 @@ class BackupEndToEndTest {
   }
 
   private void aMinorityGivesNoBackup() throws IOException {
+    refused(1, "no new leader within 1 s", apex("old", "transfer", "--to", "1", "--timeout", "1"));
     done(apex("old", "kill", "2"));
     String file = directory.resolve("tuesday").toString();
     String last = cluster("old").address(3);

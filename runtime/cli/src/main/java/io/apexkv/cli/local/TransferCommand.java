@@ -1,0 +1,186 @@
+package io.apexkv.cli.local;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.OptionRange;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.local.LeaderMoves.Move;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex transfer}: gives groups another leader. */
+@Command(
+    name = "transfer",
+    description = {
+      "Gives groups another leader, without an outage.",
+      "Each leader finishes its open requests and hands over to a follower. New requests wait for a"
+          + " moment. A node that is stopped does this by itself."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {
+      "0:All groups have their new leader.",
+      "1:A group did not get it in time.",
+      "3:No node answers.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footerHeading = HelpText.EXAMPLES,
+    footer = {"  ./apex transfer --to 2", "  ./apex transfer 1 4 --json"})
+public final class TransferCommand implements Callable<Integer> {
+
+  private static final int MOST_SECONDS = 3_600;
+
+  /** More groups than this are counted, not listed. */
+  private static final int MOST_LISTED = 8;
+
+  @Parameters(paramLabel = "GROUP", description = "Numbers of groups. Default: all.")
+  private List<Long> groups = List.of();
+
+  @Option(
+      names = "--to",
+      paramLabel = "NODE",
+      description = "The next leader. Default: the follower with the longest log.")
+  private @Nullable Integer to;
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
+              + " local cluster.")
+  private List<String> servers = List.of();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "10",
+      description = "How long to try. Default: ${DEFAULT-VALUE}.")
+  private int timeoutSeconds;
+
+  @Option(names = "--json", description = "Writes one JSON object.")
+  private boolean json;
+
+  @Mixin private DirOption dir;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
+    Reachable nodes =
+        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+    ClusterDescription cluster = describe(nodes.addresses().getFirst());
+    List<Move> moves =
+        new LeaderMoves(chosen(cluster), target(cluster), Duration.ofSeconds(timeoutSeconds))
+            .run(nodes.addresses());
+    Screen screen = Screen.of(spec);
+    if (json) {
+      screen.say(
+          new Facts().add("groups", moves.stream().map(TransferCommand::facts).toList()).json());
+    } else {
+      lines(moves, true).forEach(screen::say);
+    }
+    List<String> problems = lines(moves, false);
+    if (!problems.isEmpty()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "no new leader within " + timeoutSeconds + " s for " + String.join("; ", problems) + ".",
+          "Check the nodes with 'apex status', then try again.");
+    }
+    return ExitCodes.OK;
+  }
+
+  private static ClusterDescription describe(String address) {
+    try (NodeConnection node = new NodeConnection(address, ClusterView.PATIENCE)) {
+      return node.describe();
+    } catch (IOException failed) {
+      throw new UserMistake(
+          Reachable.CANNOT_CONNECT,
+          address + " stopped answering: " + failed.getMessage() + ".",
+          "Try again.");
+    }
+  }
+
+  private List<Long> chosen(ClusterDescription cluster) {
+    List<Long> all = cluster.groups().stream().map(ClusterDescription.GroupStatus::group).toList();
+    for (long group : groups) {
+      if (!all.contains(group)) {
+        throw new UserMistake(
+            "there is no group " + group + "; the cluster has " + named(all) + ".",
+            "Give one of these, or none for all.");
+      }
+    }
+    return groups.isEmpty() ? all : groups;
+  }
+
+  private int target(ClusterDescription cluster) {
+    List<Integer> nodes = cluster.members().stream().map(ClusterDescription.Member::node).toList();
+    if (to != null && !nodes.contains(to)) {
+      throw new UserMistake(
+          "there is no node " + to + "; the cluster has " + Amounts.numbered("node", nodes) + ".",
+          "Give one of these with --to.");
+    }
+    if (to == null && nodes.size() == 1) {
+      throw new UserMistake(
+          "the cluster has only one node, so no other can lead.", "Use a cluster with more nodes.");
+    }
+    return to == null ? 0 : to;
+  }
+
+  /** One line for all groups with the same result. */
+  private static List<String> lines(List<Move> moves, boolean done) {
+    Map<String, List<Long>> byResult = new LinkedHashMap<>();
+    for (Move move : moves) {
+      if (move.isDone == done) {
+        byResult.computeIfAbsent(result(move), result -> new ArrayList<>()).add(move.group);
+      }
+    }
+    return byResult.entrySet().stream()
+        .map(each -> named(each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
+
+  private static String result(Move move) {
+    if (!move.isDone) {
+      return move.problem;
+    }
+    return "node "
+        + move.leader
+        + (move.leader == move.from ? " leads already" : " took over from node " + move.from);
+  }
+
+  private static String named(List<Long> groups) {
+    return groups.size() > MOST_LISTED
+        ? Amounts.count(groups.size(), "group")
+        : Amounts.numbered("group", groups);
+  }
+
+  private static Facts facts(Move move) {
+    Facts facts =
+        new Facts()
+            .add("group", move.group)
+            .add("from", move.from)
+            .add("leader", move.leader)
+            .add("done", move.isDone);
+    return move.isDone ? facts : facts.add("problem", move.problem);
+  }
+}
