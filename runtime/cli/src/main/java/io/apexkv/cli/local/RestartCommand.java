@@ -129,6 +129,9 @@ public final class RestartCommand implements Callable<Integer> {
       throw new FailedStart(files, dir, (ended, available) -> untouched)
           .explain(started, result, timeoutSeconds);
     }
+    if (!later.isEmpty()) {
+      awaitCatchUp(new HealthWait(files, cluster, screen), started, nodes, later);
+    }
     for (int node : nodes) {
       screen.say(
           "node "
@@ -136,6 +139,24 @@ public final class RestartCommand implements Callable<Integer> {
               + (isAmong(stopped, node) ? " restarted" : " was down, started")
               + " in "
               + Amounts.took(System.nanoTime() - began));
+    }
+  }
+
+  private void awaitCatchUp(
+      HealthWait wait, List<Started> started, List<Integer> nodes, List<Integer> later)
+      throws IOException {
+    CatchUp catchUp = new CatchUp(nodes);
+    Duration limit = Duration.ofSeconds(timeoutSeconds);
+    if (!wait.await(started, limit, view -> catchUp.isDone(view.serving())).reached()) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          Amounts.numbered("node", nodes)
+              + " did not catch up within "
+              + timeoutSeconds
+              + " s. Not restarted: "
+              + Amounts.numbered("node", later)
+              + ".",
+          "Check 'apex status', or try again with a longer --timeout.");
     }
   }
 

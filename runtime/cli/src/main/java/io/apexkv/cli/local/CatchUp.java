@@ -1,0 +1,42 @@
+package io.apexkv.cli.local;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Whether restarted nodes have caught up. If the next node stops before that, writes wait for them.
+ * Under load the goal moves, so each look is compared with the one before.
+ */
+final class CatchUp {
+
+  private final List<Integer> nodes;
+
+  /** By group: the highest commit index of earlier looks. */
+  private final Map<Long, Long> committed = new TreeMap<>();
+
+  CatchUp(List<Integer> nodes) {
+    this.nodes = nodes;
+  }
+
+  /** Takes the next look at the nodes that serve. */
+  boolean isDone(List<ClusterDescription> serving) {
+    long caughtUp =
+        serving.stream().filter(told -> nodes.contains(told.node()) && hasCaughtUp(told)).count();
+    for (ClusterDescription told : serving) {
+      told.groups().forEach(group -> committed.merge(group.group(), group.commit(), Math::max));
+    }
+    return caughtUp == nodes.size();
+  }
+
+  /** Waiting does not help a node that lacks memory or disk space. */
+  private boolean hasCaughtUp(ClusterDescription told) {
+    return Shortage.isDiskFull(told)
+        || told.groups().stream().anyMatch(GroupStatus::stalled)
+        || told.groups().stream()
+            .allMatch(
+                group -> group.applied() >= committed.getOrDefault(group.group(), Long.MAX_VALUE));
+  }
+}
