@@ -2,6 +2,7 @@ package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.DiskRoom;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.store.wal.Wal;
 
@@ -17,6 +18,9 @@ import io.apexkv.kernel.store.wal.Wal;
  * an eighth more    followers take what leaders took before they heard of the full disk
  * the last eighth   votes and the first entries of terms, so that reads go on
  * </pre>
+ *
+ * <p>A stalled replica can save no snapshot, so the log can forget nothing. When it has used up its
+ * budget, it takes as little as on a full disk.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -29,6 +33,9 @@ final class DiskWatch implements DiskRoom {
   private int level = RoomLevel.ENOUGH;
   private boolean hangs;
 
+  /** Whether a stalled replica holds the log beyond its budget. */
+  private boolean isOverBudget;
+
   /** The last moment without a write under way; one begins in a flush, behind {@link #time}. */
   private long idleNanos;
 
@@ -40,6 +47,11 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public int level() {
+    return isOverBudget ? RoomLevel.NONE : diskLevel();
+  }
+
+  /** The room on the disk, whatever the log's budget says. */
+  int diskLevel() {
     if (!wal.isFull()) {
       return RoomLevel.ENOUGH;
     }
@@ -51,7 +63,7 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public boolean takes(int entryBytes) {
-    return !wal.isFull() || leftBytes() - entryBytes >= eighth;
+    return !isOverBudget && (!wal.isFull() || leftBytes() - entryBytes >= eighth);
   }
 
   private long leftBytes() {
@@ -65,7 +77,8 @@ final class DiskWatch implements DiskRoom {
 
   /** Looks at the disk; part of every flush, before the log gets a new batch. */
   void time(long nowNanos) {
-    int newLevel = level();
+    watchBudget(nowNanos);
+    int newLevel = diskLevel();
     if (newLevel != level) {
       boolean wasFull = level != RoomLevel.ENOUGH;
       boolean isFull = newLevel != RoomLevel.ENOUGH;
@@ -83,6 +96,18 @@ final class DiskWatch implements DiskRoom {
     }
     if (!wal.isWriting()) {
       idleNanos = nowNanos;
+    }
+  }
+
+  private void watchBudget(long nowNanos) {
+    long budgetBytes = kernel.config().limits().logBudgetBytes();
+    boolean isUsedUp = wal.usedBytes() >= budgetBytes + 8 * eighth; // deletions get a segment more
+    if ((isUsedUp && kernel.groups().isAny(GroupView::isStalled)) != isOverBudget) {
+      isOverBudget = !isOverBudget;
+      if (isOverBudget) {
+        trace(Trace.LOG_FULL, budgetBytes);
+      }
+      tellGroups(nowNanos);
     }
   }
 

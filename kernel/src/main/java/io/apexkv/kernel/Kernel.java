@@ -251,7 +251,7 @@ public final class Kernel implements Inputs, RaftListener {
     }
     snapshots.flush(nowNanos);
     groups.send(nowNanos);
-    if (!ending && wal.notes().isInDoubt() && !groups.isAnyInDoubt()) {
+    if (!ending && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
     }
     transfers.flush(nowNanos);
@@ -361,6 +361,11 @@ public final class Kernel implements Inputs, RaftListener {
     @Override
     public void forgotten(long group, long index, long term) {
       groups.forgetTo(group, index, term);
+    }
+
+    @Override
+    public long replicatedIndex(long group) {
+      return groups.replicatedIndex(nowNanos, group);
     }
   }
 

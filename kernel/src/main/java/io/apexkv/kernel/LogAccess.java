@@ -84,6 +84,6 @@ final class LogAccess implements LogSink, LogReads, Service.LogView {
 
   @Override
   public boolean isFull() {
-    return kernel.diskWatch().level() != RoomLevel.ENOUGH;
+    return kernel.diskWatch().diskLevel() != RoomLevel.ENOUGH;
   }
 }

@@ -59,6 +59,10 @@ public enum Trace {
   SNAPSHOT_WRITTEN,
   /** A group's state was loaded from a snapshot: index of its last entry, bytes of the state. */
   SNAPSHOT_LOADED,
+  /** A snapshot did not verify when it was sent, and is saved again: id of its file, offset. */
+  SNAPSHOT_DAMAGED,
+  /** The disk has no room for a snapshot's file, which is tried again: id of the file, bytes. */
+  SNAPSHOT_WITHOUT_ROOM,
   /** A fetch goes on after its source was silent: the source's node, bytes that it had before. */
   FETCH_RESUMED,
   /** A snapshot of another server counts here now: index of its last entry, that server's node. */

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 final class FetchTest {
 
   private static final int VALUE_BYTES = 1_000;
+  private static final int BUDGET_BYTES = 2 << 20;
 
   /**
    * A snapshot after some 60 entries, and logs that forget what is before. Messages have less than
@@ -23,6 +24,7 @@ final class FetchTest {
           .appendBytes(1 << 10)
           .walSegmentBytes(64 << 10)
           .keptLogBytes(64 << 10)
+          .logBudgetBytes(BUDGET_BYTES)
           .build();
 
   private final MiniCluster cluster = new MiniCluster(3, 1, LIMITS);
@@ -110,6 +112,67 @@ final class FetchTest {
     cluster.connectAll();
     cluster.await(() -> pieces[0] > 1, "pieces");
     cluster.restart(lagging);
+    assertCaughtUp(1);
+  }
+
+  /** The follower answers heartbeats, but no entry reaches it. */
+  private void delayEntries() {
+    cluster.fate =
+        (sender, receiver, frame) ->
+            receiver == lagging.node && PeerFrame.kind(frame, 0) == PeerFrame.APPEND ? 0 : 1;
+  }
+
+  @Test
+  void theLogBehindAFetchedSnapshotStaysUntilTheFollowerHasIt() {
+    lag();
+    cluster.connectAll();
+    cluster.assertEqualReplicas(1);
+    delayEntries();
+    cluster.run(1_000);
+    long saved = leader.traced("SNAPSHOT_WRITTEN");
+    write(leader, 4, 200);
+    assertTrue(leader.traced("SNAPSHOT_WRITTEN") > saved + 2, "snapshots cover that log");
+    cluster.healAll();
+    assertCaughtUp(1);
+  }
+
+  @Test
+  void aFollowerThatTakesNothingDoesNotUseUpTheBudget() {
+    delayEntries();
+    write(leader, 1, 1_500);
+    assertTrue(leader.bytesOf(FileId.Kind.WAL) <= BUDGET_BYTES);
+  }
+
+  @Test
+  void aSourceSavesADamagedSnapshotAgain() {
+    lag();
+    cluster.run(100);
+    leader.files.forEach(
+        (file, bytes) -> {
+          if (file.kind() == FileId.Kind.SNAPSHOT) {
+            bytes[20_000] ^= 1;
+          }
+        });
+    cluster.connectAll();
+    assertCaughtUp(1);
+    assertEquals(1, leader.traced("SNAPSHOT_DAMAGED 1"));
+  }
+
+  @Test
+  void aFullDiskSaysOnceThatItCannotFetch() {
+    lag();
+    lagging
+        .files
+        .keySet()
+        .removeIf(
+            file ->
+                !file.equals(lagging.kernel.snapshots().files().newestFile(1))
+                    && file.kind() == FileId.Kind.SNAPSHOT);
+    lagging.largestFileBytes = 0;
+    cluster.restart(lagging);
+    cluster.run(3_000);
+    assertEquals(1, lagging.traced("SNAPSHOT_WITHOUT_ROOM 1"));
+    lagging.largestFileBytes = Long.MAX_VALUE;
     assertCaughtUp(1);
   }
 }

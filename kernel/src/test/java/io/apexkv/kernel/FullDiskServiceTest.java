@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What clients are told while there is no room for another file, and how the node goes on. */
@@ -96,5 +98,16 @@ final class FullDiskServiceTest {
       assertEquals("OK", put(i % 40));
     }
     assertTrue(logFiles() > 5, "there is room again for what is to be kept");
+  }
+
+  @Test
+  void aSnapshotDoesWithoutSpareRoomIfThereIsNone() {
+    List<Boolean> made = new ArrayList<>();
+    server.largestFileBytes = 1_100_000;
+    for (int attempt = 0; attempt < 2; attempt++) {
+      server.kernel.snapshots().files().make(1, 1_000_000, made::add);
+      cluster.run(5);
+    }
+    assertEquals(List.of(false, true), made);
   }
 }

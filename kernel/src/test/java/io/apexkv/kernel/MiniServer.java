@@ -96,6 +96,14 @@ final class MiniServer extends BareHost {
     completing.forEach(Runnable::run);
   }
 
+  /** What all files of a kind take. */
+  long bytesOf(FileId.Kind kind) {
+    return files.keySet().stream()
+        .filter(file -> file.kind() == kind)
+        .mapToLong(file -> content(file).length)
+        .sum();
+  }
+
   /** How often something was traced: the event, or the event and its first numbers. */
   long traced(String beginning) {
     return traces.stream().filter(line -> (line + " ").startsWith(beginning + " ")).count();

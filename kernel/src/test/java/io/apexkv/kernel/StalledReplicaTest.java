@@ -34,10 +34,14 @@ final class StalledReplicaTest {
   }
 
   private static MiniCluster cluster(int groups) {
+    return cluster(groups, 64 << 20);
+  }
+
+  private static MiniCluster cluster(int groups, long logBudgetBytes) {
     Limits limits =
         Configs.SMALL
             .but()
-            .logBudgetBytes(64 << 20)
+            .logBudgetBytes(logBudgetBytes)
             .tailBytes(128 << 10)
             .pendingBytes(128 << 10)
             .connectionBytes(128 << 10)
@@ -181,6 +185,26 @@ final class StalledReplicaTest {
     MiniClient again = new MiniClient(cluster, whole, 2);
     again.get("key500");
     assertEquals(VALUE, again.text());
+    assertNobodyHalted(cluster);
+  }
+
+  @Test
+  void theLogOfAStalledReplicaIsBounded() {
+    long budgetBytes = 8 << 20;
+    MiniCluster cluster = cluster(1, budgetBytes);
+    MiniServer leader = cluster.elect(1);
+    MiniServer small = cluster.follower(1);
+    restartWith(cluster, small, FEW_CHUNKS);
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    for (int round = 0; round < 8; round++) {
+      put(client, 1, 300);
+    }
+    assertTrue(isStalled(small, 1));
+    assertTrue(small.traced("LOG_FULL") > 0);
+    long mostBytes = budgetBytes + 3L * Configs.SMALL.walSegmentBytes();
+    assertTrue(small.bytesOf(FileId.Kind.WAL) <= mostBytes);
+    restartWith(cluster, small, CHUNKS);
+    cluster.assertEqualReplicas(1);
     assertNobodyHalted(cluster);
   }
 }

@@ -9,6 +9,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /**
  * All Raft groups of a node: the one door through which inputs come to them and their messages and
@@ -19,6 +20,9 @@ import java.nio.ByteBuffer;
  * completion.
  */
 public final class Groups implements PeerReceiver {
+
+  /** No log is kept for a follower that was silent for so many election timeouts. */
+  private static final int SILENT_TIMEOUTS = 4;
 
   private final RaftNode node;
   private final GroupRegistry groups = new GroupRegistry();
@@ -286,6 +290,26 @@ public final class Groups implements PeerReceiver {
   }
 
   /**
+   * The last entry of a group that no follower needs from this node's log; {@link Long#MAX_VALUE}
+   * if none needs any. Silent followers do not count, nor those that need a snapshot anyway.
+   */
+  public long replicatedIndex(long nowNanos, long id) {
+    Group group = groups.find(id);
+    long lowest = Long.MAX_VALUE;
+    if (group != null && group.isLeader()) {
+      long sinceNanos = nowNanos - SILENT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
+      for (Replica follower : group.replicas().others()) {
+        long index = follower.progress.assumedIndex();
+        boolean answers = outbox.isUp(follower.node()) && follower.heardNanos > sinceNanos;
+        if (answers && index + 1 >= group.log().firstIndex()) {
+          lowest = Math.min(lowest, index);
+        }
+      }
+    }
+    return lowest;
+  }
+
+  /**
    * Whether a group's replica here needs the state after an entry, which is committed: if not, it
    * has the entry.
    */
@@ -307,11 +331,11 @@ public final class Groups implements PeerReceiver {
     return group(group).snapshots().arrived(nowNanos, index, term, logTimeMillis);
   }
 
-  /** Whether a replica on this node is in {@link Doubt}. */
-  public boolean isAnyInDoubt() {
+  /** Whether something is true of a replica on this node. */
+  public boolean isAny(Predicate<GroupView> test) {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
-      if (groups.at(place).view().isInDoubt()) {
+      if (test.test(groups.at(place).view())) {
         return true;
       }
     }

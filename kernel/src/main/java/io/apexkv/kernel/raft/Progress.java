@@ -79,6 +79,11 @@ final class Progress {
     return nextIndex;
   }
 
+  /** The follower has everything up to here, as far as its answers tell. */
+  long assumedIndex() {
+    return probing ? probeIndex - 1 : matchIndex;
+  }
+
   long sentRound() {
     return sentRound;
   }
@@ -167,7 +172,7 @@ final class Progress {
 
   /** Whatever is under way may be lost: begins again behind what is known for certain. */
   void restart() {
-    probe(probing ? probeIndex : matchIndex + 1);
+    probe(assumedIndex() + 1);
   }
 
   /**

@@ -31,7 +31,7 @@ final class BackupRequests {
     }
     long group = service.number();
     SnapshotHeader newest = context.snapshots.newest(group);
-    if (newest != null && newest.index() >= index) {
+    if (newest != null && newest.index() >= index && !context.snapshots.files().isDamaged(group)) {
       context.snapshots.keep(context.nowNanos, group);
       answers.encoded(
           request,

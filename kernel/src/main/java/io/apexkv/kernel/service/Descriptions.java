@@ -19,7 +19,7 @@ final class Descriptions {
   private static final int VERSION = 2;
 
   // Rows with their lengths, and without what is in their strings.
-  private static final int NODE_BYTES = 96;
+  private static final int NODE_BYTES = 104;
   private static final int PARTITION_BYTES = 12;
   private static final int MEMBER_BYTES = 12;
   private static final int GROUP_BYTES = 52;
@@ -87,6 +87,7 @@ final class Descriptions {
     u64(buffer, metrics.p99GetMicros());
     u64(buffer, metrics.p99PutMicros());
     string(buffer, disk());
+    u64(buffer, context.snapshots.fileBytes());
     endRow(buffer, row);
   }
 

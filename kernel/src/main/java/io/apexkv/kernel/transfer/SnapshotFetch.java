@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
@@ -43,7 +44,7 @@ final class SnapshotFetch {
   private final SnapshotWriter writer;
   private final Outbox outbox;
   private final TransferOwner owner;
-  private final DiskShare share;
+  private final Pace pace;
   private final TraceQueue traces;
   private final Crc crc = new Crc();
 
@@ -77,7 +78,7 @@ final class SnapshotFetch {
       Config config,
       SnapshotFiles files,
       SnapshotWriter writer,
-      DiskShare share,
+      Pace pace,
       Outbox outbox,
       TraceQueue traces,
       TransferOwner owner) {
@@ -89,7 +90,7 @@ final class SnapshotFetch {
     pieceBytes = Sectors.payloadCapacity(Math.min(sentBytes, writtenBytes));
     this.files = files;
     this.writer = writer;
-    this.share = share;
+    this.pace = pace;
     this.outbox = outbox;
     this.traces = traces;
     this.owner = owner;
@@ -179,7 +180,11 @@ final class SnapshotFetch {
   /** Writes what came, asks for more, and ends when all is there. */
   void flush(long nowNanos) {
     SnapshotHeader fetched = header;
-    if (fetched == null || isMakingFile) {
+    if (fetched == null) {
+      return;
+    }
+    if (isMakingFile) {
+      remind(nowNanos, fetched);
       return;
     }
     if (!isEnding && !owner.lacks(fetched.group(), fetched.index(), fetched.term())) {
@@ -194,11 +199,26 @@ final class SnapshotFetch {
       isEnding = true;
       writer.end(fetched, this::arrived);
     }
-    if (writer.canWrite() && share.isFree()) {
-      share.takes(writer.write());
+    if (writer.canWrite() && pace.allows(fetched.payloadBytes() - receivedBytes)) {
+      pace.used(writer.write());
     }
-    if (!isEnding) {
+    if (isEnding) {
+      remind(nowNanos, fetched);
+    } else {
       ask(nowNanos, fetched);
+    }
+  }
+
+  /**
+   * To make or to sync a large file takes seconds. The source keeps its snapshot, and the log
+   * behind it, only while it is asked: so this asks for a piece that it does not use.
+   */
+  private void remind(long nowNanos, SnapshotHeader fetched) {
+    if (nowNanos >= askAgainAtNanos) {
+      askAgainAtNanos = nowNanos + electionTimeoutNanos;
+      if (fetched.payloadBytes() > 0) {
+        send(fetched, 0, (int) Math.min(pieceBytes, fetched.payloadBytes()));
+      }
     }
   }
 
@@ -215,15 +235,20 @@ final class SnapshotFetch {
     while (askedBytes < untilBytes) {
       int bytes = (int) Math.min(pieceBytes, fetched.payloadBytes() - askedBytes);
       boolean hasRoom = askedBytes + bytes - receivedBytes <= writer.roomBytes();
-      int body =
-          hasRoom ? outbox.begin(source, PeerFrame.FETCH, 0, node, source, 0, Fetch.BYTES) : -1;
-      if (body < 0) {
+      if (!hasRoom || !send(fetched, askedBytes, bytes)) {
         return;
       }
-      Fetch.put(outbox.buffer(), body, fetched.group(), sourceSequence, askedBytes, bytes);
-      outbox.end(Fetch.BYTES);
       askedBytes += bytes;
     }
+  }
+
+  private boolean send(SnapshotHeader fetched, long offset, int bytes) {
+    int body = outbox.begin(source, PeerFrame.FETCH, 0, node, source, 0, Fetch.BYTES);
+    if (body >= 0) {
+      Fetch.put(outbox.buffer(), body, fetched.group(), sourceSequence, offset, bytes);
+      outbox.end(Fetch.BYTES);
+    }
+    return body >= 0;
   }
 
   private void arrived(SnapshotHeader whole) {
@@ -235,6 +260,6 @@ final class SnapshotFetch {
 
   /** When {@link #flush} has something to do though nothing happens until then. */
   long nextDeadlineNanos() {
-    return header == null || isEnding || isMakingFile ? TimerQueue.NONE : askAgainAtNanos;
+    return header == null ? TimerQueue.NONE : askAgainAtNanos;
   }
 }

@@ -6,6 +6,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
@@ -54,7 +55,7 @@ final class SnapshotSource {
   private final Outbox outbox;
   private final Halt halt;
   private final TransferOwner owner;
-  private final DiskShare share;
+  private final Pace pace;
 
   /** Sectors of the request at hand. */
   private final ByteBuffer buffer;
@@ -83,7 +84,7 @@ final class SnapshotSource {
   SnapshotSource(
       Config config,
       Disk disk,
-      DiskShare share,
+      Pace pace,
       SnapshotFiles files,
       Outbox outbox,
       ByteBuffer buffer,
@@ -93,7 +94,7 @@ final class SnapshotSource {
     patienceNanos = config.timing().electionTimeoutNanos();
     sectors = Sectors.ofLog(config.cluster(), config.node());
     this.disk = disk;
-    this.share = share;
+    this.pace = pace;
     this.files = files;
     this.outbox = outbox;
     this.buffer = buffer;
@@ -132,7 +133,7 @@ final class SnapshotSource {
       }
       current = null;
       ArrayDeque<Request> next = waiting.isEmpty() ? waitingClients : waiting;
-      if (next.isEmpty() || !share.isFree()) {
+      if (next.isEmpty() || !pace.allows(leftBytes(next.element()))) {
         return;
       }
       current = next.remove();
@@ -140,13 +141,18 @@ final class SnapshotSource {
     }
   }
 
-  private void read(Request request) {
+  /** Payload from the piece that is asked for to the end; 0 if the snapshot is gone. */
+  private long leftBytes(Request request) {
     SnapshotHeader header = newest(request);
+    return header == null ? 0 : Math.max(0, header.payloadBytes() - request.offset());
+  }
+
+  private void read(Request request) {
+    long leftBytes = leftBytes(request);
     foundBytes = 0;
-    if (header == null || request.offset() >= header.payloadBytes()) {
+    if (leftBytes == 0) {
       return;
     }
-    long leftBytes = header.payloadBytes() - request.offset();
     int readBytes = Math.min(MOST_READ_BYTES, buffer.capacity());
     int mostBytes = Math.min(request.bytes(), Sectors.payloadCapacity(readBytes));
     int bytes = (int) Math.min(leftBytes, mostBytes);
@@ -154,7 +160,7 @@ final class SnapshotSource {
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
     owner.serves(request.group());
-    share.takes(bytes);
+    pace.used(bytes);
     disk.read(
         file,
         fileOffset,
@@ -178,9 +184,11 @@ final class SnapshotSource {
     }
     if (isWhole) {
       foundBytes = bytes;
+    } else if (status == DiskStatus.OK) {
+      files.damaged(request.group(), fileOffset);
     } else {
       halt.halt(
-          status == DiskStatus.OK ? HaltReason.DAMAGE : HaltReason.DISK_FAILURE,
+          HaltReason.DISK_FAILURE,
           "snapshot file "
               + Long.toHexString(file.id())
               + " can't be read at offset "
@@ -190,10 +198,11 @@ final class SnapshotSource {
     }
   }
 
-  /** The header of the snapshot that is asked for; null if it is not the newest one any more. */
+  /** The header of the snapshot that is asked for; null if it is replaced or damaged. */
   private @Nullable SnapshotHeader newest(Request request) {
     SnapshotHeader header = files.newest(request.group());
-    return files.newestSequence(request.group()) == request.sequence() ? header : null;
+    boolean isNewest = files.newestSequence(request.group()) == request.sequence();
+    return isNewest && !files.isDamaged(request.group()) ? header : null;
   }
 
   /** Sends what was found, unless appends need the room. */

@@ -7,13 +7,14 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.SnapshotTransfer;
+import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.LogGauge;
 import io.apexkv.kernel.store.wal.Sectors;
-import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -35,7 +36,7 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   public Transfers(
       Config config,
       Disk disk,
-      Wal wal,
+      LogGauge log,
       SnapshotFiles files,
       Outbox outbox,
       TraceQueue traces,
@@ -49,11 +50,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     }
     int half = chunk.capacity() / 2;
     ByteBuffer read = chunk.slice(0, half);
-    source = new SnapshotSource(config, disk, new DiskShare(wal), files, outbox, read, halt, owner);
+    source = new SnapshotSource(config, disk, new Pace(log), files, outbox, read, halt, owner);
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
     ByteBuffer[] chunks = {chunk.slice(half, half)};
     SnapshotWriter writer = new SnapshotWriter(disk, sectors, chunks, halt);
-    fetch = new SnapshotFetch(config, files, writer, new DiskShare(wal), outbox, traces, owner);
+    fetch = new SnapshotFetch(config, files, writer, new Pace(log), outbox, traces, owner);
   }
 
   @Override

@@ -72,7 +72,9 @@ final class TransferNode implements TransferOwner {
     this.nowNanos = nowNanos;
     config = Configs.of(node, 3, GROUPS, Configs.SMALL, new HeapMemory(64));
     outbox = new Outbox(config);
-    files = new SnapshotFiles(disk, sectors(), ByteBuffer.allocate(1 << 16), this::halted);
+    files =
+        new SnapshotFiles(
+            disk, sectors(), ByteBuffer.allocate(1 << 16), new TraceQueue(), this::halted);
     ByteBuffer rows = ByteBuffer.allocate(4096);
     disk.list(rows, 0, 4096, (status, ignored, length) -> files.find(rows, length, () -> {}));
     Wal wal = new Wal(config, disk, NO_LOG, this::halted);

@@ -129,6 +129,20 @@ class TransferTest {
   }
 
   @Test
+  void theSourceIsAskedWhileTheFileIsMade() {
+    SnapshotHeader header = source.save(1, LARGE);
+    source.offer(1, lagging);
+    for (int i = 0; i < 10; i++) {
+      elapse(TIMEOUT);
+      List<TransferNode.Sent> sent = lagging.flush(); // its disk ends nothing
+      assertEquals(1, sent.size());
+      source.deliver(sent.getFirst());
+    }
+    exchange(200);
+    assertArrived(header);
+  }
+
+  @Test
   void whatWasLostIsAskedForAgain() {
     SnapshotHeader header = source.save(1, LARGE);
     source.offer(1, lagging);

@@ -14,6 +14,7 @@ import java.util.List;
  * @param upNanos how long it has been up
  * @param logBytes bytes of its log in use
  * @param logBudgetBytes bytes at which it refuses writes
+ * @param snapshotBytes bytes of its snapshot files
  * @param metrics what it counted since it was started
  * @param diskMode how it writes, for example with O_DIRECT; {@code full (...)} if its disk is full
  * @param placement which group has which key
@@ -30,6 +31,7 @@ public record ClusterDescription(
     long upNanos,
     long logBytes,
     long logBudgetBytes,
+    long snapshotBytes,
     NodeMetrics metrics,
     String diskMode,
     Placement placement,

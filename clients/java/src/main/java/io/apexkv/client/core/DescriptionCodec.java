@@ -61,6 +61,8 @@ public final class DescriptionCodec {
     long logBudgetBytes = u64();
     NodeMetrics metrics = new NodeMetrics(u64(), u64(), u64(), u64());
     String diskMode = text();
+    long snapshotBytes = position < end ? u64() : 0; // older servers do not tell
+
     endRow(behind);
     long[] partitions = partitions();
     List<ClusterDescription.Member> members = members();
@@ -78,6 +80,7 @@ public final class DescriptionCodec {
         upNanos,
         logBytes,
         logBudgetBytes,
+        snapshotBytes,
         metrics,
         diskMode,
         new Placement(partitions),

@@ -132,6 +132,7 @@ class CodecsTest {
             4,
             5,
             6,
+            0,
             new NodeMetrics(7, 8, 9, 10),
             "dir",
             new Placement(new long[] {1, 1}),

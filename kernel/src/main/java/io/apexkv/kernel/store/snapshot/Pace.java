@@ -1,53 +1,52 @@
 package io.apexkv.kernel.store.snapshot;
 
-/**
- * How fast a snapshot is written: as a share of what the log writes, which grows as the log's
- * budget is used up. It follows from bytes alone, never from measured time. While the log is silent
- * the disk is free, and nothing is asked here.
- */
-final class Pace {
+import io.apexkv.kernel.store.wal.LogGauge;
 
-  /**
-   * Shares are counted in parts of so many, and up to so many, since the kernel has no fractions.
-   */
+/**
+ * How much of the disk a snapshot gets while it is saved, sent or fetched. While the log is silent,
+ * the disk is free. Otherwise each byte of log earns the snapshot one byte, and more as the log's
+ * room is used up, so that the snapshot is done first. Only bytes count, never measured time.
+ */
+public final class Pace {
+
+  /** Shares are counted in parts of so many, since the kernel has no fractions. */
   private static final long PARTS = 1024;
 
   private static final long MOST_PARTS = 1024 * PARTS;
 
+  /**
+   * What was earned and not used is kept up to a large batch of the log, and no burst is longer.
+   */
+  private static final long MOST_EARNED_BYTES = 4 << 20;
+
+  private final LogGauge log;
   private long loggedBytes;
-  private long allowedBytes;
+  private long earnedBytes;
 
-  /**
-   * A snapshot begins.
-   *
-   * @param newLoggedBytes what the log has written so far
-   */
-  void begin(long newLoggedBytes) {
-    loggedBytes = newLoggedBytes;
-    allowedBytes = 0;
+  /** A pace that has earned nothing yet. */
+  public Pace(LogGauge log) {
+    this.log = log;
   }
 
   /**
-   * The log has written more.
+   * Whether the snapshot may use the disk now; ask again whenever the log has moved.
    *
-   * @param snapshotBytesLeft still to be written
-   * @param logBytesLeft that the log may grow until then
+   * @param leftBytes what it still has to read or write
    */
-  void logged(long newLoggedBytes, long snapshotBytesLeft, long logBytesLeft) {
-    long bytes = newLoggedBytes - loggedBytes;
-    long moreParts =
-        Math.min(MOST_PARTS, 2 * PARTS * snapshotBytesLeft / Math.max(1, logBytesLeft));
-    allowedBytes += Math.min(snapshotBytesLeft, bytes + bytes * moreParts / PARTS);
-    loggedBytes = newLoggedBytes;
+  public boolean allows(long leftBytes) {
+    long bytes = Math.min(MOST_EARNED_BYTES, log.writtenBytes() - loggedBytes);
+    loggedBytes = log.writtenBytes();
+    long roomBytes = Math.max(1, log.mostKeptBytes() - log.usedBytes());
+    long moreParts = Math.min(MOST_PARTS, 2 * PARTS * leftBytes / roomBytes);
+    earnedBytes = Math.min(MOST_EARNED_BYTES, earnedBytes + bytes + bytes * moreParts / PARTS);
+    if (!log.isWriting()) {
+      earnedBytes = Math.max(1, earnedBytes);
+    }
+    return earnedBytes > 0;
   }
 
-  /** Whether the snapshot may write now, though the log does. */
-  boolean allows() {
-    return allowedBytes > 0;
-  }
-
-  /** The snapshot writes. */
-  void wrote(int bytes) {
-    allowedBytes = Math.max(0, allowedBytes - bytes);
+  /** The snapshot reads or writes so many bytes. */
+  public void used(int bytes) {
+    earnedBytes -= bytes;
   }
 }

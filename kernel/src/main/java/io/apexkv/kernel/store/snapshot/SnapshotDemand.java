@@ -10,17 +10,13 @@ import java.util.List;
 /**
  * Which group is to be saved next: the one that needs the log furthest back, once that is too far.
  * So busy groups and idle ones follow one rule: an idle group is saved once, and then needs
- * nothing. Bytes of log count, never entries or time.
+ * nothing. Bytes of log count, never entries or time. A group whose snapshot is damaged comes
+ * first.
  */
 final class SnapshotDemand {
 
   /** Nodes begin at lengths that differ by one part in so many in all, lest all save at once. */
   private static final int SPREAD_PARTS = 8;
-
-  /**
-   * A snapshot that others fetch stays until the log has one part in so many of its budget left.
-   */
-  private static final int KEPT_PARTS = 4;
 
   /** Whoever fetches asks again sooner, or not at all. */
   private static final int KEPT_ELECTION_TIMEOUTS = 4;
@@ -74,26 +70,27 @@ final class SnapshotDemand {
       mostLogBytes = newMostBytes;
       nextAtBytes = 0;
     }
-    if (wal.writtenBytes() < nextAtBytes) {
+    if (wal.writtenBytes() < nextAtBytes && !files.isAnyDamaged()) {
       return null;
     }
-    long budgetBytes = Math.min(limits.logBudgetBytes(), mostLogBytes);
+    long mostKeptBytes = Math.min(wal.mostKeptBytes(), mostLogBytes);
     long dataBytes = 0;
     long furthest = 0;
     long furthestOfAll = 0; // a group that has applied nothing yet may do so at any moment
     GroupState next = null;
-    boolean isSkipped = false;
+
     for (GroupState group : groups) {
       dataBytes += SnapshotSave.itemBytes(group);
       SnapshotHeader newest = files.newest(group.group());
       long savedIndex = newest == null ? 0 : newest.index();
       long neededBytes = wal.bytesBehind(group.group(), savedIndex);
       furthestOfAll = Math.max(furthestOfAll, neededBytes);
-      boolean hasRoom = neededBytes < budgetBytes / KEPT_PARTS * (KEPT_PARTS - 1);
-      boolean isKept = isKept(nowNanos, group.group()) && hasRoom;
-      if (isKept || group.group() == reservedGroup) {
-        isSkipped = true;
-      } else if (neededBytes > furthest && group.appliedIndex() > savedIndex) {
+      boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
+      boolean isFree = !isKept && group.group() != reservedGroup;
+      if (files.isDamaged(group.group()) && group.group() != reservedGroup) {
+        return group;
+      }
+      if (isFree && neededBytes > furthest && group.appliedIndex() > savedIndex) {
         furthest = neededBytes;
         next = group;
       }
@@ -103,7 +100,7 @@ final class SnapshotDemand {
     if (furthest > mostBytes) {
       return next;
     }
-    nextAtBytes = wal.writtenBytes() + (isSkipped ? 0 : mostBytes - furthestOfAll);
+    nextAtBytes = wal.writtenBytes() + mostBytes - furthestOfAll;
     return null;
   }
 }

@@ -4,6 +4,8 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -46,6 +48,12 @@ public final class SnapshotFiles {
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
 
+    /** Whether the disk had no room for the next file when it was last tried. */
+    boolean hadNoRoom;
+
+    /** Whether a part of the newest snapshot did not verify. */
+    boolean isDamaged;
+
     int next() {
       return 1 - newestPlace;
     }
@@ -54,16 +62,20 @@ public final class SnapshotFiles {
   private final Disk disk;
   private final Sectors sectors;
   private final ByteBuffer buffer;
+  private final TraceQueue traces;
   private final Halt halt;
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
+  private int damagedGroups;
 
   /**
    * Files that are not read yet.
    *
    * @param buffer memory for {@link #find}, used by nobody else meanwhile
    */
-  public SnapshotFiles(Disk disk, Sectors sectors, ByteBuffer buffer, Halt halt) {
+  public SnapshotFiles(
+      Disk disk, Sectors sectors, ByteBuffer buffer, TraceQueue traces, Halt halt) {
+    this.traces = traces;
     this.disk = disk;
     this.sectors = sectors;
     this.buffer = buffer;
@@ -98,6 +110,30 @@ public final class SnapshotFiles {
   /** What the sectors of the newest snapshot are stamped with. */
   public long newestSequence(long group) {
     return pair(group).newestSequence;
+  }
+
+  /** Bytes of a group's two files. */
+  public long bytes(long group) {
+    long[] bytes = pair(group).bytes;
+    return Math.max(0, bytes[0]) + Math.max(0, bytes[1]);
+  }
+
+  /** The newest snapshot of a group does not verify at this offset of its file. */
+  public void damaged(long group, long fileOffset) {
+    if (!isDamaged(group)) {
+      pair(group).isDamaged = true;
+      damagedGroups++;
+      traces.add(Trace.SNAPSHOT_DAMAGED, group, newestFile(group).id(), fileOffset);
+    }
+  }
+
+  /** Whether the newest snapshot of a group must be saved again, from the state in memory. */
+  public boolean isDamaged(long group) {
+    return pair(group).isDamaged;
+  }
+
+  boolean isAnyDamaged() {
+    return damagedGroups > 0;
   }
 
   // At boot.
@@ -219,14 +255,13 @@ public final class SnapshotFiles {
   /**
    * Makes that file anew.
    *
-   * @param payloadBytes what it has to hold; a quarter more has room. If the data outgrew the last
-   *     file while that was made, it grows fast, and this one holds twice as much
+   * @param payloadBytes what it has to hold
    */
   public void make(long group, long payloadBytes, Made then) {
     FileId file = next(group);
-    long roomBytes = pair(group).isNextUnused ? 2 * payloadBytes : payloadBytes;
+    long bytes = nextFileBytes(pair(group), payloadBytes);
     if (pair(group).bytes[place(file)] == ABSENT) {
-      create(file, roomBytes, then);
+      create(file, bytes, then);
       return;
     }
     disk.delete(
@@ -234,28 +269,42 @@ public final class SnapshotFiles {
         (status, ignored, length) -> {
           if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
             pair(group).bytes[place(file)] = ABSENT;
-            create(file, roomBytes, then);
+            create(file, bytes, then);
           } else {
             failed("deleting", file, status);
           }
         });
   }
 
-  /** The size of a new file for so much payload. */
+  private static long nextFileBytes(Pair pair, long payloadBytes) {
+    long neededBytes = Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes));
+    if (pair.hadNoRoom) {
+      return neededBytes;
+    }
+    // Data that outgrew the last file while it was made grows fast.
+    boolean growsFast = pair.isNextUnused && pair.bytes[pair.next()] < neededBytes;
+    return newFileBytes(growsFast ? 2 * payloadBytes : payloadBytes);
+  }
+
+  /** The usual size of a new file: it has room for a quarter more than this payload. */
   public static long newFileBytes(long payloadBytes) {
     return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes + payloadBytes / 4));
   }
 
-  private void create(FileId file, long payloadBytes, Made then) {
-    long bytes = newFileBytes(payloadBytes);
+  private void create(FileId file, long bytes, Made then) {
     disk.create(
         file,
         bytes,
         (status, ignored, length) -> {
           if (status == DiskStatus.OK || status == DiskStatus.NO_SPACE) {
             boolean exists = status == DiskStatus.OK;
-            pair(group(file)).bytes[place(file)] = exists ? bytes : UNKNOWN;
-            pair(group(file)).isNextUnused = exists;
+            Pair pair = pair(group(file));
+            if (!exists && !pair.hadNoRoom) {
+              traces.add(Trace.SNAPSHOT_WITHOUT_ROOM, group(file), file.id(), bytes);
+            }
+            pair.bytes[place(file)] = exists ? bytes : UNKNOWN;
+            pair.isNextUnused = exists;
+            pair.hadNoRoom = !exists;
             then.made(exists);
           } else {
             failed("creating", file, status);
@@ -269,6 +318,8 @@ public final class SnapshotFiles {
     Check.that(sequence > pair.newestSequence, "a snapshot is newer than the last", sequence);
     pair.newestPlace = pair.next();
     pair.isNextUnused = false;
+    damagedGroups -= pair.isDamaged ? 1 : 0;
+    pair.isDamaged = false;
     pair.newest = header;
     pair.newestSequence = sequence;
   }

@@ -42,8 +42,8 @@ public final class Snapshots {
   private final SnapshotReader reader;
   private final SnapshotDemand demand;
   private final int longestItemBytes;
-  private final long logBudgetBytes;
-  private final Pace pace = new Pace();
+
+  private final Pace pace;
 
   private final List<GroupState> groups = new ArrayList<>();
 
@@ -79,13 +79,13 @@ public final class Snapshots {
     this.halt = halt;
     ByteBuffer[] chunks = {take(config.memory()), take(config.memory())};
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
-    files = new SnapshotFiles(disk, sectors, chunks[0], halt);
+    files = new SnapshotFiles(disk, sectors, chunks[0], traces, halt);
     writer = new SnapshotWriter(disk, sectors, chunks, halt);
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);
     Limits limits = config.limits();
     longestItemBytes = Items.longestBytes(limits.maxValueBytes());
-    logBudgetBytes = limits.logBudgetBytes();
+    pace = new Pace(wal);
   }
 
   private static ByteBuffer take(Memory memory) {
@@ -119,6 +119,15 @@ public final class Snapshots {
   /** What {@link #find} found: the newest snapshot of each group that has one. */
   public List<SnapshotHeader> found() {
     return files.found();
+  }
+
+  /** Bytes of all snapshot files. */
+  public long fileBytes() {
+    long bytes = 0;
+    for (GroupState state : groups) {
+      bytes += files.bytes(state.group());
+    }
+    return bytes;
   }
 
   /** The node has a group. */
@@ -330,18 +339,16 @@ public final class Snapshots {
     long sequence = nextSequence++;
     FileId file = files.next(group);
     writer.begin(file, sequence);
-    pace.begin(wal.writtenBytes());
+
     save = new SnapshotSave(state, writer, longestItemBytes, header -> saved(header, sequence));
     goOnSaving(save);
   }
 
   private void goOnSaving(SnapshotSave job) {
     job.walk();
-    long mostLogBytes = Math.min(logBudgetBytes, wal.mostBytes());
-    pace.logged(wal.writtenBytes(), job.leftBytes(), mostLogBytes - wal.usedBytes());
-    boolean mayWrite = !job.mayChange() || !wal.isWriting() || pace.allows();
+    boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {
-      pace.wrote(writer.write());
+      pace.used(writer.write());
     }
     hasMore = job.hasMore();
   }

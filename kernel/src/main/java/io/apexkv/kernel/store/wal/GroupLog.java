@@ -46,7 +46,12 @@ final class GroupLog {
 
   /** Where the first entry is that no snapshot covers; {@link Long#MAX_VALUE} if there is none. */
   long oldestNeededSegment() {
-    long first = Math.max(coveredIndex + 1, index.firstIndex());
+    return segmentBehind(coveredIndex);
+  }
+
+  /** Where the entries behind one begin; {@link Long#MAX_VALUE} if there are none. */
+  long segmentBehind(long entry) {
+    long first = Math.max(Math.min(entry, index.lastIndex()) + 1, index.firstIndex());
     return index.holds(first)
         ? LogIndex.segmentOf(index.positionOf(index.markOf(first)))
         : Long.MAX_VALUE;

@@ -5,7 +5,8 @@ import io.apexkv.kernel.Limits;
 /**
  * Where the log begins. A segment is forgotten if durable snapshots cover all entries in it, and
  * the log behind it has all that is to be <em>kept</em> ({@link Limits#logToKeep}) for replicas
- * that were away for a short time.
+ * that were away for a short time. A follower that is catching up gets more time: what it still
+ * lacks stays, up to {@link LogGauge#mostKeptBytes}.
  */
 final class LogFront {
 
@@ -58,6 +59,11 @@ final class LogFront {
     return segmentsBetween * segmentBytes + last.end() - LogIndex.offsetOf(position);
   }
 
+  /** See {@link LogGauge#mostKeptBytes}. */
+  long mostKeptBytes() {
+    return Math.min(limits.logBudgetBytes(), segments.mostBytes()) / 4 * 3;
+  }
+
   /** The log has got a segment more, or a snapshot covers more of it; nothing is staged. */
   void update(BatchRef last) {
     long keptBytes = limits.logToKeep(dataBytes, segments.mostBytes());
@@ -65,8 +71,11 @@ final class LogFront {
     while (begin > segments.begin() && bytesFrom(LogIndex.position(begin, 0), last) < keptBytes) {
       begin--;
     }
+    long oldestKept = last.segment + 1 - mostKeptBytes() / segmentBytes;
     for (GroupLog log : groups) {
       begin = Math.min(begin, log.oldestNeededSegment());
+      long lacked = log.segmentBehind(listener.replicatedIndex(log.group));
+      begin = Math.min(begin, Math.max(lacked, oldestKept));
     }
     if (begin > segments.begin()) {
       forgetBefore(begin);

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
  * busy for good then. On a full disk it goes on to the end of its last segment ({@link #isFull}).
  * Format and proofs: {@code docs/disk-format.md}.
  */
-public final class Wal {
+public final class Wal implements LogGauge {
 
   /** Learns what became of the log. */
   public interface Listener {
@@ -36,6 +36,11 @@ public final class Wal {
      * @param term the entry's
      */
     void forgotten(long group, long index, long term);
+
+    /** The last entry of a group that no follower needs from this log; all if it does not lead. */
+    default long replicatedIndex(long group) {
+      return Long.MAX_VALUE;
+    }
   }
 
   private final Config config;
@@ -215,6 +220,7 @@ public final class Wal {
     }
     log.index = new LogIndex(index + 1, term);
     log.stagedLastIndex = index;
+    coversMore = true;
     return true;
   }
 
@@ -303,15 +309,17 @@ public final class Wal {
     Known.value(logReader, "reads come after recovery").end();
   }
 
-  /**
-   * Bytes of segments that the log needs, up to the end of the last durable batch. Not counted: the
-   * segment ahead, and the files of segments that it needs no more, which get the next ones.
-   */
+  @Override
   public long usedBytes() {
     return front == null ? 0 : front.usedBytes(last);
   }
 
-  /** The same with all segments that there ever were: only grows. */
+  @Override
+  public long mostKeptBytes() {
+    return front == null ? 0 : front.mostKeptBytes();
+  }
+
+  @Override
   public long writtenBytes() {
     return front == null ? 0 : front.writtenBytes(last);
   }
@@ -321,7 +329,7 @@ public final class Wal {
     return front().bytesBehind(group(group), index, last);
   }
 
-  /** Whether a batch is on its way to the disk. */
+  @Override
   public boolean isWriting() {
     return underWay;
   }

@@ -66,6 +66,7 @@ public final class StatusJson {
     json.writeNumberProperty("upNanos", told.upNanos());
     json.writeNumberProperty("logBytes", told.logBytes());
     json.writeNumberProperty("logBudgetBytes", told.logBudgetBytes());
+    json.writeNumberProperty("snapshotBytes", told.snapshotBytes());
     json.writeStringProperty("diskMode", Shortage.diskMode(told));
     json.writeStringProperty("durability", told.durability().name().toLowerCase(Locale.ROOT));
     json.writeBooleanProperty("diskFull", Shortage.isDiskFull(told));

@@ -7,6 +7,7 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -37,6 +38,10 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(view.health()));
     remarks.addAll(durability(view, screen));
+    view.serving().stream()
+        .filter(told -> told.snapshotBytes() > 0)
+        .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
+        .ifPresent(told -> remarks.add(diskUse(told)));
     if (view.nodes().stream().anyMatch(node -> node.condition() == Condition.DOWN) && local) {
       remarks.add("to start what is down: ./apex up" + toPaste);
     }
@@ -59,6 +64,17 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
       }
     }
     return remarks;
+  }
+
+  private static String diskUse(ClusterDescription told) {
+    return "fullest disk: node "
+        + told.node()
+        + ", log "
+        + Amounts.bytes(told.logBytes())
+        + " of "
+        + Amounts.bytes(told.logBudgetBytes())
+        + ", snapshots "
+        + Amounts.bytes(told.snapshotBytes());
   }
 
   /** Which nodes can lose acknowledged writes, and which may have lost some; mostly nothing. */

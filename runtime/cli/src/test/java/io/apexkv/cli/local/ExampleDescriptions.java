@@ -41,6 +41,7 @@ final class ExampleDescriptions {
         Duration.ofSeconds(75).toNanos(),
         logBytes,
         8L << 30,
+        logBytes / 2,
         metrics,
         diskMode,
         Placement.dealt(1),

@@ -362,4 +362,19 @@ class StatusTableTest {
     new StatusTable(view, true, "", screen, columns).print();
     return out.toString().lines().toList();
   }
+
+  @Test
+  void theFullestDiskIsNamedOnceThereAreSnapshots() {
+    List<GroupStatus> groups = List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4));
+    List<String> lines =
+        print(
+            new ClusterView(
+                List.of(
+                    view(1, ExampleDescriptions.of(1, groups, "O_DIRECT", 2L << 30)),
+                    view(2, ExampleDescriptions.of(2, groups, "O_DIRECT", 4L << 30)))),
+            NARROW);
+    assertTrue(
+        lines.contains("fullest disk: node 2, log 4 GiB of 8 GiB, snapshots 2 GiB"),
+        lines::toString);
+  }
 }

@@ -52,6 +52,8 @@ public final class TraceLog implements RuntimeHost.Traces {
       case SNAPSHOT_WRITTEN -> say(Level.INFO, event, group, "index", first, "bytes", second);
       case SNAPSHOT_LOADED -> say(Level.INFO, event, group, "index", first, "bytes", second);
       case FETCH_ABANDONED -> say(Level.WARN, event, group, "peer", first, "bytes", second);
+      case SNAPSHOT_DAMAGED -> say(Level.ERROR, event, group, "file", first, "offset", second);
+      case SNAPSHOT_WITHOUT_ROOM -> say(Level.WARN, event, group, "file", first, "bytes", second);
       case FETCH_RESUMED -> say(Level.DEBUG, event, group, "peer", first, "bytes", second);
       case SNAPSHOT_FETCHED -> say(Level.INFO, event, group, "index", first, "peer", second);
       case LOG_GIVEN_UP -> say(Level.INFO, event, group, "index", first, "lastIndex", second);

@@ -1,6 +1,8 @@
 package io.apexkv.sim.disk;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.sim.disk.SimDiskOperation.Kind;
+import java.util.function.Predicate;
 
 /**
  * Decides which operation of a disk fails. Only one does, and the next ones succeed: so a kernel
@@ -11,6 +13,7 @@ public final class DiskErrors {
   private boolean failsWrite;
   private boolean failsSync;
   private boolean hasFailed;
+  private Predicate<FileId> misreads = file -> false;
 
   DiskErrors() {}
 
@@ -24,8 +27,23 @@ public final class DiskErrors {
     failsSync = true;
   }
 
+  /** The next read of such a file succeeds, but one of its bits is wrong. */
+  public void misreadNext(Predicate<FileId> files) {
+    misreads = files;
+  }
+
+  /** Decides about a read that completes now. */
+  boolean misreads(FileId file) {
+    boolean strikes = misreads.test(file);
+    if (strikes) {
+      misreads = other -> false;
+    }
+    return strikes;
+  }
+
   /** Nothing fails any more. */
   public void heal() {
+    misreads = file -> false;
     failsWrite = false;
     failsSync = false;
   }

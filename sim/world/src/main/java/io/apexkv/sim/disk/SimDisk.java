@@ -383,6 +383,9 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.IO_ERROR;
     }
     file.read(operation.argument, buffer, operation.bufferOffset, operation.length);
+    if (errors.misreads(operation.file)) {
+      buffer.put(operation.bufferOffset, (byte) (buffer.get(operation.bufferOffset) ^ 1));
+    }
     return DiskStatus.OK;
   }
 

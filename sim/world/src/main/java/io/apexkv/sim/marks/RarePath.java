@@ -79,6 +79,14 @@ public enum RarePath implements Mark {
   SNAPSHOT_LOADED(
       "a process began with a saved state, and applied only the entries behind it",
       Needs.SNAPSHOTS.and(Needs.DEATH)),
+  SNAPSHOT_DAMAGED(
+      "a piece of a snapshot did not verify at its source, which saved the group again",
+      Needs.FETCHES.and(Needs.any(FaultKind.DISK_ERROR)),
+      100),
+  SNAPSHOT_WITHOUT_ROOM(
+      "a full disk had no room for the file of a snapshot",
+      Needs.SNAPSHOTS.and(Needs.any(FaultKind.DISK_FULL)),
+      100),
   FETCH_ABANDONED(
       "a newer snapshot replaced the one that was fetched, and the fetch began again",
       Needs.FETCHES,

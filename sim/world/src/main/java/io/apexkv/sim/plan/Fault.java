@@ -23,7 +23,8 @@ import io.apexkv.kernel.base.Check;
  *     link is late by, where the lowest bit says which way is slow: 1 to the nodes, 0 from them;
  *     sessions that a hoarder asks for at once, and uses none, or 1: it uses each once; for an old
  *     disk the milliseconds from a copy of the running node to its return, or 0 for a copy from
- *     before its last start; for a disk error 1 if only syncs fail, 0 if writes fail too
+ *     before its last start; for a disk error 1 if only syncs fail, 0 if writes fail too, or {@link
+ *     #MISREAD}
  */
 public record Fault(
     FaultKind kind,
@@ -36,6 +37,9 @@ public record Fault(
 
   /** The most by which a clock may run fast or slow: 5 %, far more than quartz. */
   public static final int MAX_DRIFT_PER_MILLION = 50_000;
+
+  /** The disk error that flips a bit in a piece of a snapshot that is read for a peer. */
+  public static final int MISREAD = 2;
 
   public Fault {
     Check.that(atNanos >= 0 && untilNanos >= atNanos, "a fault ends after it begins");

@@ -92,9 +92,11 @@ final class FaultPlanner {
               faults);
       case CRASH_WRITING, STOP ->
           several(kind, count(1, 6), 5 * MILLI, 8 * electionNanos, () -> 0, () -> 0, faults);
-      case DISK_ERROR ->
-          several(
-              kind, count(1, 3), 50 * MILLI, 8 * electionNanos, () -> 0, () -> below(2), faults);
+      case DISK_ERROR -> {
+        several(kind, count(1, 3), 50 * MILLI, 8 * electionNanos, () -> 0, () -> below(2), faults);
+        faults.add(
+            new Fault(kind, moment(), safetyNanos, cluster.everyNode(), 0, 0, Fault.MISREAD));
+      }
       case CRASH_RECOVERING ->
           several(
               kind,

@@ -32,7 +32,7 @@ record Magnitudes(int least, int most, String unit) {
       case CRASH, POWER_LOSS ->
           new Magnitudes(0, Moment.values().length - 1, "the number of a moment");
       case PAUSE -> new Magnitudes(0, 1, "1: within a batch");
-      case DISK_ERROR -> new Magnitudes(0, 1, "1: only a sync fails");
+      case DISK_ERROR -> new Magnitudes(0, 2, "1: only a sync fails; 2: a snapshot is misread");
       case CLOCK_DRIFT ->
           new Magnitudes(
               -Fault.MAX_DRIFT_PER_MILLION, Fault.MAX_DRIFT_PER_MILLION, "parts in a million");

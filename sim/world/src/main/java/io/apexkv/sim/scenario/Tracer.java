@@ -133,6 +133,8 @@ final class Tracer implements WorldObserver {
       case SNAPSHOT_FETCHED -> "has a snapshot of index " + first + " from node " + second;
       case LOG_GIVEN_UP ->
           "gives up its log, which ended at " + second + ", for a snapshot of index " + first;
+      case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
+      case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;

@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Purpose;
@@ -119,7 +120,7 @@ public final class FaultDirector {
                 node.disk().fill();
                 agenda.untilLiveness(fault.untilNanos(), () -> node.disk().makeRoom());
               });
-      case DISK_ERROR -> each(struck, node -> deaths.failDisk(fault, node));
+      case DISK_ERROR -> each(struck, node -> diskError(fault, node));
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
@@ -128,6 +129,26 @@ public final class FaultDirector {
         agenda.untilLiveness(fault.untilNanos(), () -> lateEngines.remove(fault));
       }
     }
+  }
+
+  private void diskError(Fault fault, SimNode node) {
+    if (fault.magnitude() != Fault.MISREAD) {
+      deaths.failDisk(fault, node);
+      return;
+    }
+    node.disk()
+        .errors()
+        .misreadNext(file -> world.nowNanos() < fault.untilNanos() && isLoadedSnapshot(node, file));
+  }
+
+  /** Such a file is read only for others, and its node can save it again. */
+  private static boolean isLoadedSnapshot(SimNode node, FileId file) {
+    Subject subject = node.subject();
+    if (subject == null || file.kind() != FileId.Kind.SNAPSHOT) {
+      return false;
+    }
+    ReplicaView view = subject.replica((int) (file.id() >>> 8));
+    return view.appliedIndex() > 0 && view.appliedIndex() == view.commitIndex();
   }
 
   private void resetConnections(int node) {

@@ -120,7 +120,8 @@ class ScenarioErrorsTest {
             + " session-opened, session-expired, duplicate-answered, log-full, busy, frame-dropped,"
             + " drained, memory-full, disk-full, disk-has-room, disk-hangs, disk-goes-on,"
             + " replica-stalled, replica-goes-on, session-refused, snapshot-written,"
-            + " snapshot-loaded, fetch-resumed, snapshot-fetched, log-given-up, peer-outdated,"
+            + " snapshot-loaded, snapshot-damaged, snapshot-without-room,"
+            + " fetch-resumed, snapshot-fetched, log-given-up, peer-outdated,"
             + " in-doubt, doubt-ended, fetch-abandoned",
         "expect event leader 1|found '1', expected 'on'",
       })
