@@ -287,6 +287,9 @@
                    more about taste than about errors here (serial, this-escape, try). -->
               <arg>-Xlint:all,-processing,-classfile,-path,-serial,-this-escape,-try</arg>
               <arg>-Werror</arg>
+              <!-- The compiler ends before optimized code would pay for itself. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -381,7 +384,6 @@
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
             </configuration>
           </plugin>

@@ -18,7 +18,7 @@ import java.nio.file.StandardOpenOption;
  * written before needs no change of the file system's metadata. A write to a block that was only
  * reserved does, and costs as much as growing the file.
  */
-final class Creation {
+final class Creation implements SlicedWork {
 
   /** Written in a fraction of a millisecond. */
   static final int SLICE_BYTES = 256 << 10;
@@ -67,7 +67,8 @@ final class Creation {
    *
    * @return true if that was the last one
    */
-  boolean step() throws IOException {
+  @Override
+  public boolean step() throws IOException {
     try {
       int slice = (int) Math.min(SLICE_BYTES, sizeBytes - filledBytes);
       OpenFile.writeFully(channel, ZEROS.duplicate().limit(slice), filledBytes);

@@ -27,7 +27,7 @@ final class DataFiles implements Closeable {
    */
   private static final int MOST_OPEN = 8;
 
-  /** What is open at most: two channels a file, three files that are made, a directory, a probe. */
+  /** What is open at most: two channels a file, three files in slices, a directory, a probe. */
   static final int DESCRIPTORS = 2 * MOST_OPEN + 5;
 
   private final Path directory;
@@ -71,13 +71,31 @@ final class DataFiles implements Closeable {
     open(file).sync();
   }
 
-  void delete(FileId file) throws IOException {
+  /** Deletes a file durably; returns what is left to do, or null. */
+  @Nullable
+  Deletion delete(FileId file) throws IOException {
     OpenFile opened = open.remove(file);
     if (opened != null) {
       opened.close();
     }
-    Files.delete(directory.resolve(FileNames.of(file)));
-    syncDirectory(directory, opener, counters);
+    Path path = directory.resolve(FileNames.of(file));
+    boolean isSliced = Files.size(path) > Deletion.SLICE_BYTES && hasOneName(path);
+    FileChannel last = isSliced ? opener.open(path, Set.of(StandardOpenOption.WRITE)) : null;
+    try {
+      Files.delete(path);
+      syncDirectory(directory, opener, counters);
+    } catch (IOException failed) {
+      if (last != null) {
+        last.close();
+      }
+      throw failed;
+    }
+    return last == null ? null : new Deletion(last);
+  }
+
+  /** A file to which somebody made a link must keep its bytes. */
+  private static boolean hasOneName(Path path) throws IOException {
+    return !Files.isSymbolicLink(path) && Files.getAttribute(path, "unix:nlink").equals(1);
   }
 
   /** Lists all files of the directory; see {@link FileNames#list}. */

@@ -37,8 +37,8 @@ final class DiskOperation {
   int length;
   boolean durable;
 
-  /** How far the file of a CREATE is. */
-  @Nullable Creation creation;
+  /** What is left to do of a CREATE or a DELETE. */
+  @Nullable SlicedWork rest;
 
   // The outcome.
   DiskStatus status = DiskStatus.OK;
@@ -53,7 +53,7 @@ final class DiskOperation {
     offset = 0;
     length = 0;
     durable = false;
-    creation = null;
+    rest = null;
     status = DiskStatus.OK;
     transferred = 0;
   }

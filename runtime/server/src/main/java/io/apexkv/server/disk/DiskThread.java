@@ -37,11 +37,14 @@ final class DiskThread {
   private volatile @Nullable Throwable failure;
 
   /**
-   * The files that are being made while other operations go on. The smallest comes first: the log
-   * must not wait for its next segment until gigabytes for a snapshot are written.
+   * The files that are being made or deleted while other operations go on. The smallest new one
+   * comes first: the log must not wait for its next segment until gigabytes for a snapshot are
+   * written.
    */
-  private final PriorityQueue<DiskOperation> creating =
-      new PriorityQueue<>(Comparator.comparingLong(creation -> creation.at));
+  private final PriorityQueue<DiskOperation> sliced =
+      new PriorityQueue<>(
+          Comparator.comparingLong(
+              each -> each.kind == DiskOperation.Kind.CREATE ? each.at : Long.MAX_VALUE));
 
   /**
    * @param operations how many there are at most
@@ -128,9 +131,9 @@ final class DiskThread {
       if (operation != null) {
         perform(operation);
         makeWhatIsDue();
-      } else if (!creating.isEmpty() && stopping) {
+      } else if (!sliced.isEmpty() && stopping) {
         step(); // who stops waits for the file
-      } else if (!creating.isEmpty()) {
+      } else if (!sliced.isEmpty()) {
         await(CreationPace.IDLE_NANOS);
         if (asked.isEmpty()) {
           pace.nothingAsked();
@@ -149,13 +152,13 @@ final class DiskThread {
       pace.transferred(operation.length);
       end(operation);
     } else {
-      creating.add(operation);
+      sliced.add(operation);
       pace.begin(nanoTime.getAsLong());
     }
   }
 
   private void makeWhatIsDue() {
-    while (!creating.isEmpty() && !abandoned && pace.isDue(nanoTime.getAsLong())) {
+    while (!sliced.isEmpty() && !abandoned && pace.isDue(nanoTime.getAsLong())) {
       step();
       if (!asked.isEmpty()) {
         pace.asked();
@@ -164,12 +167,16 @@ final class DiskThread {
   }
 
   private void step() {
-    DiskOperation creation = creating.element();
-    boolean last = performer.step(creation);
-    pace.made(nanoTime.getAsLong());
+    DiskOperation operation = sliced.element();
+    boolean last = performer.step(operation);
+    if (operation.kind == DiskOperation.Kind.CREATE) {
+      pace.made(nanoTime.getAsLong());
+    } else {
+      pace.begin(nanoTime.getAsLong()); // these slices are slow: never two in a row
+    }
     if (last) {
-      creating.remove();
-      end(creation);
+      sliced.remove();
+      end(operation);
     }
   }
 

@@ -30,13 +30,14 @@ class Performer {
   }
 
   /**
-   * Performs an operation and returns true, or begins a creation, to be stepped, and returns false.
+   * Performs an operation and returns true, or begins one that is done in slices, and returns
+   * false.
    */
   boolean perform(DiskOperation operation) {
     try {
       switch (operation.kind) {
         case CREATE -> {
-          operation.creation = files.create(file(operation), operation.at);
+          operation.rest = files.create(file(operation), operation.at);
           return false;
         }
         case WRITE -> {
@@ -55,7 +56,10 @@ class Performer {
           operation.transferred = operation.length;
         }
         case SYNC -> files.sync(file(operation));
-        case DELETE -> files.delete(file(operation));
+        case DELETE -> {
+          operation.rest = files.delete(file(operation));
+          return operation.rest == null;
+        }
         case LIST ->
             operation.transferred =
                 files.list(buffer(operation), operation.offset, operation.length);
@@ -66,10 +70,10 @@ class Performer {
     return true;
   }
 
-  /** Goes on with the creation; true if it ended. */
+  /** Does the next slice; true if it ended. */
   boolean step(DiskOperation operation) {
     try {
-      return Objects.requireNonNull(operation.creation, "a creation was begun").step();
+      return Objects.requireNonNull(operation.rest, "the operation was begun").step();
     } catch (IOException | RuntimeException failed) {
       fail(operation, failed);
       return true;

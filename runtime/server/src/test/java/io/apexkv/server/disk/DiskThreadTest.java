@@ -49,7 +49,7 @@ class DiskThreadTest {
     @Override
     boolean perform(DiskOperation operation) {
       performed.add(operation.ticket);
-      if (operation.kind == DiskOperation.Kind.CREATE) {
+      if (operation.kind != DiskOperation.Kind.WRITE) {
         await(allAsked);
         return false;
       }
@@ -80,6 +80,17 @@ class DiskThreadTest {
     await(fileMade);
     List<Long> expected = List.of(1L, 2L, 1L, 1L, 1L, 3L, 4L, 1L, 1L, 1L);
     assertEquals(expected, recorder.performed.subList(0, expected.size()));
+    assertTrue(thread.close(LONG));
+  }
+
+  @Test
+  void noWriteWaitsForMoreThanOneSliceOfADeletion() {
+    ask(DiskOperation.Kind.DELETE, FILE, 0);
+    ask(DiskOperation.Kind.WRITE, 2, BATCH);
+    ask(DiskOperation.Kind.WRITE, 3, BATCH);
+    allAsked.countDown();
+    await(fileMade);
+    assertEquals(List.of(1L, 2L, 1L, 3L, 1L), recorder.performed.subList(0, 5));
     assertTrue(thread.close(LONG));
   }
 
