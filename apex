@@ -104,7 +104,11 @@ node)
   export GLIBC_TUNABLES="glibc.malloc.hugetlb=1${GLIBC_TUNABLES:+:$GLIBC_TUNABLES}"
   cache=$app/node.aot
   ;;
-sim | scenario | replay | mutants | check | bench) ;; # long and hot: the full compiler
+sim | mutants)
+  # Simulated disks live for one run. In a heap that begins small they are copied again and again.
+  set -- -XX:InitialRAMPercentage=12 "$@"
+  ;;
+scenario | replay | check | bench) ;; # long and hot: the full compiler
 *)
   set -- $short_options "$@"
   cache=$app/commands.aot

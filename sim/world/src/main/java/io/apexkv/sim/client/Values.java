@@ -60,8 +60,14 @@ public final class Values {
   public static byte[] value(long number) {
     byte[] bytes = new byte[length(number)];
     ByteBuffer.wrap(bytes).putLong(0, number);
-    for (int i = LEAST_BYTES; i < bytes.length; i++) {
+    int filled = Math.min(bytes.length, LEAST_BYTES + 32);
+    for (int i = LEAST_BYTES; i < filled; i++) {
       bytes[i] = (byte) (number >>> (i & 31)); // so that a mixture of two values is neither
+    }
+    while (filled < bytes.length) { // these 32 bytes repeat
+      int more = Math.min(filled - LEAST_BYTES, bytes.length - filled);
+      System.arraycopy(bytes, LEAST_BYTES, bytes, filled, more);
+      filled += more;
     }
     return bytes;
   }

@@ -82,8 +82,9 @@ final class SimFile {
     }
   }
 
+  /** The bytes of a write never change, so those of one page need no copy. */
   private static byte[] page(byte[] bytes, int at) {
-    return Arrays.copyOfRange(bytes, at, at + PAGE_BYTES);
+    return bytes.length == PAGE_BYTES ? bytes : Arrays.copyOfRange(bytes, at, at + PAGE_BYTES);
   }
 
   /** What a sync that begins now will make durable. */

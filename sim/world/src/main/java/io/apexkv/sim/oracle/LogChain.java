@@ -2,20 +2,25 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Streams;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One log as an oracle knows it: for every index its term and the hash of everything up to it. */
 public final class LogChain {
 
   private static final long BEGIN = 0x4C6F67;
 
-  private long[] terms = new long[64];
-  private long[] hashes = new long[64];
+  private static final int PAGE_ENTRIES = 256;
+
+  /** Terms and hashes in turn. Logs are copied often, and share all pages but the last. */
+  private List<long[]> pages = new ArrayList<>();
+
   private int last;
 
   /** An empty log; the first index is 1. */
   public LogChain() {
-    hashes[0] = BEGIN;
+    pages.add(new long[2 * PAGE_ENTRIES]);
+    pages.getFirst()[1] = BEGIN;
   }
 
   /** The last index. */
@@ -25,12 +30,12 @@ public final class LogChain {
 
   /** The term at an index, 0 before the first. */
   public long term(long index) {
-    return terms[at(index)];
+    return pages.get(at(index) / PAGE_ENTRIES)[slot(index)];
   }
 
   /** The hash of the log up to and including an index. */
   public long hash(long index) {
-    return hashes[at(index)];
+    return pages.get(at(index) / PAGE_ENTRIES)[slot(index) + 1];
   }
 
   /** Whether the log reaches this index and is the other one's up to there. */
@@ -53,7 +58,7 @@ public final class LogChain {
     int first = last;
     while (before + 1 < first) {
       int middle = (before + first) >>> 1;
-      if (terms[middle] < terms[last]) {
+      if (term(middle) < term(last)) {
         before = middle;
       } else {
         first = middle;
@@ -70,31 +75,39 @@ public final class LogChain {
   /** Becomes a copy of another log up to an index. */
   void copy(LogChain other, long index) {
     last = other.at(index);
-    terms = Arrays.copyOf(other.terms, Math.max(64, last + 1));
-    hashes = Arrays.copyOf(other.hashes, terms.length);
+    pages = new ArrayList<>(other.pages.subList(0, last / PAGE_ENTRIES + 1));
+    pages.add(pages.removeLast().clone());
   }
 
   /** Adds the next entry. */
   public void append(long term, long entryChecksum) {
-    if (last + 1 == terms.length) {
-      terms = Arrays.copyOf(terms, 2 * terms.length);
-      hashes = Arrays.copyOf(hashes, 2 * hashes.length);
-    }
+    add(term, Streams.draw(hash(last), 0, entryChecksum, term, last + 1L));
+  }
+
+  private void add(long term, long hash) {
     last++;
-    terms[last] = term;
-    hashes[last] = Streams.draw(hashes[last - 1], 0, entryChecksum, term, last);
+    if (slot(last) == 0) {
+      pages.add(new long[2 * PAGE_ENTRIES]);
+    }
+    pages.getLast()[slot(last)] = term;
+    pages.getLast()[slot(last) + 1] = hash;
   }
 
   /** Adds the next entry of another log, which agrees with this one up to here. */
   void appendFrom(LogChain other) {
     long index = last + 1L;
-    append(other.term(index), 0);
-    hashes[last] = other.hash(index);
+    add(other.term(index), other.hash(index));
   }
 
   /** Drops the entries at and above an index. */
   public void truncate(long from) {
-    last = (int) Math.min(last, Math.max(0, from - 1));
+    if (from <= last) {
+      copy(this, Math.max(0, from - 1));
+    }
+  }
+
+  private static int slot(long index) {
+    return 2 * (int) (index % PAGE_ENTRIES);
   }
 
   private int at(long index) {
