@@ -70,7 +70,9 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "ID",
       converter = ClusterIdConverter.class,
-      description = "The new cluster's id, the same for all its nodes: 1 to 32 hex digits.")
+      description =
+          "The new cluster's id, the same for all its nodes: 1 to 24 hex digits. The checksum of"
+              + " the file is put in front.")
   private @Nullable ClusterId cluster;
 
   @Option(names = "--id", paramLabel = "N", description = "The node's id, 1 to 65535.")
@@ -136,14 +138,23 @@ public final class RestoreCommand implements Callable<Integer> {
           "--nodes, --ports and --dir are for a local cluster, but DATA is for one node.",
           "Leave them out.");
     }
+    if (cluster.high() >>> 32 != 0) {
+      throw new UserMistake(
+          "--cluster has more than 24 hex digits, but the first 8 of 32 are for the file's"
+              + " checksum.",
+          "Give a shorter id.");
+    }
     OptionRange.require("--id", node, 1, FormatCommand.MAX_NODE);
-    restore(backup, 1, progress).into(data, cluster, node);
+    // So nodes from different files, or a node that was only formatted, refuse each other.
+    String checksum = backup.checksum();
+    ClusterId id = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));
+    restore(backup, 1, progress).into(data, id, node);
     return json
-        ? List.of(facts(backup, cluster.toString(), data).add("node", node).json())
+        ? List.of(facts(backup, id.toString(), data).add("node", node).json())
         : List.of(
             restored(backup, data),
-            "It is for node " + node + " of cluster " + cluster + ".",
-            "Restore all other nodes from the same file: the checksum must be equal.");
+            "It is for node " + node + " of cluster " + id + ".",
+            "Restore all other nodes from the same file: the id begins with its checksum.");
   }
 
   private Restore restore(BackupFile backup, int copies, ProgressLine progress) {

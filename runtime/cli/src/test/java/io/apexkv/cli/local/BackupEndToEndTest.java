@@ -53,7 +53,9 @@ class BackupEndToEndTest {
     assertTrue(explained.contains("\"key\":\"k99\""), explained);
     assertTrue(explained.contains("\"whole\":true"), explained);
     String data = directory.resolve("data").toString();
-    done(ApexRun.of(List.of("restore", file, "--cluster", "5eed", "--id", "7", data)));
+    String restored =
+        done(ApexRun.of(List.of("restore", file, "--cluster", "5eed", "--id", "7", data)));
+    assertTrue(restored.matches("(?s).*checksum (\\w{8}).*cluster \\1[0]{20}5eed.*"), restored);
     done(ApexRun.of(List.of("verify", data)));
 
     done(apex("new", "restore", file, "--ports", Ports.someFree(3).toString()));
