@@ -112,7 +112,7 @@ final class LogRecovery implements RecoverySink {
             + group
             + " begins at index "
             + firstIndex
-            + ", but there is no snapshot of what was before; "
+            + ", but there is no snapshot of what was before. "
             + Damage.ADVICE);
   }
 
@@ -126,7 +126,7 @@ final class LogRecovery implements RecoverySink {
             + groups.group(newest.group()).view().lastIndex()
             + ", but it was durable up to index "
             + newest.index()
-            + ", of which there is a snapshot; "
+            + ", of which there is a snapshot. "
             + Damage.ADVICE);
   }
 }

@@ -141,7 +141,7 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
       return FrameError.BODY;
     }
     wal.notes().refused(); // later boots have higher numbers, and might be let in
-    kernel.endAsRefused(refusal.sentence() + "; " + Damage.ADVICE);
+    kernel.endAsRefused(refusal.sentence() + ". " + Damage.ADVICE);
     return null;
   }
 

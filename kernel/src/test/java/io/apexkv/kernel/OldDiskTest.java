@@ -45,7 +45,7 @@ class OldDiskTest {
     cluster.await(() -> !other.halted.isEmpty(), "it halts");
     String expected =
         "DAMAGE: node %d runs on an older copy of its data directory: node %d has heard its boot"
-            + " 3, but this is its boot 2; Leave this node down";
+            + " 3, but this is its boot 2. Leave this node down";
     assertTrue(other.halted.startsWith(expected.formatted(other.node, 1)), other.halted);
     assertEquals(1, leader.traced("PEER_OUTDATED 0 " + other.node + " 2"));
 

@@ -80,7 +80,7 @@ final class Descriptions {
     u32(buffer, context.state.ordinal() << 24 | config.durability().ordinal() << 16);
     u64(buffer, context.bootCounter);
     u64(buffer, context.nowNanos - context.bootedNanos);
-    u64(buffer, context.logReads.usedBytes());
+    u64(buffer, context.log.usedBytes());
     u64(buffer, config.limits().logBudgetBytes());
     u64(buffer, metrics.gets());
     u64(buffer, metrics.puts());
@@ -93,7 +93,7 @@ final class Descriptions {
 
   private String disk() {
     String mode = context.config.diskMode();
-    return context.logReads.isFull() ? "full (" + mode + ")" : mode;
+    return context.log.isFull() ? "full (" + mode + ")" : mode;
   }
 
   private void partitions(ByteBuffer buffer) {

@@ -60,7 +60,7 @@ final class GroupService implements Applier.Results {
                 context.traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     machine = new StateMachine(engine, sessions);
     newSessions = new NewSessions(raft, sessions, slabs, context);
-    entryRun = new EntryRun(context.logReads);
+    entryRun = new EntryRun(context.log);
     ahead = new Ahead(engine);
     applier = new Applier(raft, machine, waiting, entryRun, ahead, this);
   }
@@ -424,7 +424,7 @@ final class GroupService implements Applier.Results {
 
   @Override
   public void readBack(long index) {
-    context.logReads.readForApply(number, index);
+    context.log.readForApply(number, index);
   }
 
   private boolean reserve(long room) {

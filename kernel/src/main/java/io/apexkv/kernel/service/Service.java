@@ -81,7 +81,7 @@ public final class Service implements PeerReceiver {
       Slabs slabs,
       TraceQueue traces,
       Outbox outbox,
-      LogView logReads,
+      LogView log,
       Snapshots snapshots,
       Transfers transfers) {
     link = new ForwardLink(config, outbox);
@@ -91,7 +91,7 @@ public final class Service implements PeerReceiver {
     KeptFrames kept = new KeptFrames(config.memory(), pools.keptChunks());
     order = new AnswerOrder(admission, replies, kept);
     Answers answers = new Answers(replies, order, forwardAnswers, config.node());
-    context = new ServiceContext(config, answers, admission, traces, logReads, snapshots);
+    context = new ServiceContext(config, answers, admission, traces, log, snapshots);
     forwards = new Forwards(context, rafts, link, kept);
     active = rafts.active();
     this.slabs = slabs;
@@ -227,7 +227,7 @@ public final class Service implements PeerReceiver {
   public void onReadBack(long group, long firstIndex, int count, ByteBuffer entries, int offset) {
     GroupService reader = groups.find(group);
     if (reader == null) {
-      context.logReads.endRead();
+      context.log.endRead();
     } else {
       reader.onReadBack(firstIndex, count, entries, offset);
     }

@@ -17,7 +17,7 @@ final class ServiceContext {
   final PendingReads reads = new PendingReads();
   final Metrics metrics = new Metrics();
   final TraceQueue traces;
-  final Service.LogView logReads;
+  final Service.LogView log;
   final Snapshots snapshots;
 
   /** Times of the input being handled. */
@@ -47,14 +47,14 @@ final class ServiceContext {
       Answers answers,
       Admission admission,
       TraceQueue traces,
-      Service.LogView logReads,
+      Service.LogView log,
       Snapshots snapshots) {
     this.config = config;
     placement = config.placement();
     this.answers = answers;
     this.admission = admission;
     this.traces = traces;
-    this.logReads = logReads;
+    this.log = log;
     this.snapshots = snapshots;
   }
 
@@ -63,7 +63,7 @@ final class ServiceContext {
    * value there is a segment more: with fewer keys, snapshots are smaller.
    */
   boolean logFull(long group, boolean hasValue) {
-    long usedBytes = logReads.usedBytes();
+    long usedBytes = log.usedBytes();
     long budgetBytes =
         config.limits().logBudgetBytes() + (hasValue ? 0 : config.limits().walSegmentBytes());
     boolean full = usedBytes >= budgetBytes;

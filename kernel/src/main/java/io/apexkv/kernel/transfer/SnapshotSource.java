@@ -193,7 +193,7 @@ final class SnapshotSource {
               + Long.toHexString(file.id())
               + " can't be read at offset "
               + fileOffset
-              + "; "
+              + ". "
               + Damage.ADVICE);
     }
   }

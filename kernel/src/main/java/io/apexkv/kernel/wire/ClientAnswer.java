@@ -21,7 +21,7 @@ public final class ClientAnswer {
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;
 
-  /** The payload is a {@link SnapshotOffer}. */
+  /** The payload is a {@link SnapshotOffer} without its commit index. */
   public static final int SNAPSHOT = 0x33;
 
   /** Bytes of a snapshot. */

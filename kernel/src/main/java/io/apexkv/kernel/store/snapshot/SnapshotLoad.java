@@ -132,7 +132,7 @@ final class SnapshotLoad {
               + header.group()
               + " at index "
               + header.index()
-              + " is not what its header says; "
+              + " is not what its header says. "
               + Damage.ADVICE);
     }
   }

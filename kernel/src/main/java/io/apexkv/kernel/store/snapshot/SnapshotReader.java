@@ -156,7 +156,7 @@ public final class SnapshotReader {
       if (!belongs(at)) {
         refuse(
             HaltReason.DAMAGE,
-            "offset " + (fileOffset + at) + " does not hold what was written; " + Damage.ADVICE);
+            "offset " + (fileOffset + at) + " does not hold what was written. " + Damage.ADVICE);
         return;
       }
       int piece = Math.min(askedBytes - done, Sectors.PAYLOAD_BYTES);

@@ -100,6 +100,6 @@ public final class SnapshotScan {
     }
     boolean isWhole =
         sessionBytes + itemBytes == 0 && count == header.items() && reader.crc() == header.crc();
-    return isWhole ? null : "the snapshot is not what its header says; " + Damage.ADVICE;
+    return isWhole ? null : "the snapshot is not what its header says. " + Damage.ADVICE;
   }
 }
