@@ -2,7 +2,6 @@ package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.DiskRoom;
-import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.store.wal.Wal;
 
@@ -19,8 +18,8 @@ import io.apexkv.kernel.store.wal.Wal;
  * the last eighth   votes and the first entries of terms, so that reads go on
  * </pre>
  *
- * <p>A stalled replica can save no snapshot, so the log can forget nothing. When it has used up its
- * budget, it takes as little as on a full disk.
+ * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
+ * used up its budget, it takes only what a new leader needs to serve reads.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -33,7 +32,7 @@ final class DiskWatch implements DiskRoom {
   private int level = RoomLevel.ENOUGH;
   private boolean hangs;
 
-  /** Whether a stalled replica holds the log beyond its budget. */
+  /** Whether the log has used up its budget. */
   private boolean isOverBudget;
 
   /** The last moment without a write under way; one begins in a flush, behind {@link #time}. */
@@ -63,7 +62,12 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public boolean takes(int entryBytes) {
-    return !isOverBudget && (!wal.isFull() || leftBytes() - entryBytes >= eighth);
+    return !wal.isFull() || leftBytes() - entryBytes >= eighth;
+  }
+
+  @Override
+  public boolean isOverBudget() {
+    return isOverBudget;
   }
 
   private long leftBytes() {
@@ -102,8 +106,8 @@ final class DiskWatch implements DiskRoom {
   private void watchBudget(long nowNanos) {
     long budgetBytes = kernel.config().limits().logBudgetBytes();
     boolean isUsedUp = wal.usedBytes() >= budgetBytes + 8 * eighth; // deletions get a segment more
-    if ((isUsedUp && kernel.groups().isAny(GroupView::isStalled)) != isOverBudget) {
-      isOverBudget = !isOverBudget;
+    if (isUsedUp != isOverBudget) {
+      isOverBudget = isUsedUp;
       if (isOverBudget) {
         trace(Trace.LOG_FULL, budgetBytes);
       }

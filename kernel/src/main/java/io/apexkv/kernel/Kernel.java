@@ -251,7 +251,7 @@ public final class Kernel implements Inputs, RaftListener {
     }
     snapshots.flush(nowNanos);
     groups.send(nowNanos);
-    if (!ending && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
+    if (!ending && wal.notes().isInDoubt() && !groups.isAnyInDoubt()) {
       wal.notes().endDoubt();
     }
     transfers.flush(nowNanos);

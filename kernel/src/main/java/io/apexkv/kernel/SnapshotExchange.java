@@ -18,7 +18,12 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
-  public void serves(long group) {
+  public void servesPeer(long group, boolean isLast) {
+    kernel.snapshots().keepForPeer(kernel.nowNanos(), group, isLast);
+  }
+
+  @Override
+  public void servesClient(long group) {
     kernel.snapshots().keep(kernel.nowNanos(), group);
   }
 

@@ -175,4 +175,21 @@ final class FetchTest {
     lagging.largestFileBytes = Long.MAX_VALUE;
     assertCaughtUp(1);
   }
+
+  @Test
+  void aFetchGoesOnAfterASecondWithoutConnectionUnderLoad() {
+    lag();
+    cluster.run(100); // no save is under way
+
+    int[] pieces = countPieces();
+    cluster.connectAll();
+    cluster.await(() -> pieces[0] > 2, "pieces");
+    cluster.disconnect(lagging.node, leader.node);
+    write(leader, 4, 100);
+    cluster.run(1_000);
+    cluster.connectAll();
+    assertCaughtUp(1);
+    assertEquals(0, lagging.traced("FETCH_ABANDONED"));
+    assertTrue(pieces[0] <= 13, "of 11 pieces, only those under way came twice: " + pieces[0]);
+  }
 }

@@ -103,7 +103,7 @@ final class FullDiskServiceTest {
   @Test
   void aSnapshotDoesWithoutSpareRoomIfThereIsNone() {
     List<Boolean> made = new ArrayList<>();
-    server.largestFileBytes = 1_100_000;
+    server.largestFileBytes = 1_150_000;
     for (int attempt = 0; attempt < 2; attempt++) {
       server.kernel.snapshots().files().make(1, 1_000_000, made::add);
       cluster.run(5);

@@ -203,6 +203,12 @@ final class StalledReplicaTest {
     assertTrue(small.traced("LOG_FULL") > 0);
     long mostBytes = budgetBytes + 3L * Configs.SMALL.walSegmentBytes();
     assertTrue(small.bytesOf(FileId.Kind.WAL) <= mostBytes);
+
+    cluster.isolate(leader); // the next one needs the stalled replica
+    MiniClient reader = new MiniClient(cluster, cluster.electAnother(1, leader), 2);
+    reader.get("key1");
+    assertEquals(VALUE, reader.text());
+    cluster.healAll();
     restartWith(cluster, small, CHUNKS);
     cluster.assertEqualReplicas(1);
     assertNobodyHalted(cluster);

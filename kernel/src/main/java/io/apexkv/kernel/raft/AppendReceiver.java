@@ -185,8 +185,11 @@ final class AppendReceiver {
     }
     // The first entry of a term is what reads wait for, and small: a full disk has room for it.
     boolean first = EntryCodec.kind(buffer, at) == EntryCodec.NOOP;
+    // Entries of older terms stand before it, so they may exceed the budget.
+    boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;
     boolean fits =
-        (first || room.takes(EntryCodec.bytes(buffer, at))) && log.appendEncoded(buffer, at);
+        (first || (isAllowed && room.takes(EntryCodec.bytes(buffer, at))))
+            && log.appendEncoded(buffer, at);
     took |= fits;
     return fits;
   }

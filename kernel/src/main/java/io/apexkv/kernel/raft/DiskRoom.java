@@ -31,6 +31,11 @@ public interface DiskRoom {
    */
   boolean takes(int entryBytes);
 
+  /** Whether the log has used up its budget, though the disk may have room. */
+  default boolean isOverBudget() {
+    return false;
+  }
+
   /** Whether a write of the log has been under way for so long that another node should lead. */
   boolean hangs();
 }

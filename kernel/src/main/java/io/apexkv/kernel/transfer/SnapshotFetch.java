@@ -211,13 +211,14 @@ final class SnapshotFetch {
 
   /**
    * To make or to sync a large file takes seconds. The source keeps its snapshot, and the log
-   * behind it, only while it is asked: so this asks for a piece that it does not use.
+   * behind it, only while it is asked: so this asks for the last block, which it does not use.
    */
   private void remind(long nowNanos, SnapshotHeader fetched) {
     if (nowNanos >= askAgainAtNanos) {
       askAgainAtNanos = nowNanos + electionTimeoutNanos;
       if (fetched.payloadBytes() > 0) {
-        send(fetched, 0, (int) Math.min(pieceBytes, fetched.payloadBytes()));
+        int blockBytes = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
+        send(fetched, (fetched.payloadBytes() - 1) / blockBytes * blockBytes, blockBytes);
       }
     }
   }

@@ -3,16 +3,13 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
-import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -53,7 +50,7 @@ final class SnapshotSource {
   private final Sectors sectors;
   private final SnapshotFiles files;
   private final Outbox outbox;
-  private final Halt halt;
+
   private final TransferOwner owner;
   private final Pace pace;
 
@@ -88,7 +85,6 @@ final class SnapshotSource {
       SnapshotFiles files,
       Outbox outbox,
       ByteBuffer buffer,
-      Halt halt,
       TransferOwner owner) {
     node = config.node();
     patienceNanos = config.timing().electionTimeoutNanos();
@@ -98,7 +94,7 @@ final class SnapshotSource {
     this.files = files;
     this.outbox = outbox;
     this.buffer = buffer;
-    this.halt = halt;
+
     this.owner = owner;
   }
 
@@ -113,14 +109,21 @@ final class SnapshotSource {
       PieceReceiver receiver =
           (read, bytes) ->
               !outbox.isUp(peer) || send(peer, group, sequence, offset) || nowNanos >= untilNanos;
-      waiting.add(Request.of(frame, body, receiver));
+      Request request = new Request(group, sequence, offset, Fetch.bytes(frame, body), receiver);
+      waiting.add(request);
+      if (leftBytes(request) > 0) {
+        owner.servesPeer(group, leftBytes(request) <= request.bytes());
+      }
     }
   }
 
   /** A client asks for a piece; the body is valid. Returns false if too many wait. */
   boolean onClientFetch(ByteBuffer frame, int body, PieceReceiver receiver) {
-    return waitingClients.size() < MOST_CLIENTS_WAITING
-        && waitingClients.add(Request.of(frame, body, receiver));
+    Request request = Request.of(frame, body, receiver);
+    if (leftBytes(request) > 0) {
+      owner.servesClient(request.group());
+    }
+    return waitingClients.size() < MOST_CLIENTS_WAITING && waitingClients.add(request);
   }
 
   /** Answers what was read, and reads for the next request. */
@@ -159,7 +162,7 @@ final class SnapshotSource {
     FileId file = files.newestFile(request.group());
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
-    owner.serves(request.group());
+
     pace.used(bytes);
     disk.read(
         file,
@@ -184,17 +187,8 @@ final class SnapshotSource {
     }
     if (isWhole) {
       foundBytes = bytes;
-    } else if (status == DiskStatus.OK) {
-      files.damaged(request.group(), fileOffset);
     } else {
-      halt.halt(
-          HaltReason.DISK_FAILURE,
-          "snapshot file "
-              + Long.toHexString(file.id())
-              + " can't be read at offset "
-              + fileOffset
-              + ". "
-              + Damage.ADVICE);
+      files.damaged(request.group(), fileOffset);
     }
   }
 

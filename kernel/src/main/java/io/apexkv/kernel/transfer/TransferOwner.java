@@ -8,8 +8,11 @@ public interface TransferOwner {
   /** Whether this node has a replica of a group. */
   boolean has(long group);
 
-  /** A piece of a group's newest snapshot is asked for, so that one should stay for a while. */
-  void serves(long group);
+  /** A client asks for a piece of a group's newest snapshot, so that should stay for a while. */
+  void servesClient(long group);
+
+  /** The same for a peer, which asks for the last piece or for an earlier one. */
+  void servesPeer(long group, boolean isLast);
 
   /** Whether a replica here needs the state after an entry. */
   boolean lacks(long group, long index, long term);

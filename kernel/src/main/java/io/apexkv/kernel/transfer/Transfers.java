@@ -50,11 +50,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     }
     int half = chunk.capacity() / 2;
     ByteBuffer read = chunk.slice(0, half);
-    source = new SnapshotSource(config, disk, new Pace(log), files, outbox, read, halt, owner);
+    source = new SnapshotSource(config, disk, Pace.ofTransfer(log), files, outbox, read, owner);
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
     ByteBuffer[] chunks = {chunk.slice(half, half)};
     SnapshotWriter writer = new SnapshotWriter(disk, sectors, chunks, halt);
-    fetch = new SnapshotFetch(config, files, writer, new Pace(log), outbox, traces, owner);
+    fetch = new SnapshotFetch(config, files, writer, Pace.ofTransfer(log), outbox, traces, owner);
   }
 
   @Override

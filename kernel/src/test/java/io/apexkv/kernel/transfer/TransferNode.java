@@ -221,7 +221,10 @@ final class TransferNode implements TransferOwner {
   }
 
   @Override
-  public void serves(long group) {}
+  public void servesClient(long group) {}
+
+  @Override
+  public void servesPeer(long group, boolean isLast) {}
 
   @Override
   public boolean lacks(long group, long index, long term) {

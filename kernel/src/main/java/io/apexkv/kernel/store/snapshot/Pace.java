@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.store.wal.LogGauge;
+import java.util.function.LongSupplier;
 
 /**
  * How much of the disk a snapshot gets while it is saved, sent or fetched. While the log is silent,
@@ -20,12 +21,23 @@ public final class Pace {
   private static final long MOST_EARNED_BYTES = 4 << 20;
 
   private final LogGauge log;
+  private final LongSupplier mostLogBytes;
   private long loggedBytes;
   private long earnedBytes;
 
-  /** A pace that has earned nothing yet. */
-  public Pace(LogGauge log) {
+  private Pace(LogGauge log, LongSupplier mostLogBytes) {
     this.log = log;
+    this.mostLogBytes = mostLogBytes;
+  }
+
+  /** A save must end before the log is full. */
+  static Pace ofSave(LogGauge log) {
+    return new Pace(log, log::budgetBytes);
+  }
+
+  /** A transfer must end before its snapshot is replaced. */
+  public static Pace ofTransfer(LogGauge log) {
+    return new Pace(log, log::mostKeptBytes);
   }
 
   /**
@@ -36,7 +48,7 @@ public final class Pace {
   public boolean allows(long leftBytes) {
     long bytes = Math.min(MOST_EARNED_BYTES, log.writtenBytes() - loggedBytes);
     loggedBytes = log.writtenBytes();
-    long roomBytes = Math.max(1, log.mostKeptBytes() - log.usedBytes());
+    long roomBytes = Math.max(1, mostLogBytes.getAsLong() - log.usedBytes());
     long moreParts = Math.min(MOST_PARTS, 2 * PARTS * leftBytes / roomBytes);
     earnedBytes = Math.min(MOST_EARNED_BYTES, earnedBytes + bytes + bytes * moreParts / PARTS);
     if (!log.isWriting()) {

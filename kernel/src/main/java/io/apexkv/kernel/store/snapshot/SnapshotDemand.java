@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * Which group is to be saved next: the one that needs the log furthest back, once that is too far.
  * So busy groups and idle ones follow one rule: an idle group is saved once, and then needs
- * nothing. Bytes of log count, never entries or time. A group whose snapshot is damaged comes
- * first.
+ * nothing. Bytes of log count, never entries or time. A group whose snapshot is damaged is saved
+ * when no other is due.
  */
 final class SnapshotDemand {
 
@@ -20,6 +20,11 @@ final class SnapshotDemand {
 
   /** Whoever fetches asks again sooner, or not at all. */
   private static final int KEPT_ELECTION_TIMEOUTS = 4;
+
+  /**
+   * A peer in the middle of a fetch gets so many times as long: it may have lost its connection.
+   */
+  private static final int MIDWAY_TIMES = 8;
 
   private final Wal wal;
   private final Limits limits;
@@ -50,7 +55,12 @@ final class SnapshotDemand {
 
   /** The newest snapshot of a group should stay the newest for a while. */
   void keep(long nowNanos, long group) {
-    keptUntilNanos.put(group, nowNanos + keptNanos);
+    keptUntilNanos.put(group, Math.max(keptUntilNanos.get(group), nowNanos + keptNanos));
+  }
+
+  /** The same for a peer, which asks for the last piece or for an earlier one. */
+  void keepForPeer(long nowNanos, long group, boolean isLast) {
+    keptUntilNanos.put(group, nowNanos + (isLast ? 1 : MIDWAY_TIMES) * keptNanos);
   }
 
   /** Whether somebody may still be fetching the newest snapshot of a group. */
@@ -78,6 +88,7 @@ final class SnapshotDemand {
     long furthest = 0;
     long furthestOfAll = 0; // a group that has applied nothing yet may do so at any moment
     GroupState next = null;
+    GroupState damaged = null;
 
     for (GroupState group : groups) {
       dataBytes += SnapshotSave.itemBytes(group);
@@ -88,7 +99,7 @@ final class SnapshotDemand {
       boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
       boolean isFree = !isKept && group.group() != reservedGroup;
       if (files.isDamaged(group.group()) && group.group() != reservedGroup) {
-        return group;
+        damaged = group;
       }
       if (isFree && neededBytes > furthest && group.appliedIndex() > savedIndex) {
         furthest = neededBytes;
@@ -101,6 +112,6 @@ final class SnapshotDemand {
       return next;
     }
     nextAtBytes = wal.writtenBytes() + mostBytes - furthestOfAll;
-    return null;
+    return damaged;
   }
 }

@@ -48,8 +48,7 @@ public final class SnapshotFiles {
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
 
-    /** Whether the disk had no room for the next file when it was last tried. */
-    boolean hadNoRoom;
+    SpareRoom spare = new SpareRoom();
 
     /** Whether a part of the newest snapshot did not verify. */
     boolean isDamaged;
@@ -259,8 +258,12 @@ public final class SnapshotFiles {
    */
   public void make(long group, long payloadBytes, Made then) {
     FileId file = next(group);
-    long bytes = nextFileBytes(pair(group), payloadBytes);
-    if (pair(group).bytes[place(file)] == ABSENT) {
+    Pair pair = pair(group);
+    if (pair.isNextUnused && pair.bytes[place(file)] < SnapshotWriter.fileBytes(payloadBytes)) {
+      pair.spare.outgrown();
+    }
+    long bytes = fileBytes(pair.spare, payloadBytes);
+    if (pair.bytes[place(file)] == ABSENT) {
       create(file, bytes, then);
       return;
     }
@@ -276,19 +279,13 @@ public final class SnapshotFiles {
         });
   }
 
-  private static long nextFileBytes(Pair pair, long payloadBytes) {
-    long neededBytes = Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes));
-    if (pair.hadNoRoom) {
-      return neededBytes;
-    }
-    // Data that outgrew the last file while it was made grows fast.
-    boolean growsFast = pair.isNextUnused && pair.bytes[pair.next()] < neededBytes;
-    return newFileBytes(growsFast ? 2 * payloadBytes : payloadBytes);
+  private static long fileBytes(SpareRoom spare, long payloadBytes) {
+    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(spare.with(payloadBytes)));
   }
 
   /** The usual size of a new file: it has room for a quarter more than this payload. */
   public static long newFileBytes(long payloadBytes) {
-    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes + payloadBytes / 4));
+    return fileBytes(new SpareRoom(), payloadBytes);
   }
 
   private void create(FileId file, long bytes, Made then) {
@@ -299,17 +296,25 @@ public final class SnapshotFiles {
           if (status == DiskStatus.OK || status == DiskStatus.NO_SPACE) {
             boolean exists = status == DiskStatus.OK;
             Pair pair = pair(group(file));
-            if (!exists && !pair.hadNoRoom) {
-              traces.add(Trace.SNAPSHOT_WITHOUT_ROOM, group(file), file.id(), bytes);
+            if (!exists) {
+              refused(file, bytes);
             }
             pair.bytes[place(file)] = exists ? bytes : UNKNOWN;
             pair.isNextUnused = exists;
-            pair.hadNoRoom = !exists;
+
             then.made(exists);
           } else {
             failed("creating", file, status);
           }
         });
+  }
+
+  private void refused(FileId file, long bytes) {
+    SpareRoom spare = pair(group(file)).spare;
+    if (!spare.wasRefused()) {
+      traces.add(Trace.SNAPSHOT_WITHOUT_ROOM, group(file), file.id(), bytes);
+    }
+    spare.refused();
   }
 
   /** The snapshot in the {@link #next} file is whole and durable. */
@@ -318,6 +323,7 @@ public final class SnapshotFiles {
     Check.that(sequence > pair.newestSequence, "a snapshot is newer than the last", sequence);
     pair.newestPlace = pair.next();
     pair.isNextUnused = false;
+    pair.spare = new SpareRoom();
     damagedGroups -= pair.isDamaged ? 1 : 0;
     pair.isDamaged = false;
     pair.newest = header;

@@ -85,7 +85,7 @@ public final class Snapshots {
     demand = new SnapshotDemand(config, wal);
     Limits limits = config.limits();
     longestItemBytes = Items.longestBytes(limits.maxValueBytes());
-    pace = new Pace(wal);
+    pace = Pace.ofSave(wal);
   }
 
   private static ByteBuffer take(Memory memory) {
@@ -241,9 +241,14 @@ public final class Snapshots {
     hasMore = true;
   }
 
-  /** A server or client fetches a group's newest snapshot: for a while none takes its place. */
+  /** A client fetches a group's newest snapshot: for a while none takes its place. */
   public void keep(long nowNanos, long group) {
     demand.keep(nowNanos, group);
+  }
+
+  /** The same for a peer, which asks for the last piece or for an earlier one. */
+  public void keepForPeer(long nowNanos, long group, boolean isLast) {
+    demand.keepForPeer(nowNanos, group, isLast);
   }
 
   // Loading.

@@ -59,9 +59,14 @@ final class LogFront {
     return segmentsBetween * segmentBytes + last.end() - LogIndex.offsetOf(position);
   }
 
+  /** See {@link LogGauge#budgetBytes}. */
+  long budgetBytes() {
+    return Math.min(limits.logBudgetBytes(), segments.mostBytes());
+  }
+
   /** See {@link LogGauge#mostKeptBytes}. */
   long mostKeptBytes() {
-    return Math.min(limits.logBudgetBytes(), segments.mostBytes()) / 4 * 3;
+    return budgetBytes() / 4 * 3;
   }
 
   /** The log has got a segment more, or a snapshot covers more of it; nothing is staged. */

@@ -12,10 +12,10 @@ public interface LogGauge {
   /** The same with all segments that there ever were: only grows. */
   long writtenBytes();
 
-  /**
-   * How long the log may become for the sake of a replica that catches up: three quarters of its
-   * budget, or of what the disk has room for. The rest is needed while the next snapshot is saved.
-   */
+  /** How long the log may become: its budget, or what the disk has room for. */
+  long budgetBytes();
+
+  /** How long it may become for a replica that catches up. The rest is for the next snapshot. */
   long mostKeptBytes();
 
   /** Whether a batch is on its way to the disk. */

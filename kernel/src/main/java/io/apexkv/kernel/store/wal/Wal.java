@@ -315,6 +315,11 @@ public final class Wal implements LogGauge {
   }
 
   @Override
+  public long budgetBytes() {
+    return front == null ? 0 : front.budgetBytes();
+  }
+
+  @Override
   public long mostKeptBytes() {
     return front == null ? 0 : front.mostKeptBytes();
   }

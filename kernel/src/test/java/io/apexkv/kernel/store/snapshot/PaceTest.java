@@ -10,7 +10,7 @@ final class PaceTest implements LogGauge {
   private static final int PIECE_BYTES = 256 << 10;
   private static final long GIB = 1L << 30;
 
-  private final Pace pace = new Pace(this);
+  private final Pace pace = Pace.ofTransfer(this);
   private long logBytes;
   private boolean isWriting = true;
 
@@ -55,6 +55,11 @@ final class PaceTest implements LogGauge {
   @Override
   public long writtenBytes() {
     return logBytes;
+  }
+
+  @Override
+  public long budgetBytes() {
+    return 8 * GIB;
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * The disk's own thread: takes operations from a bounded queue, performs them, and puts them into
+ * A thread of the disk: takes operations from a bounded queue, performs them, and puts them into
  * another for the event loop. Both queues have one producer and one consumer and room for every
  * operation there is, so neither is ever full.
  */
@@ -99,8 +99,9 @@ final class DiskThread {
   }
 
   /**
-   * Ends what was asked, then the thread. Of a disk that hangs longer than this waits, what is
-   * under way may still happen, at any time; what was asked after it never begins.
+   * Ends what was asked, then the thread, and closes its files. Of a disk that hangs longer than
+   * this waits, what is under way may still happen, at any time; what was asked after it never
+   * begins.
    *
    * @return whether the thread has ended; if not, what it uses has to be left to it
    */
@@ -113,7 +114,11 @@ final class DiskThread {
       Thread.currentThread().interrupt();
     }
     abandoned = true;
-    return !thread.isAlive();
+    if (thread.isAlive()) {
+      return false;
+    }
+    performer.close();
+    return true;
   }
 
   private void run() {

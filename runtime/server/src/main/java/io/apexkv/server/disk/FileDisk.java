@@ -9,14 +9,17 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 
 /**
- * The disk of a real node, its operations performed by {@link DiskThread}.
+ * The disk of a real node, its operations performed by two {@link DiskThread}s: one for snapshots,
+ * and one for the log and all else. So the log never waits for the sync or the deletion of a large
+ * file, and a snapshot does not get just one slice between two large batches.
  *
- * <p>Even a single small write goes to that thread. On two cores and a virtual disk, a durable
- * write of 4 KiB took 117 us with the thread (median; 151 us in the 99th percentile), and 108 us
- * (139 us) in the event loop itself. The 9 us are a good price: with the thread, a stalled device
- * does not delay heartbeats.
+ * <p>Even a single small write goes to a thread. On two cores and a virtual disk, a durable write
+ * of 4 KiB took 117 us with the thread (median; 151 us in the 99th percentile), and 108 us (139 us)
+ * in the event loop itself. The 9 us are a good price: with the thread, a stalled device does not
+ * delay heartbeats.
  */
 public final class FileDisk implements AsyncDisk {
 
@@ -24,13 +27,13 @@ public final class FileDisk implements AsyncDisk {
   private static final int OPERATIONS = 256;
 
   /** The most files that it has open at a time. */
-  public static final int DESCRIPTORS = DataFiles.DESCRIPTORS;
+  public static final int DESCRIPTORS = 2 * DataFiles.DESCRIPTORS;
 
   /** How long a stop waits for everything that was asked. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  private final Performer performer;
-  private final DiskThread thread;
+  private final DiskThread log;
+  private final DiskThread snapshots;
   private final Duration patience;
   private final ArrayDeque<DiskOperation> free = new ArrayDeque<>();
 
@@ -63,10 +66,14 @@ public final class FileDisk implements AsyncDisk {
       Runnable wakeLoop,
       Runnable makeRoom) {
     this(
-        new Performer(
-            directory,
-            new DataFiles(
-                directory, mode, new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom), counters)),
+        () ->
+            new Performer(
+                directory,
+                new DataFiles(
+                    directory,
+                    mode,
+                    new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom),
+                    counters)),
         threadName,
         PATIENCE,
         wakeLoop);
@@ -75,10 +82,12 @@ public final class FileDisk implements AsyncDisk {
   /**
    * @param patience how long {@link #close} waits
    */
-  FileDisk(Performer performer, String threadName, Duration patience, Runnable wakeLoop) {
-    this.performer = performer;
+  FileDisk(
+      Supplier<Performer> performers, String threadName, Duration patience, Runnable wakeLoop) {
+
     this.patience = patience;
-    this.thread = new DiskThread(threadName, OPERATIONS, performer, wakeLoop);
+    log = new DiskThread(threadName, OPERATIONS, performers.get(), wakeLoop);
+    snapshots = new DiskThread(threadName + "-snapshots", OPERATIONS, performers.get(), wakeLoop);
   }
 
   @Override
@@ -125,27 +134,28 @@ public final class FileDisk implements AsyncDisk {
 
   @Override
   public void begin() {
-    if (asked.isEmpty()) {
-      return;
-    }
-    boolean any = false;
     while (!asked.isEmpty() && atThread < OPERATIONS) {
-      thread.ask(asked.removeFirst());
-      atThread++;
-      any = true;
-    }
-    if (any) {
+      DiskOperation operation = asked.removeFirst();
+      boolean isSnapshot = operation.file != null && operation.file.kind() == FileId.Kind.SNAPSHOT;
+      DiskThread thread = isSnapshot ? snapshots : log;
+      thread.ask(operation);
       thread.wake();
+      atThread++;
     }
   }
 
   @Override
   public boolean hasCompletions() {
-    return thread.hasEnded();
+    return log.hasEnded() || snapshots.hasEnded();
   }
 
   @Override
   public void complete(Inputs kernel, long nowNanos) {
+    complete(log, kernel, nowNanos);
+    complete(snapshots, kernel, nowNanos);
+  }
+
+  private void complete(DiskThread thread, Inputs kernel, long nowNanos) {
     for (DiskOperation operation = thread.pollEnded();
         operation != null;
         operation = thread.pollEnded()) {
@@ -156,10 +166,9 @@ public final class FileDisk implements AsyncDisk {
 
   @Override
   public void close() {
-    hangs = !thread.close(patience);
-    if (!hangs) {
-      performer.close();
-    }
+    long beganNanos = System.nanoTime();
+    hangs = !log.close(patience);
+    hangs |= !snapshots.close(patience.minusNanos(System.nanoTime() - beganNanos));
   }
 
   @Override

@@ -118,7 +118,7 @@ class DiskThreadTest {
   }
 
   @Test
-  void aSegmentAndTheWritesBehindItDoNotWaitForTheLargeFileOfASnapshot() {
+  void aSmallFileAndTheWritesBehindItDoNotWaitForALargeFile() {
     ask(DiskOperation.Kind.CREATE, FILE, 1 << 30);
     ask(DiskOperation.Kind.CREATE, 2, 64 << 20);
     ask(DiskOperation.Kind.WRITE, 3, 4096);

@@ -3,6 +3,7 @@ package io.apexkv.server.disk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
@@ -10,6 +11,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -94,7 +96,7 @@ class HangingDiskTest {
   @Test
   void whatWaitedBehindAHangingOperationNeverBegins() throws InterruptedException {
     Device device = new Device(DiskOperation.Kind.WRITE);
-    AsyncDisk disk = new FileDisk(device, "disk", Duration.ZERO, bench::wake);
+    AsyncDisk disk = disk(device, Duration.ZERO);
     disk.write(1, SEGMENT, 0, block, 0, BLOCK, true);
     disk.write(2, SEGMENT, 0, block, 0, BLOCK, true);
     disk.begin();
@@ -104,15 +106,20 @@ class HangingDiskTest {
     assertFalse(device.closed, "the files are left to the thread that uses them");
     device.goOnToTheEnd();
     assertEquals(List.of(1L), device.began);
-    disk.close();
-    assertFalse(disk.mayStillWrite());
+    assertTimeoutPreemptively(
+        LONG,
+        () -> {
+          do {
+            disk.close(); // it does not wait for the idle thread of the snapshots either
+          } while (disk.mayStillWrite());
+        });
     assertTrue(device.closed);
   }
 
   @Test
   void aFileThatIsBeingMadeIsNotFilledAnyFurther() throws InterruptedException {
     Device device = new Device(DiskOperation.Kind.CREATE);
-    AsyncDisk disk = new FileDisk(device, "disk", Duration.ZERO, bench::wake);
+    AsyncDisk disk = disk(device, Duration.ZERO);
     disk.create(1, SEGMENT, 8 << 20);
     disk.begin();
     device.awaitHanging();
@@ -127,7 +134,7 @@ class HangingDiskTest {
   @Test
   void aWriteThatHangsIsTheLastAlsoWhileAFileIsBeingMade() throws InterruptedException {
     Device device = new Device(DiskOperation.Kind.WRITE);
-    AsyncDisk disk = new FileDisk(device, "disk", Duration.ZERO, bench::wake);
+    AsyncDisk disk = disk(device, Duration.ZERO);
     int length = Creation.SLICE_BYTES; // with so much written, three slices are due after it
     disk.create(1, SEGMENT, 8 << 20);
     disk.write(2, SEGMENT, 0, DirectMemory.allocate(length), 0, length, true);
@@ -142,7 +149,7 @@ class HangingDiskTest {
   @Test
   void aStopWaitsForAllThatWasAsked() throws InterruptedException {
     Device device = new Device(DiskOperation.Kind.WRITE);
-    AsyncDisk disk = new FileDisk(device, "disk", LONG, bench::wake);
+    AsyncDisk disk = disk(device, LONG);
     disk.write(1, SEGMENT, 0, block, 0, BLOCK, true);
     disk.write(2, SEGMENT, 0, block, 0, BLOCK, true);
     disk.begin();
@@ -151,5 +158,24 @@ class HangingDiskTest {
     assertFalse(disk.mayStillWrite());
     assertEquals(List.of(1L, 2L), device.began);
     assertTrue(device.closed);
+  }
+
+  @Test
+  void theLogDoesNotWaitForTheSyncOfASnapshot() throws Exception {
+    Device device = new Device(DiskOperation.Kind.SYNC);
+    try (AsyncDisk disk = new FileDisk(() -> device, "disk", LONG, bench::wake)) {
+      disk.sync(1, new FileId(FileId.Kind.SNAPSHOT, 256));
+      disk.begin();
+      device.awaitHanging();
+      disk.create(2, SEGMENT, BLOCK);
+      assertEquals(2, bench.await(disk).ticket());
+      device.letGo.countDown();
+    }
+  }
+
+  /** The device serves the log. Snapshots get one that they never use. */
+  private AsyncDisk disk(Device device, Duration patience) {
+    Iterator<Device> devices = List.of(device, new Device(DiskOperation.Kind.LIST)).iterator();
+    return new FileDisk(devices::next, "disk", patience, bench::wake);
   }
 }
