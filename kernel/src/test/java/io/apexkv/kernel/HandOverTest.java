@@ -177,4 +177,44 @@ final class HandOverTest {
         transfer(operator, target.node));
     assertEquals(0, leader.traced("HANDS_OVER"));
   }
+
+  /** Test write, own vote and the other votes take longer than an election timeout together. */
+  @Test
+  void aSlowCampaignFailsNoWrite() {
+    assertEquals("OK", transfer(operator, target.node));
+    MiniClient client = MiniClient.ordered(cluster, leader, 1);
+    client.put("k", "v");
+    for (int millis = 1; millis <= 900; millis++) {
+      for (MiniServer server : cluster.servers) {
+        server.diskHeld = millis % 90 != 0;
+      }
+      cluster.step();
+    }
+    assertEquals("OK", client.text());
+    assertEquals(0, leader.traced("HAND_OVER_FAILED"));
+  }
+
+  @Test
+  void aNodeThatStopsTriesEachFollowerOnce() {
+    loseTransfers();
+    leader.kernel.admin(cluster.now, AdminOrder.DRAIN);
+    cluster.await(() -> leader.traced("DRAINED") == 1, "the end");
+    assertEquals(2, leader.traced("HANDS_OVER"));
+  }
+
+  @Test
+  void aFollowerThatStillAppliesOldEntriesIsNoSuccessor() {
+    LateEngine.Factory engines = new LateEngine.Factory();
+    MiniCluster slow = new MiniCluster(3, 1, Configs.SMALL, engines);
+    MiniServer restarted = slow.follower(1);
+    MiniClient client = new MiniClient(slow, slow.elect(1), 1);
+    for (int i = 0; i < 200; i++) {
+      client.put("k", "v".repeat(2_000));
+      assertEquals("OK", client.text());
+    }
+    engines.delayNanos = 100 * MiniCluster.MILLI;
+    slow.restart(restarted);
+    slow.run(10 * TIMEOUT_MILLIS);
+    assertTrue(transfer(client, restarted.node).endsWith("cannot lead now"));
+  }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -212,5 +213,22 @@ final class StalledReplicaTest {
     restartWith(cluster, small, CHUNKS);
     cluster.assertEqualReplicas(1);
     assertNobodyHalted(cluster);
+  }
+
+  @Test
+  void noClientMovesAGroupToANodeThatIsShortOfMemory() {
+    MiniCluster cluster = cluster(1);
+    MiniServer leader = cluster.elect(1);
+    for (MiniServer server : cluster.servers) {
+      if (server != leader) {
+        restartWith(cluster, server, FEW_CHUNKS);
+      }
+    }
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    cluster.run(2_000);
+    fill(client);
+    client.send(ClientCommand.TRANSFER_LEADER, new MiniClient.Payload().u64(1).u64(0));
+    String answer = client.text();
+    assertTrue(answer.contains("is short of memory"), answer);
   }
 }

@@ -259,7 +259,7 @@ public final class Group {
   /** The node was told to stop: a leader hands over, and a follower takes over no more. */
   void onStopping(long nowNanos) {
     standing.reluctance().setStopping();
-    transfer.consider(nowNanos);
+    transfer.leave(nowNanos);
     heartbeats.oweLeaderAnAnswer();
     activity.happened();
   }

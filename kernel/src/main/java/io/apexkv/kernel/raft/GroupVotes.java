@@ -33,7 +33,7 @@ final class GroupVotes {
       long lastTerm,
       boolean takesOver) {
     if (takesOver) {
-      takeover.onPreVote(from, askedTerm, lastIndex, lastTerm);
+      takeover.onPreVote(nowNanos, from, askedTerm, lastIndex, lastTerm);
     } else {
       elections.onPreVote(nowNanos, from, askedTerm, lastIndex, lastTerm);
     }

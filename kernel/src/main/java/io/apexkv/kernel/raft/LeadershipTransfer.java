@@ -14,14 +14,14 @@ import io.apexkv.kernel.base.TimerQueue;
  *   <li>The leader sends TRANSFER, and the target campaigns ({@link Takeover}).
  * </ol>
  *
- * <p>The hand-over ends when the next leader is known. If a step takes an election timeout, it has
- * failed, and the leader goes on. Safety never depends on it: the target needs ordinary votes.
+ * <p>The hand-over ends when the next leader is known. If a step takes too long, it has failed, and
+ * the leader goes on. Safety never depends on it: the target needs ordinary votes.
  */
 public final class LeadershipTransfer {
 
   /**
    * Election timeouts after an election or a failure in which clients get no hand-over. So a client
-   * that asks without end holds up a group for a sixth of the time at worst.
+   * that asks without end holds up a group for a third of the time at worst.
    */
   private static final int CLIENT_REST_TIMEOUTS = 10;
 
@@ -45,9 +45,13 @@ public final class LeadershipTransfer {
 
   private boolean holdsRequests;
   private boolean isSent;
+  private boolean hasAgreed;
   private boolean stepsDownOnFailure;
   private long failsAtNanos;
   private long failedNanos = Long.MIN_VALUE;
+
+  /** Since when this leader must go. Each follower then gets one try without a rest. */
+  private long leavesSinceNanos = Long.MIN_VALUE;
 
   LeadershipTransfer(
       RaftNode node,
@@ -100,6 +104,9 @@ public final class LeadershipTransfer {
     if (!successors.isReady(nowNanos, wanted)) {
       return "BUSY: node " + node + " does not answer, or cannot lead now";
     }
+    if (wanted.memoryLevel != RoomLevel.ENOUGH) {
+      return "BUSY: node " + wanted.node() + " is short of memory, and would refuse values";
+    }
     if (!successors.isClose(wanted)) {
       return "BUSY: node " + node + " is too far behind";
     }
@@ -120,22 +127,32 @@ public final class LeadershipTransfer {
     }
     target = asked;
     asked = null;
-    if (target == null && nowNanos >= failedNanos + OWN_REST_TIMEOUTS * timeoutNanos) {
-      target = successors.best(nowNanos, standing.reluctance().betterBelow());
+    if (target == null) {
+      Replica best = successors.best(nowNanos, standing.reluctance().betterBelow());
+      boolean hasRested = nowNanos >= failedNanos + OWN_REST_TIMEOUTS * timeoutNanos;
+      target =
+          hasRested || (best != null && best.takeoverFailedNanos < leavesSinceNanos) ? best : null;
     }
     if (target != null) {
       listener.trace(Trace.HANDS_OVER, view.group(), view.term(), target.node());
       // With too few working disks in sight it will probably fail, so reads must not wait for it.
       holdsRequests = !standing.reluctance().diskHangs() || successors.areMajority(nowNanos);
       isSent = false;
+      hasAgreed = false;
       stepsDownOnFailure = false;
       failsAtNanos = nowNanos + timeoutNanos;
     }
   }
 
+  /** This replica cannot go on leading. */
+  void leave(long nowNanos) {
+    leavesSinceNanos = nowNanos;
+    consider(nowNanos);
+  }
+
   /** This leader can answer nobody. It hands over if it can, and steps down otherwise. */
   void giveUp(long nowNanos) {
-    consider(nowNanos);
+    leave(nowNanos);
     stepsDownOnFailure = true;
     if (target == null && replicas.others().length > 0) {
       standing.becomeFollower(nowNanos, null);
@@ -168,9 +185,22 @@ public final class LeadershipTransfer {
     return standing.reluctance().isStuck() && nowNanos >= failsAtNanos - timeoutNanos / 2;
   }
 
-  /** Whether this leader still wants a replica to campaign. */
-  boolean waitsFor(Replica candidate) {
-    return isSent && candidate == target;
+  /**
+   * Whether this leader still wants a replica to campaign. If so, it waits for the test write and
+   * the vote of that replica: a write that it accepted in between would make the campaign fail.
+   */
+  boolean agrees(long nowNanos, Replica candidate) {
+    boolean agrees = isSent && candidate == target;
+    if (agrees && !hasAgreed) {
+      hasAgreed = true;
+      failsAtNanos = nowNanos + 2 * timeoutNanos;
+    }
+    return agrees;
+  }
+
+  /** The campaign has begun, and the voters have to save their votes. */
+  void onCampaign(long nowNanos) {
+    failsAtNanos = nowNanos + timeoutNanos;
   }
 
   long nextDeadlineNanos() {
@@ -184,9 +214,10 @@ public final class LeadershipTransfer {
       failedNanos = nowNanos;
       to.takeoverFailedNanos = nowNanos;
       end();
-      if (stepsDownOnFailure && standing.isLeader()) {
+      if (stepsDownOnFailure && standing.isLeader() && standing.reluctance().isStalled()) {
         standing.becomeFollower(nowNanos, null);
       }
+      consider(nowNanos);
     }
   }
 

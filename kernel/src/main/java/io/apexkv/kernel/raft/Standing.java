@@ -24,6 +24,8 @@ final class Standing {
   private final long group;
   private final Replicas replicas;
   private final HardState hardState;
+  private final RaftLog log;
+  private final int windowBytes;
   private final long seed;
   private final long electionTimeoutNanos;
   private final RaftListener listener;
@@ -56,6 +58,8 @@ final class Standing {
     this.replicas = replicas;
     this.hardState = hardState;
     this.changes = changes;
+    this.log = log;
+    windowBytes = node.config().limits().appendWindowBytes();
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     listener = node.listener();
@@ -98,9 +102,11 @@ final class Standing {
     }
   }
 
-  /** Whether this replica could be elected now, and would stay to serve. */
+  /** Whether this replica could be elected now, and would serve at once. */
   boolean canTakeOver() {
-    return reluctance.canTakeOver() && !doubt.isInDoubt();
+    return reluctance.canTakeOver()
+        && !doubt.isInDoubt()
+        && log.unappliedBytes(log.commitIndex()) <= windowBytes;
   }
 
   /** The connection to a replica's server has closed. If it led, see {@link QuickFailover}. */

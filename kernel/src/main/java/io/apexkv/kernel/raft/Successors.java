@@ -51,8 +51,8 @@ final class Successors {
   }
 
   /**
-   * The ready follower with the longest log, or null. Among equal ones each group prefers another,
-   * so that leaders stay spread.
+   * The ready follower with the most room and then the longest log, or null. Among equal ones each
+   * group prefers another, so that leaders stay spread.
    *
    * @param diskBelow the {@link RoomLevel} of its disk must be below this
    */
@@ -75,8 +75,10 @@ final class Successors {
 
   /** After a failure the other followers get their turn: this one may not reach a majority. */
   private static boolean isBetter(Replica one, Replica other) {
-    return one.takeoverFailedNanos == other.takeoverFailedNanos
-        ? one.progress.matchIndex() > other.progress.matchIndex()
-        : one.takeoverFailedNanos < other.takeoverFailedNanos;
+    if (one.takeoverFailedNanos != other.takeoverFailedNanos) {
+      return one.takeoverFailedNanos < other.takeoverFailedNanos;
+    }
+    int shortage = one.diskLevel + one.memoryLevel - other.diskLevel - other.memoryLevel;
+    return shortage == 0 ? one.progress.matchIndex() > other.progress.matchIndex() : shortage < 0;
   }
 }

@@ -97,7 +97,7 @@ final class Takeover {
         && count.isMajority()
         && standing.canTakeOver()) {
       candidateTerm = wantedTerm;
-      oldLeaderAnswersUntilNanos = nowNanos + timeoutNanos;
+      oldLeaderAnswersUntilNanos = nowNanos + 2 * timeoutNanos;
       standing.becomeCandidate(nowNanos, log.lastIndex());
       count.begin();
     }
@@ -105,13 +105,14 @@ final class Takeover {
 
   // The voter's side.
 
-  void onPreVote(Replica candidate, long term, long lastIndex, long lastTerm) {
+  void onPreVote(long nowNanos, Replica candidate, long term, long lastIndex, long lastTerm) {
     boolean isNext = term == hardState.term() + 1;
     boolean wouldVote = LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex());
     if (isNext && standing.isLeader()) {
       boolean counts =
           wouldVote && !standing.reluctance().diskHangs() && !standing.doubt().isInDoubt();
-      VoteAnswers.owePreVote(candidate, Ballot.of(transfer.waitsFor(candidate), !counts), term);
+      VoteAnswers.owePreVote(
+          candidate, Ballot.of(transfer.agrees(nowNanos, candidate), !counts), term);
     } else if (isNext && wouldVote) {
       asker = candidate;
       askedTerm = term;
@@ -125,6 +126,7 @@ final class Takeover {
   void beforeVote(long nowNanos, long term) {
     if (term == hardState.term() + 1) {
       oldLeaderAnswersUntilNanos = nowNanos + timeoutNanos;
+      transfer.onCampaign(nowNanos);
       standing.enterTerm(nowNanos, term);
     }
   }

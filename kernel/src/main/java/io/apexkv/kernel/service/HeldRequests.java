@@ -42,7 +42,7 @@ final class HeldRequests {
   }
 
   void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
-    int copy = kept.add(frame, offset, length);
+    int copy = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(frame, offset, length);
     if (copy == KeptFrames.NONE) {
       context.answers.error(request, "BUSY: too many requests wait for a leader");
       return;

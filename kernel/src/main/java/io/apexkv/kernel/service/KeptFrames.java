@@ -78,6 +78,11 @@ final class KeptFrames {
     return frame;
   }
 
+  /** Whether only the blocks for refusals are left. */
+  boolean isNearlyFull() {
+    return used >= chunks.length * blocksOfChunk / 4 * 3;
+  }
+
   /** Bytes of a frame. */
   int length(int frame) {
     return lengths[frame];

@@ -5,7 +5,6 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -77,13 +76,15 @@ final class LeaderMoves {
       return;
     }
     AnswerFrame answer = node.ask(ClientCommand.TRANSFER_LEADER, move.group, target);
-    move.wasBegun |= answer.code() == ClientAnswer.OK;
-    if (move.wasBegun) {
+    if (answer.code() == ClientAnswer.OK) {
+      move.wasBegun = true;
       move.problem = "the hand-over began, but the successor was not elected";
-    } else {
-      ByteBuffer message = answer.payload().position(Integer.BYTES);
-      move.problem =
-          StandardCharsets.US_ASCII.decode(message).toString().replaceFirst("^[A-Z_]+: ", "");
+      return;
+    }
+    String refusal =
+        StandardCharsets.US_ASCII.decode(answer.payload().position(Integer.BYTES)).toString();
+    if (!move.wasBegun || !refusal.startsWith("BUSY")) {
+      move.problem = refusal.replaceFirst("^[A-Z_]+: ", "");
     }
   }
 

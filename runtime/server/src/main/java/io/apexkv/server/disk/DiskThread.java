@@ -38,8 +38,7 @@ final class DiskThread {
 
   /**
    * The files that are being made or deleted while other operations go on. The smallest new one
-   * comes first: the log must not wait for its next segment until gigabytes for a snapshot are
-   * written.
+   * comes first, so that it does not wait for gigabytes.
    */
   private final PriorityQueue<DiskOperation> sliced =
       new PriorityQueue<>(

@@ -157,7 +157,7 @@ final class Tracer implements WorldObserver {
 
   @Override
   public void halted(SimNode node, String message) {
-    event(node, "halts: " + message.substring(0, Math.max(0, message.indexOf(';'))));
+    event(node, "halts: " + firstClause(message));
     oracles.halted(node, message);
   }
 
@@ -166,5 +166,10 @@ final class Tracer implements WorldObserver {
     event(node, "is down");
     roles[node.id()] = "follower";
     oracles.died(node);
+  }
+
+  private static String firstClause(String message) {
+    String clauses = message.replace(". ", "; ") + ";";
+    return clauses.substring(0, clauses.indexOf(';'));
   }
 }
