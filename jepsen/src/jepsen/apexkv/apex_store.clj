@@ -21,13 +21,18 @@
         (catch UnknownOutcomeException e# [:unknown (ex-message e#)])
         (catch Exception e# [:unknown (str e#)])))
 
+(defn put-text
+  "Writes a text as it is, and returns the outcome."
+  [^ApexClient client ^String k ^String text]
+  (outcome (do (.put client k text) true)))
+
 (defrecord ApexStore [^ApexClient client]
   store/Store
   (get-value [_ k]
     ;; Decoded outside: a text that nobody wrote is an answer, not a call that went wrong.
     (store/decoded (outcome (.orElse (.get client ^String k) nil))))
   (put-value [_ k v]
-    (outcome (do (.put client ^String k ^String (store/encode v)) true)))
+    (put-text client k (store/encode v)))
   (cas-value [_ k old new]
     (outcome (.compareAndSet client ^String k ^String (store/encode old) ^String (store/encode new))))
 

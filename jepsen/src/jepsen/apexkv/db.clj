@@ -7,7 +7,8 @@
                     [db :as db]
                     [store :as store]
                     [util :as util]]
-            [jepsen.apexkv [apex-store :as apex-store]
+            [jepsen.apexkv [absence :as absence]
+                           [apex-store :as apex-store]
                            [client :as client]
                            [hosts :as hosts]
                            [options :as options]
@@ -76,7 +77,8 @@
   [test node]
   (apex-store/describe (str (client/address test node) ":" hosts/port) 700))
 
-(defrecord ApexDb []
+;; `absent` is the state of jepsen.apexkv.absence.
+(defrecord ApexDb [absent]
   db/DB
   (setup! [_ test node]
     (note-time! test node hosts/begin-file)
@@ -99,7 +101,7 @@
           (c/exec :find hosts/directory :-mindepth 1 :-delete)))
 
   db/Kill
-  (start! [_ test node] (start-node! test node))
+  (start! [_ test node] (if (absence/away? absent node) [:away] (start-node! test node)))
   (kill! [_ _ _] (script! scripts/kill))
 
   db/Pause

@@ -10,15 +10,18 @@
 
 (defn log-facts
   "Of the lines of one node's log: how often it started and stopped by itself, its last boot counter, the terms in which it led, its errors,
-  and the wall-clock times that it wrote, in ms."
+  the wall-clock times that it wrote, in ms, and the lives in which it fetched a snapshot. Its first start begins life 1."
   [lines]
   (let [json   (filter #(str/starts-with? % "{") lines)
-        with   (fn [message] (filter #(str/includes? % (str "\"message\":\"" message "\"")) json))
+        says?  (fn [message line] (str/includes? line (str "\"message\":\"" message "\"")))
+        with   (fn [message] (filter (partial says? message) json))
+        lives  (reductions (fn [life line] (cond-> life (says? "node starts" line) inc)) 0 json)
         number (fn [field line] (some-> (re-find (re-pattern (str "\"" field "\":(\\d+)")) line) second parse-long))]
     {:starts       (count (with "node starts"))
      :stops        (count (with "node stopped"))
      :boot-counter (some->> (last (with "RECOVERED")) (number "bootCounter"))
      :led-terms    (vec (distinct (keep (partial number "term") (with "LEADER"))))
+     :fetched-in   (set (for [[life line] (map vector lives json) :when (says? "SNAPSHOT_FETCHED" line)] life))
      :errors       (filterv #(str/includes? % "\"level\":\"ERROR\"") json)
      :wall-ms      (into [] (keep #(some-> (re-find #"\"@timestamp\":\"([^\"]+)\"" %) second Instant/parse .toEpochMilli)) json)}))
 
@@ -51,11 +54,16 @@
 (defn- answered [ops f word]
   (filter (fn [[_ answer]] (and (vector? answer) (= word (first answer)))) (results ops f)))
 
+(defn- as-kills
+  "The operations, with each absence as a kill and a start."
+  [ops]
+  (map (fn [op] (update op :f #(get {:leave :kill, :return :start} % %))) ops))
+
 (defn starts-by-node
   "How often each node was started: once before the test, and by the nemesis."
   [ops nodes]
   (merge-with + (zipmap nodes (repeat 1))
-              (frequencies (map first (answered ops :start :started)))))
+              (frequencies (map first (answered (as-kills ops) :start :started)))))
 
 (defn own-deaths
   "Nodes, one for each time, that were found dead without having been killed."
@@ -69,8 +77,22 @@
                  [:start :started] (update (if (down node) found died) :down disj node)
                  found)))
            {:down #{}, :dead []}
-           (for [op ops :when (and (#{:kill :start} (:f op)) (map? (:value op))), entry (:value op)]
+           (for [op (as-kills ops) :when (and (#{:kill :start} (:f op)) (map? (:value op))), entry (:value op)]
              [(:f op) entry]))))
+
+(defn- returns
+  "[node life] for each return of a node whose log was gone."
+  [ops]
+  (for [[i op] (map-indexed vector ops) :when (:log-gone? op)
+        [node] (answered [op] :return :started)]
+    [node (get (starts-by-node (take (inc i) ops) [node]) node)]))
+
+(defn- fetches
+  "For each return, the first fetch of that node after it, as a set of [node life]. That is in a later life if a kill came first."
+  [returns facts]
+  (set (for [[node life] returns
+             fetched     (take 1 (sort (filter #(<= life %) (:fetched-in (facts node)))))]
+         [node fetched])))
 
 (defn- wrong-rates [ops]
   (filter (fn [[_ {:keys [measured rate]}]]
@@ -101,6 +123,9 @@
    :clock      {:clocks-set      (count (results ops :skew-clock))
                 :rates-measured  (count (wrong-rates ops))
                 :false-log-times (reduce + (map #(false-times (:wall-ms %) (:between %)) (vals facts)))}
+   :absence    (let [returns (returns ops)]
+                 {:returns           (count returns)
+                  :snapshots-fetched (count (fetches returns facts))})
    :host-clock {:clocks-stepped (count (stepped ops))}})
 
 (def ^:private proof
@@ -109,6 +134,7 @@
    :pause      [:processes-paused]
    :partition  [:dropped-packets]
    :clock      [:rates-measured :false-log-times]
+   :absence    [:snapshots-fetched]
    :host-clock [:clocks-stepped]})
 
 (defn idle

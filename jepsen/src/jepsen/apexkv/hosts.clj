@@ -49,11 +49,15 @@
   [address addresses]
   (str/join "," (map #(str % ":" port) (cons address (remove #{address} addresses)))))
 
+(def segment-mib    "The size of one file of a node's log." 3)
+(def log-budget-mib "The size at which a node's log is full." 12)
+
 (defn node-arguments
-  "Arguments of `apex node`. Logs are small, so that a node that was down needs a snapshot of another one."
+  "Arguments of `apex node`. Logs are small, so that jepsen.apexkv.absence can overwrite them in seconds."
   [{:keys [id addresses election-timeout]}]
   ["node" "--id" id "--port" port "--bind" "0.0.0.0" "--data-dir" data "--peers" (peers addresses)
-   "--memory" "256m" "--segment-bytes" "3m" "--log-budget" "12m" "--tail-bytes" "16m" "--election-timeout" election-timeout])
+   "--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")
+   "--tail-bytes" "16m" "--election-timeout" election-timeout])
 
 (defn node-environment
   "Environment of a node's process. The library that skews clocks is loaded always; it does nothing until it is told to."

@@ -1,12 +1,15 @@
 (ns jepsen.apexkv.nemesis
-  "Faults: partitions of several shapes, kills, pauses, clocks; each alone or all together. Every operation's completion says what really
-  happened on each node, for jepsen.apexkv.evidence."
+  "Faults: partitions of several shapes, kills, pauses, clocks, absences; each alone or all together. Every operation's completion says
+  what really happened on each node, for jepsen.apexkv.evidence."
   (:require [jepsen [control :as c]
                     [generator :as gen]
                     [nemesis :as nemesis]
                     [net :as net]
                     [util :as util]]
-            [jepsen.apexkv [clocks :as clocks]
+            [jepsen.apexkv [absence :as absence]
+                           [apex-store :as apex-store]
+                           [client :as client]
+                           [clocks :as clocks]
                            [db :as apex-db]
                            [grudges :as grudges]
                            [hosts :as hosts]
@@ -88,6 +91,35 @@
      :final-generator (gen/once reset)
      :perf            #{{:name "clock", :start #{:skew-clock}, :stop #{:reset-clock}, :color "#A0E9E3"}}}))
 
+;; A node that returns after its log is gone
+
+(defrecord Absences [db writer]
+  nemesis/Reflection
+  (fs [_] #{:leave :return})
+
+  nemesis/Nemesis
+  (setup! [this test]
+    (let [addresses (map (partial client/address test) (:nodes test))]
+      (assoc this :writer (apex-store/open (hosts/seeds (first addresses) addresses) test))))
+  (invoke! [_ test op]
+    (let [on-node (fn [f node] (get (c/on-nodes test [node] (partial f db)) node))
+          cluster {:kill! (partial on-node db/kill!), :start! (partial on-node db/start!), :put! (partial apex-store/put-text writer)}]
+      (case (:f op)
+        :leave  (absence/leave! (:absent db) cluster op)
+        :return (absence/return! (:absent db) cluster op))))
+  (teardown! [_ _]
+    (absence/end! (:absent db))
+    (when writer (.close ^java.lang.AutoCloseable writer))))
+
+(defn- absence-package [{:keys [db nemesis-interval]}]
+  (let [return {:type :info, :f :return, :value nil}]
+    {:nemesis         (->Absences db nil)
+     :generator       (flip-flop nemesis-interval
+                                 (fn [test _] {:type :info, :f :leave, :value (rand-nth (:nodes test))})
+                                 return)
+     :final-generator (assoc return :within-ms 60000)
+     :perf            #{{:name "absence", :start #{:leave}, :stop #{:return}, :color "#B5E9A0"}}}))
+
 ;; Processes, and the clocks of whole machines: Jepsen's own
 
 (defn- process-packages [{:keys [db nemesis-interval nemesis-faults]}]
@@ -113,4 +145,6 @@
     (concat (when (:partition nemesis-faults) [(partition-package opts)])
             (one-db-nemesis (process-packages opts))
             (when (:clock nemesis-faults) [(clock-package opts)])
-            (when (:host-clock nemesis-faults) [(host-clock-package opts)]))))
+            (when (:host-clock nemesis-faults) [(host-clock-package opts)])
+            ;; Last, because its final operation waits for writes: the other faults must have ended.
+            (when (:absence nemesis-faults) [(absence-package opts)]))))

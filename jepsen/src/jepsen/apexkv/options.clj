@@ -13,11 +13,11 @@
 
 (def faults
   "Kinds of faults, for --nemesis."
-  #{:partition :kill :pause :clock :host-clock})
+  #{:partition :kill :pause :clock :absence :host-clock})
 
 (def all-faults
   "What --nemesis all stands for. Not :host-clock, which steps the clock of whole machines."
-  #{:partition :kill :pause :clock})
+  #{:partition :kill :pause :clock :absence})
 
 (def partitions
   "Shapes of partitions, for --partitions."
@@ -54,7 +54,7 @@
     :validate [#(re-find #"\.(tar\.gz|tgz|tar|zip)$" %) "Must end in .tar.gz, .tgz, .tar or .zip"]]
    [nil "--local" "Nodes are the hosts that local/up made on this machine, not hosts reached by ssh."
     :default false]
-   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock; all of these, or none; host-clock."
+   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock, absence; all of these, or none; host-clock."
     :default all-faults :default-desc "all"
     :parse-fn parse-faults
     :validate [(known faults) (str "Must be all, none or some of " (names faults))]]

@@ -24,7 +24,7 @@
 (def ^:private faults #{:kill :pause :partition})
 
 (deftest a-log-tells-of-lives-and-leaders
-  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :errors []} (dissoc (facts "n1") :wall-ms)))
+  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :fetched-in #{}, :errors []} (dissoc (facts "n1") :wall-ms)))
   (is (= 1 (count (:errors (evidence/log-facts ["{\"@timestamp\":\"2026-11-20T12:00:00Z\",\"level\":\"ERROR\"}"])))))
   (is (= 0 (:starts (evidence/log-facts [])))))
 
@@ -62,6 +62,36 @@
   (is (empty? (evidence/own-deaths ops)))
   (is (= ["n2"] (evidence/own-deaths (assoc ops 2 {:f :start, :value {"n1" [:started 18], "n2" [:started 19]}}))))
   (is (= ["n1"] (evidence/own-deaths [{:f :kill, :value {"n1" [:none]}} {:f :start, :value {"n1" [:started 18]}}]))))
+
+(def ^:private leave {:f :leave, :value {"n1" [:killed 17]}})
+
+(def ^:private return {:f :return, :value {"n1" [:started 18]}, :log-gone? true})
+
+(defn- lives
+  "The facts of a node with one life for each argument, which says whether it fetched a snapshot in that life."
+  [& fetched]
+  (evidence/log-facts (mapcat (fn [boot fetched?]
+                                (cond-> [(line 0 "node starts" "") (line 1 "RECOVERED" (str ",\"bootCounter\":" boot))]
+                                  fetched? (conj (line 2 "SNAPSHOT_FETCHED" ",\"group\":1,\"index\":200,\"peer\":3"))))
+                              (iterate inc 1)
+                              fetched)))
+
+(deftest an-absence-counts-if-that-node-fetched-a-snapshot-after-it
+  (let [verdict (fn [ops n1] (evidence/verdict #{:absence} ops {"n1" n1, "n2" (lives true)}))]
+    (is (true? (:valid? (verdict [leave return] (lives false true)))))
+    (is (= #{:absence} (:idle (verdict [leave return] (lives false false)))) "only another node fetched")
+    (is (= #{:absence} (:idle (verdict [leave return] (lives true false)))) "it fetched before it left")
+    (is (= #{:absence} (:idle (verdict [leave (assoc return :log-gone? false)] (lives false true)))) "too little was written")
+    (is (= {:returns 2, :snapshots-fetched 1} (:absence (:effects (verdict [leave return leave return] (lives false false true))))))))
+
+(deftest absences-and-kills-may-overlap
+  (let [n1      (fn [f & answer] {:f f, :value {"n1" (vec answer)}})
+        verdict (fn [ops facts] (evidence/verdict #{:absence :kill} ops {"n1" facts}))]
+    (is (true? (:valid? (verdict [(n1 :kill :killed 17) (n1 :leave :none) (n1 :start :away) (n1 :return :away) (n1 :leave :away) return]
+                                 (lives false true)))))
+    (is (true? (:valid? (verdict [leave (n1 :kill :none) return (n1 :kill :killed 18) (n1 :start :started 19)] (lives false false true)))))
+    (is (= #{:kill} (:idle (verdict [leave return] (lives false true)))) "an absence does not prove that kills work")
+    (is (= ["n1"] (evidence/own-deaths [(n1 :leave :none) return])))))
 
 (deftest errors-in-a-log-do-not-pass
   (let [broken (update-in facts ["n2" :errors] conj "{\"level\":\"ERROR\"}")]

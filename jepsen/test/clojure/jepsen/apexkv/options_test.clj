@@ -11,14 +11,14 @@
   (let [{:keys [options errors]} (parse)]
     (is (empty? errors))
     (is (= "register" (:workload options)))
-    (is (= #{:partition :kill :pause :clock} (:nemesis options)))
+    (is (= #{:partition :kill :pause :clock :absence} (:nemesis options)))
     (is (= options/partitions (:partitions options)))
     (is (= "4n" (:concurrency options)))))
 
 (deftest faults-are-named-one-by-one-or-all-or-none
   (is (= #{:kill :clock} (:nemesis (:options (parse "--nemesis" "kill,clock")))))
   (is (= #{} (:nemesis (:options (parse "--nemesis" "none")))))
-  (is (= #{:partition :kill :pause :clock :host-clock} (:nemesis (:options (parse "--nemesis" "all,host-clock"))))))
+  (is (= #{:partition :kill :pause :clock :absence :host-clock} (:nemesis (:options (parse "--nemesis" "all,host-clock"))))))
 
 (deftest whoever-asks-for-what-is-not-there-is-told-what-there-is
   (doseq [[expected & arguments] [["partition" "--nemesis" "earthquake"]

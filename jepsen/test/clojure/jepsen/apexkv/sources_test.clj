@@ -55,8 +55,13 @@
   (stand-ins/make! (used))
   (is (= (set (keys options/workloads)) (set (keys @(requiring-resolve 'jepsen.apexkv.cli/workloads))))))
 
+(deftest the-end-of-a-kill-does-not-start-an-absent-node
+  (stand-ins/make! (used))
+  (let [db ((requiring-resolve 'jepsen.apexkv.db/->ApexDb) (atom {:node "n2"}))]
+    (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n2")))))
+
 (deftest pure-namespaces-need-nothing-that-is-not-there
-  (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks]
+  (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks absence]
           :let [file (io/file "src/jepsen/apexkv" (str library ".clj"))]
           [needed] (required (first (forms file)))]
     (is (or (ours? needed) (str/starts-with? (name needed) "clojure.")) (str library " needs " needed))))
