@@ -21,9 +21,13 @@ final class Standing {
     void changed(Role from, Role to, @Nullable Replica leader);
   }
 
+  /** With more committed entries to apply, as after a restart, a new leader answers too late. */
+  static final int MOST_UNAPPLIED = 16_384;
+
   private final long group;
   private final Replicas replicas;
   private final HardState hardState;
+  private final RaftLog log;
   private final long seed;
   private final long electionTimeoutNanos;
   private final RaftListener listener;
@@ -55,6 +59,7 @@ final class Standing {
     this.group = group;
     this.replicas = replicas;
     this.hardState = hardState;
+    this.log = log;
     this.changes = changes;
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
@@ -98,9 +103,11 @@ final class Standing {
     }
   }
 
-  /** Whether this replica could be elected now, and would stay to serve. */
+  /** Whether this replica could be elected now, and would serve at once. */
   boolean canTakeOver() {
-    return reluctance.canTakeOver() && !doubt.isInDoubt();
+    return reluctance.canTakeOver()
+        && !doubt.isInDoubt()
+        && log.commitIndex() - log.appliedIndex() <= MOST_UNAPPLIED;
   }
 
   /** The connection to a replica's server has closed. If it led, see {@link QuickFailover}. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** A replica that would serve clients badly leaves leading to others, if one of them can. */
@@ -104,6 +105,17 @@ class ReluctanceTest {
       node.elapse(TIMEOUT / 8);
       assertEquals(isInDoubt ? Role.FOLLOWER : Role.PRE_CANDIDATE, role(node));
     }
+  }
+
+  @Test
+  void aReplicaTakesOverOnlyWhenItHasAppliedMostOfItsLog() {
+    long[] terms = new long[Standing.MOST_UNAPPLIED + 1];
+    Arrays.fill(terms, 1);
+    TestNode node = withLog(3, terms);
+    Scenario.appendCommitting(node, SECOND, 1, terms.length, 1, terms.length, 0);
+    assertFalse(node.group(1).heartbeats().canTakeOver());
+    node.group(1).applied(1);
+    assertTrue(node.group(1).heartbeats().canTakeOver());
   }
 
   @Test
