@@ -78,7 +78,10 @@ if (raft.leadershipTransfer().isUnderWay()) {
 """)),
               Set.of(FaultFamily.CRASH, FaultFamily.DISK, FaultFamily.MEMORY),
               Checker.LINEARIZABLE)
-          .alsoIn("hand-over-cuts-off-a-write");
+          .alsoIn("hand-over-cuts-off-a-write")
+          .rareSince(
+              "A leader finishes its writes before it hands over. Only a second fault cuts one off,"
+                  + " and a client must then read that very value.");
 
   static final List<Mutant> ALL =
       List.of(SESSIONS_DROPPED, FAILED_AFTER_APPEND, FAILED_BY_HAND_OVER);

@@ -210,8 +210,14 @@ final class PlantedBugs {
   static final List<Edit> LOG_HAS_NO_BUDGET =
       edit("service.ServiceContext", "full = usedBytes >= budgetBytes;", "full = false;");
 
+  /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =
-      edit("service.Service", " && admission.isIdle() && forwardAnswers.isIdle();", ";");
+      List.of(
+          new Edit(
+              KERNEL + "service.Service",
+              " && admission.isIdle() && forwardAnswers.isIdle();",
+              ";"),
+          new Edit(KERNEL + "Kernel", " && !groups.isAnyHandingOver()", ""));
 
   // The disk.
 
