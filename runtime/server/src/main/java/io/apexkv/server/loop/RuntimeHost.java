@@ -1,11 +1,14 @@
 package io.apexkv.server.loop;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DiskHost;
+import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.ServerTransport;
 import java.nio.ByteBuffer;
 
@@ -21,14 +24,16 @@ public final class RuntimeHost extends DiskHost {
 
   private final ServerTransport transport;
   private final Traces traces;
+  private final NodeMeters meters;
   private Ending.@Nullable Halted halted;
   private boolean drained;
 
   /** The host of one kernel. */
-  public RuntimeHost(ServerTransport transport, AsyncDisk disk, Traces traces) {
+  public RuntimeHost(ServerTransport transport, AsyncDisk disk, Traces traces, NodeMeters meters) {
     super(disk);
     this.transport = transport;
     this.traces = traces;
+    this.meters = meters;
   }
 
   /** What the kernel halted with, or null. */
@@ -49,6 +54,7 @@ public final class RuntimeHost extends DiskHost {
 
   @Override
   public void reply(long connection, ByteBuffer frame, int offset, int length) {
+    meters.answered(connection, frame, offset, length);
     transport.reply(connection, frame, offset, length);
   }
 
@@ -68,10 +74,37 @@ public final class RuntimeHost extends DiskHost {
   }
 
   @Override
+  public void diskWrite(
+      long ticket,
+      FileId file,
+      long fileOffset,
+      ByteBuffer buffer,
+      int offset,
+      int length,
+      boolean durable) {
+    meters.diskBegan(ticket, file, DiskTimes.Access.WRITE);
+    super.diskWrite(ticket, file, fileOffset, buffer, offset, length, durable);
+  }
+
+  @Override
+  public void diskRead(
+      long ticket, FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
+    meters.diskBegan(ticket, file, DiskTimes.Access.READ);
+    super.diskRead(ticket, file, fileOffset, buffer, offset, length);
+  }
+
+  @Override
+  public void diskSync(long ticket, FileId file) {
+    meters.diskBegan(ticket, file, DiskTimes.Access.SYNC);
+    super.diskSync(ticket, file);
+  }
+
+  @Override
   public void trace(Trace event, long group, long first, long second) {
     if (event == Trace.DRAINED) {
       drained = true;
     }
+    meters.traced(event);
     traces.trace(event, group, first, second);
   }
 

@@ -37,6 +37,11 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
     return new ClientLimit(Long.MAX_VALUE, 0, heapBytes);
   }
 
+  /** The same, if another part of the process will open so many files. */
+  ClientLimit leaving(int files) {
+    return new ClientLimit(mostFiles, openFiles + files, heapBytes);
+  }
+
   /**
    * Bounds with as many clients as fit, and at most as many as before.
    *

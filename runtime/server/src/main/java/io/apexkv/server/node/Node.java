@@ -24,6 +24,8 @@ import io.apexkv.server.loop.Clock;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.loop.EventLoop;
 import io.apexkv.server.loop.RuntimeHost;
+import io.apexkv.server.meter.MeteredInputs;
+import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.net.ServerTransport;
 import io.apexkv.server.protocol.Protocols;
@@ -57,6 +59,7 @@ public final class Node {
   private final NetBounds bounds;
   private final DataDirectory directory;
   private final DiskCounters counters;
+  private final NodeMeters meters;
   private final AsyncDisk disk;
   private final EventLoop loop;
   private final @Nullable RecordingFile recordingFile;
@@ -67,6 +70,7 @@ public final class Node {
       NetBounds bounds,
       DataDirectory directory,
       DiskCounters counters,
+      NodeMeters meters,
       AsyncDisk disk,
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
@@ -75,6 +79,7 @@ public final class Node {
     this.bounds = bounds;
     this.directory = directory;
     this.counters = counters;
+    this.meters = meters;
     this.disk = disk;
     this.loop = loop;
     this.recordingFile = recordingFile;
@@ -87,7 +92,16 @@ public final class Node {
    * @throws StartRefused if something about directory, port or settings has to be changed first
    */
   public static Node open(NodeSettings settings) throws StartRefused {
-    return open(settings, UnaryOperator.identity(), Protocols.of(settings.node()));
+    return open(settings, 0);
+  }
+
+  /**
+   * The same in a process that does more than run the node.
+   *
+   * @param otherFiles file descriptors that the node's clients must leave free
+   */
+  public static Node open(NodeSettings settings, int otherFiles) throws StartRefused {
+    return open(settings, UnaryOperator.identity(), Protocols.of(settings.node()), otherFiles);
   }
 
   /**
@@ -95,12 +109,13 @@ public final class Node {
    *
    * @param between given the disk, answers what the kernel uses in its place
    */
-  static Node open(NodeSettings settings, UnaryOperator<AsyncDisk> between, Protocols protocols)
+  static Node open(
+      NodeSettings settings, UnaryOperator<AsyncDisk> between, Protocols protocols, int otherFiles)
       throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
     try {
-      return open(settings, directory, between, protocols);
+      return open(settings, directory, between, protocols, otherFiles);
     } catch (StartRefused | RuntimeException refused) {
       closeQuietly(directory);
       throw refused;
@@ -111,12 +126,13 @@ public final class Node {
       NodeSettings settings,
       DataDirectory directory,
       UnaryOperator<AsyncDisk> between,
-      Protocols protocols)
+      Protocols protocols,
+      int otherFiles)
       throws StartRefused {
     Config config = config(settings, directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
-      return assemble(settings, directory, config, listener, between, protocols);
+      return assemble(settings, directory, config, listener, between, protocols, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;
@@ -134,13 +150,16 @@ public final class Node {
       Config config,
       ServerSocketChannel listener,
       UnaryOperator<AsyncDisk> between,
-      Protocols protocols)
+      Protocols protocols,
+      int otherFiles)
       throws IOException, StartRefused {
     Path record = settings.record();
     RecordingFile file = record == null ? null : RecordingFile.create(record);
     Clock clock = Clock.SYSTEM;
     NetBounds bounds =
-        ClientLimit.ofProcess().applyTo(settings.bounds(), config.members().size() - 1);
+        ClientLimit.ofProcess()
+            .leaving(otherFiles)
+            .applyTo(settings.bounds(), config.members().size() - 1);
     ServerTransport transport =
         new ServerTransport(
             listener,
@@ -162,7 +181,8 @@ public final class Node {
                 threadName,
                 transport::wake,
                 transport::makeRoom));
-    RuntimeHost host = new RuntimeHost(transport, disk, new TraceLog());
+    NodeMeters meters = new NodeMeters(clock::nowNanos);
+    RuntimeHost host = new RuntimeHost(transport, disk, new TraceLog(), meters);
     long seed = new SecureRandom().nextLong();
     Recorder recorder = null;
     Inputs kernel;
@@ -175,8 +195,9 @@ public final class Node {
       kernel = new InputEncoder(recorded, effects, recorder);
     }
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
-    EventLoop loop = new EventLoop(kernel, host, transport, disk, clock, drainNanos);
-    return new Node(settings, bounds, directory, counters, disk, loop, file, recorder);
+    Inputs metered = new MeteredInputs(kernel, meters, config.memory(), settings.memoryBytes());
+    EventLoop loop = new EventLoop(metered, host, transport, disk, clock, drainNanos);
+    return new Node(settings, bounds, directory, counters, meters, disk, loop, file, recorder);
   }
 
   private static Layout layout(Config config) {
@@ -294,7 +315,7 @@ public final class Node {
     LOG.info(
         "at most {} clients at a time; this process may open {} files ('ulimit -n')",
         bounds.connections(),
-        ClientLimit.ofProcess().mostFiles());
+        mostFiles());
     if (recordingFile != null) {
       LOG.atInfo().addKeyValue("file", recordingFile.path().toString()).log("recording");
     }
@@ -308,6 +329,21 @@ public final class Node {
   /** Asks for a clean stop; from any thread. */
   public void stop() {
     loop.stop();
+  }
+
+  /** The cluster that the data directory belongs to. */
+  public ClusterId cluster() {
+    return directory.superblock().cluster();
+  }
+
+  /** What this node has counted; for any thread. */
+  public NodeMeters meters() {
+    return meters;
+  }
+
+  /** How many files this process may open. */
+  public static long mostFiles() {
+    return ClientLimit.ofProcess().mostFiles();
   }
 
   /** Counts what made this node's bytes durable. */

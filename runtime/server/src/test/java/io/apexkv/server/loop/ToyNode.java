@@ -6,6 +6,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.disk.AsyncDisk;
+import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.net.ServerTransport;
 import io.apexkv.server.protocol.Protocols;
@@ -60,7 +61,9 @@ final class ToyNode implements AutoCloseable {
         new ServerTransport(
             listener, bounds, Protocols.of(node), CLUSTER, node, members, layout, clock.nowNanos());
     AsyncDisk disk = new NoDisk();
-    RuntimeHost host = new RuntimeHost(transport, disk, (event, group, first, second) -> {});
+    RuntimeHost host =
+        new RuntimeHost(
+            transport, disk, (event, group, first, second) -> {}, new NodeMeters(System::nanoTime));
     kernel.on(host);
     loop = new EventLoop(kernel, host, transport, disk, clock, TimeUnit.SECONDS.toNanos(1));
     Thread thread = new Thread(() -> ending.complete(loop.run()), "node-" + node);

@@ -31,7 +31,7 @@ public final class RunningNode implements AutoCloseable {
           .tailBytes(8L << 20)
           .build();
 
-  final Node node;
+  public final Node node;
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
 
   RunningNode(NodeSettings settings, UnaryOperator<AsyncDisk> between) throws StartRefused {
@@ -40,7 +40,7 @@ public final class RunningNode implements AutoCloseable {
 
   RunningNode(NodeSettings settings, UnaryOperator<AsyncDisk> between, Protocols protocols)
       throws StartRefused {
-    node = Node.open(settings, between, protocols);
+    node = Node.open(settings, between, protocols, 0);
     Thread thread = new Thread(() -> ending.complete(node.run()), "node-" + settings.node());
     thread.setDaemon(true);
     thread.start();

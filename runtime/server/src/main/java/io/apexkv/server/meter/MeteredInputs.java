@@ -1,0 +1,109 @@
+package io.apexkv.server.meter;
+
+import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+
+/** Passes all inputs on to a kernel, and counts some of them. */
+public final class MeteredInputs implements Inputs {
+
+  private final Inputs kernel;
+  private final NodeMeters meters;
+  private final Memory memory;
+  private final long chunks;
+
+  /**
+   * @param memory the kernel's memory
+   * @param budgetBytes how much of it there is
+   */
+  public MeteredInputs(Inputs kernel, NodeMeters meters, Memory memory, long budgetBytes) {
+    this.kernel = kernel;
+    this.meters = meters;
+    this.memory = memory;
+    this.chunks = budgetBytes / memory.chunkBytes();
+  }
+
+  @Override
+  public void booted(long nowNanos, long wallMillis) {
+    kernel.booted(nowNanos, wallMillis);
+  }
+
+  @Override
+  public void time(long nowNanos, long wallMillis) {
+    kernel.time(nowNanos, wallMillis);
+  }
+
+  @Override
+  public void peerUp(long nowNanos, int peer, long bootId) {
+    kernel.peerUp(nowNanos, peer, bootId);
+  }
+
+  @Override
+  public void peerDown(long nowNanos, int peer) {
+    kernel.peerDown(nowNanos, peer);
+  }
+
+  @Override
+  public void sendSpace(long nowNanos, int peer, int bytes) {
+    kernel.sendSpace(nowNanos, peer, bytes);
+  }
+
+  @Override
+  public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    kernel.message(nowNanos, peer, buffer, offset, length);
+  }
+
+  @Override
+  public void datagram(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    kernel.datagram(nowNanos, peer, buffer, offset, length);
+  }
+
+  @Override
+  public void connectionOpened(long nowNanos, long connection) {
+    meters.addClients(1);
+    kernel.connectionOpened(nowNanos, connection);
+  }
+
+  @Override
+  public void connectionClosed(long nowNanos, long connection) {
+    meters.addClients(-1);
+    kernel.connectionClosed(nowNanos, connection);
+  }
+
+  @Override
+  public void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length) {
+    meters.requests().asked(nowNanos, connection, buffer, offset, length);
+    kernel.request(nowNanos, connection, buffer, offset, length);
+  }
+
+  @Override
+  public void diskDone(
+      long nowNanos, long ticket, DiskStatus status, @Nullable ByteBuffer buffer, int length) {
+    meters.diskEnded(ticket);
+    kernel.diskDone(nowNanos, ticket, status, buffer, length);
+  }
+
+  @Override
+  public void admin(long nowNanos, AdminOrder order) {
+    kernel.admin(nowNanos, order);
+  }
+
+  @Override
+  public void flush(long nowNanos) {
+    kernel.flush(nowNanos);
+    meters.flushed(nowNanos, (chunks - memory.available()) * memory.chunkBytes());
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return kernel.nextDeadlineNanos();
+  }
+
+  @Override
+  public long bootId() {
+    return kernel.bootId();
+  }
+}

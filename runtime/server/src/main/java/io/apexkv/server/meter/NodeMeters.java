@@ -1,0 +1,96 @@
+package io.apexkv.server.meter;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Trace;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+
+/** What one node has counted since its start. */
+public final class NodeMeters {
+
+  private final LongSupplier nanoClock;
+  private final RequestTimes requests = new RequestTimes();
+  private final DiskTimes disk = new DiskTimes();
+  private final AtomicLongArray events = new AtomicLongArray(Trace.values().length);
+  private final AtomicLong clients = new AtomicLong();
+  private final AtomicLong memoryBytes = new AtomicLong();
+  private final AtomicLong flushedNanos;
+
+  /** All answers of a flush share one reading of the clock, because there may be thousands. */
+  private long answersNanos;
+
+  private boolean hasAnswered;
+
+  /**
+   * @param nanoClock the event loop's clock
+   */
+  public NodeMeters(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    this.flushedNanos = new AtomicLong(nanoClock.getAsLong());
+  }
+
+  /** Requests on this node's client connections. */
+  public RequestTimes requests() {
+    return requests;
+  }
+
+  /** Operations on this node's files. */
+  public DiskTimes disk() {
+    return disk;
+  }
+
+  /** How often the kernel reported an event. */
+  public long events(Trace event) {
+    return events.get(event.ordinal());
+  }
+
+  /** Open connections of clients. */
+  public long clients() {
+    return clients.get();
+  }
+
+  /** The part of the node's memory that the kernel has taken, in whole chunks. */
+  public long memoryBytes() {
+    return memoryBytes.get();
+  }
+
+  /** The time since the event loop's last batch. Even an idle node has one within 2 s. */
+  public long silentNanos() {
+    return nanoClock.getAsLong() - flushedNanos.get();
+  }
+
+  /** For the host: the kernel answered a client. */
+  public void answered(long connection, ByteBuffer frame, int offset, int length) {
+    if (!hasAnswered) {
+      hasAnswered = true;
+      answersNanos = nanoClock.getAsLong();
+    }
+    requests.answered(answersNanos, connection, frame, offset, length);
+  }
+
+  /** For the host: the kernel asked for a disk operation. */
+  public void diskBegan(long ticket, FileId file, DiskTimes.Access access) {
+    disk.began(nanoClock.getAsLong(), ticket, file, access);
+  }
+
+  /** For the host: the kernel reported an event. */
+  public void traced(Trace event) {
+    events.setOpaque(event.ordinal(), events.getPlain(event.ordinal()) + 1);
+  }
+
+  void diskEnded(long ticket) {
+    disk.ended(nanoClock.getAsLong(), ticket);
+  }
+
+  void addClients(int change) {
+    clients.addAndGet(change);
+  }
+
+  void flushed(long nowNanos, long takenBytes) {
+    hasAnswered = false;
+    flushedNanos.setOpaque(nowNanos);
+    memoryBytes.setOpaque(takenBytes);
+  }
+}

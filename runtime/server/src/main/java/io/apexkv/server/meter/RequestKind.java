@@ -1,0 +1,33 @@
+package io.apexkv.server.meter;
+
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+
+/** What a client asks for, with or without a session. */
+public enum RequestKind {
+  GET,
+  PUT,
+  DEL,
+  CAS,
+  /** Anything that is not about a key, such as PING. */
+  OTHER;
+
+  /** In a COMMAND, four u64 come before the code of the operation. */
+  private static final int OPERATION_OFFSET = ClientFrame.HEADER_BYTES + 32;
+
+  /** The frame is whole, but nobody has validated its payload. */
+  static RequestKind of(ByteBuffer frame, int offset, int length) {
+    int code = ClientFrame.command(frame, offset);
+    if (code == ClientCommand.COMMAND && length > OPERATION_OFFSET) {
+      code = frame.get(offset + OPERATION_OFFSET);
+    }
+    return switch (code) {
+      case ClientCommand.GET, ClientCommand.GET_ITEM -> GET;
+      case ClientCommand.PUT -> PUT;
+      case ClientCommand.DEL -> DEL;
+      case ClientCommand.CAS -> CAS;
+      default -> OTHER;
+    };
+  }
+}
