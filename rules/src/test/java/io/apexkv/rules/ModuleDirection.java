@@ -12,8 +12,9 @@ import java.util.Map;
  * and none above:
  *
  * <pre>
- *   bench      loads, and other systems          knows all but maelstrom
+ *   bench      loads, and other systems          knows all but http and maelstrom
  *   cli        ./apex                            knows all below
+ *   http       keys, metrics, the dashboard      knows kernel, client and server
  *   server     a node: sockets, files, a clock   knows the kernel
  *   sim, junit the simulator                     know kernel, client and checker
  *   checker    histories of any store            knows nobody
@@ -36,7 +37,8 @@ final class ModuleDirection {
     KNOWN.put("junit", new String[] {"kernel", "client", "checker", "sim"});
     KNOWN.put("server", new String[] {"kernel"});
     KNOWN.put("maelstrom", new String[] {"kernel", "server"});
-    KNOWN.put("cli", new String[] {"kernel", "client", "checker", "sim", "server"});
+    KNOWN.put("http", new String[] {"kernel", "client", "server"});
+    KNOWN.put("cli", new String[] {"kernel", "client", "checker", "sim", "server", "http"});
     KNOWN.put("bench", new String[] {"kernel", "client", "checker", "sim", "server", "cli"});
   }
 

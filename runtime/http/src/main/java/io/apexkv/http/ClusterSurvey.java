@@ -1,0 +1,108 @@
+package io.apexkv.http;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Asks the nodes to describe themselves. */
+final class ClusterSurvey {
+
+  /** Below a second, which is how long health checks usually wait. */
+  private static final Duration PATIENCE = Duration.ofMillis(700);
+
+  private final ServedNode node;
+
+  /** Not the client for keys: descriptions must not wait behind large values. */
+  private final OnFirstUse<ApexClient> client;
+
+  private final BrieflyKept<Optional<ClusterDescription>> own;
+  private final BrieflyKept<ObjectNode> cluster;
+
+  ClusterSurvey(ServedNode node) {
+    this.node = node;
+    client =
+        new OnFirstUse<>(() -> ApexClient.builder(node.localAddress()).timeout(PATIENCE).build());
+    own = new BrieflyKept<>(() -> ask(node.settings().node(), node.localAddress()).join());
+    cluster = new BrieflyKept<>(this::askAll);
+  }
+
+  /** What this node says. Empty if it does not answer. */
+  Optional<ClusterDescription> own() {
+    return own.get();
+  }
+
+  /** What all nodes say. The caller must not change it. */
+  ObjectNode cluster() {
+    return cluster.get();
+  }
+
+  private CompletableFuture<Optional<ClusterDescription>> ask(int id, String address) {
+    return client
+        .get()
+        .describeAsync(id == node.settings().node() ? node.localAddress() : address)
+        .handle((told, failure) -> Optional.ofNullable(told).filter(one -> isFrom(id, one)));
+  }
+
+  private boolean isFrom(int id, ClusterDescription told) {
+    return told.node() == id
+        && told.clusterHigh() == node.cluster().high()
+        && told.clusterLow() == node.cluster().low();
+  }
+
+  private ObjectNode askAll() {
+    List<Member> members = node.settings().members();
+    var answers = members.stream().map(member -> ask(member.node(), member.address())).toList();
+    ObjectNode all = node.identity();
+    ArrayNode nodes = all.putArray("nodes");
+    for (int i = 0; i < members.size(); i++) {
+      Member member = members.get(i);
+      ObjectNode one =
+          nodes.addObject().put("node", member.node()).put("address", member.address());
+      answers
+          .get(i)
+          .join()
+          .ifPresentOrElse(told -> describe(one, told), () -> one.put("state", "unreachable"));
+    }
+    return all;
+  }
+
+  static boolean isDiskFull(ClusterDescription told) {
+    return told.diskMode().startsWith("full");
+  }
+
+  private static void describe(ObjectNode json, ClusterDescription told) {
+    json.put("state", HttpCall.label(told.state()))
+        .put("durability", HttpCall.label(told.durability()))
+        .put("bootCounter", told.bootCounter())
+        .put("upMillis", TimeUnit.NANOSECONDS.toMillis(told.upNanos()))
+        .put("logBytes", told.logBytes())
+        .put("logBudgetBytes", told.logBudgetBytes())
+        .put("diskFull", isDiskFull(told))
+        .put("reads", told.metrics().gets())
+        .put("writes", told.metrics().puts());
+    ArrayNode groups = json.putArray("groups");
+    for (GroupStatus group : told.groups()) {
+      groups
+          .addObject()
+          .put("group", group.group())
+          .put("role", HttpCall.label(group.role()))
+          .put("leader", group.leader())
+          .put("term", group.term())
+          .put("commit", group.commit())
+          .put("applied", group.applied())
+          .put("memoryFull", group.stalled() || group.refusing());
+    }
+  }
+
+  void close() {
+    client.ifMade(ApexClient::close);
+  }
+}

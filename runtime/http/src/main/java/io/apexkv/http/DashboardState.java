@@ -1,0 +1,109 @@
+package io.apexkv.http;
+
+import io.apexkv.client.core.Address;
+import io.apexkv.kernel.Member;
+import io.apexkv.server.meter.AnswerKind;
+import io.apexkv.server.meter.DurationCounts;
+import io.apexkv.server.meter.RequestKind;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * What the dashboard shows. Latencies and messages are not in a node's description, so this node
+ * asks the others for them by HTTP. It assumes that they have the same {@link HttpPort}.
+ */
+final class DashboardState {
+
+  static final String NODE_PATH = "/dashboard/node";
+
+  private static final Duration PATIENCE = Duration.ofMillis(700);
+
+  private final HttpSettings settings;
+  private final ServedNode node;
+  private final ClusterSurvey survey;
+  private final BrieflyKept<JsonNode> all;
+
+  DashboardState(HttpSettings settings, ServedNode node, ClusterSurvey survey) {
+    this.settings = settings;
+    this.node = node;
+    this.survey = survey;
+    this.all = new BrieflyKept<>(this::collect);
+  }
+
+  JsonNode ofCluster() {
+    return all.get();
+  }
+
+  ObjectNode ofNode() {
+    ObjectNode json = node.identity();
+    json.putPOJO("reads", served(RequestKind.GET));
+    json.putPOJO("writes", served(RequestKind.PUT, RequestKind.DEL, RequestKind.CAS));
+    json.put("clients", node.meters().clients());
+    json.put("memoryBytes", node.meters().memoryBytes());
+    json.put("memoryBudgetBytes", node.settings().memoryBytes());
+    ArrayNode messages = json.putArray("messages");
+    for (ServedNode.Said said : node.messages().get()) {
+      messages
+          .addObject()
+          .put("time", said.epochMillis())
+          .put("level", said.level())
+          .put("text", said.text());
+    }
+    return json;
+  }
+
+  /** Without redirects and errors, which would make a failing cluster look fast. */
+  private long[] served(RequestKind... commands) {
+    long[] sum = new long[DurationCounts.BUCKETS];
+    for (RequestKind command : commands) {
+      for (AnswerKind outcome : AnswerKind.values()) {
+        if (outcome.isServed()) {
+          long[] counts = node.meters().requests().of(command, outcome).counts();
+          Arrays.setAll(sum, bucket -> sum[bucket] + counts[bucket]);
+        }
+      }
+    }
+    return sum;
+  }
+
+  private JsonNode collect() {
+    var asked =
+        node.settings().members().stream()
+            .map(
+                member ->
+                    CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
+            .toList();
+    ObjectNode json = node.identity().put("admin", settings.admin());
+    json.set("nodes", survey.cluster().get("nodes"));
+    json.putPOJO(
+        "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
+    ArrayNode details = json.putArray("details");
+    asked.forEach(answer -> answer.join().ifPresent(details::add));
+    return json;
+  }
+
+  private Optional<ObjectNode> ask(Member member) {
+    if (member.node() == node.settings().node()) {
+      return Optional.of(ofNode());
+    }
+    if (settings
+        .port()
+        .obstacle(Address.parse(member.address()).port(), node.settings().members())
+        .isPresent()) {
+      return Optional.empty();
+    }
+    String url = settings.port().url(member.address());
+    try {
+      return HttpProbe.get(url + NODE_PATH, node.cluster(), member.node(), PATIENCE)
+          .map(text -> ((ObjectNode) HttpCall.JSON.readTree(text)).put("url", url));
+    } catch (JacksonException cutOff) {
+      return Optional.empty();
+    }
+  }
+}

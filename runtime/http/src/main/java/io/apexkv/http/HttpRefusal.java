@@ -1,0 +1,63 @@
+package io.apexkv.http;
+
+import io.apexkv.client.core.Outcome;
+import java.io.IOException;
+
+/** Ends a request with an error. */
+final class HttpRefusal extends Exception {
+
+  private final int status;
+  private final String word;
+
+  /**
+   * @param status 500 and 504 mean that the request may have been applied; all others that it was
+   *     not
+   * @param message what was wrong, what was expected, and what to do
+   */
+  HttpRefusal(int status, String word, String message) {
+    super(message, null, false, false);
+    this.status = status;
+    this.word = word;
+  }
+
+  /** The error for a request to the cluster that did not succeed. */
+  static HttpRefusal of(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.NotFound absent -> new HttpRefusal(404, "NOT_FOUND", "The key does not exist.");
+      case Outcome.CasFailed differs -> conditionFailed();
+      case Outcome.Failed(String message) ->
+          told(503, message, "Nothing was changed. Try again later.");
+      case Outcome.Unknown(String message) ->
+          told(
+              504,
+              message,
+              "The write may be applied, now or later. It is safe to repeat only with If-Match.");
+      default -> throw new IllegalStateException("not an error: " + outcome);
+    };
+  }
+
+  static HttpRefusal conditionFailed() {
+    return new HttpRefusal(
+        412, "CAS_FAILED", "The key does not meet the condition. GET it to see its current ETag.");
+  }
+
+  /** The client's messages are "WORD: sentence". */
+  private static HttpRefusal told(int status, String message, String advice) {
+    String[] parts = message.split(": ", 2);
+    return new HttpRefusal(status, parts[0], parts[parts.length - 1] + ". " + advice);
+  }
+
+  void answer(HttpCall call) throws IOException {
+    if (status == 503) {
+      call.setHeader("Retry-After", "1");
+    }
+    String outcome = status == 500 || status == 504 ? "unknown" : "not-applied";
+    call.send(
+        status,
+        HttpCall.JSON
+            .createObjectNode()
+            .put("error", word)
+            .put("outcome", outcome)
+            .put("message", getMessage()));
+  }
+}

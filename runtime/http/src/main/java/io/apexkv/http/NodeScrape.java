@@ -1,0 +1,216 @@
+package io.apexkv.http;
+
+import static io.apexkv.http.HttpCall.label;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Trace;
+import io.apexkv.server.meter.AnswerKind;
+import io.apexkv.server.meter.DiskTimes;
+import io.apexkv.server.meter.DurationCounts;
+import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.meter.RequestKind;
+import io.apexkv.server.meter.RequestTimes;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/** The metrics of a node at one moment: from its meters, and from its description. */
+final class NodeScrape {
+
+  private static final String PREFIX = "apexkv_";
+
+  private final List<MetricSnapshot> metrics = new ArrayList<>();
+
+  private NodeScrape() {}
+
+  /** If the node gave no description, those metrics are left out. */
+  static MetricSnapshots of(ServedNode node, Optional<ClusterDescription> description) {
+    NodeScrape scrape = new NodeScrape();
+    scrape.requests(node.meters().requests());
+    scrape.disk(node.meters().disk());
+    scrape.events(node.meters());
+    scrape.resources(node);
+    description.ifPresent(scrape::state);
+    description.map(ClusterDescription::groups).ifPresent(scrape::groups);
+    return new MetricSnapshots(scrape.metrics);
+  }
+
+  /**
+   * Counters start at 0, so that rate() sees the first error. Empty histograms would be too many
+   * lines.
+   */
+  private void requests(RequestTimes requests) {
+    var counts =
+        CounterSnapshot.builder()
+            .name(PREFIX + "requests")
+            .help("Answered requests of this node's clients.");
+    var times =
+        HistogramSnapshot.builder()
+            .name(PREFIX + "request_duration_seconds")
+            .help("Time from reading a request to making its answer.");
+    for (RequestKind command : RequestKind.values()) {
+      for (AnswerKind outcome : AnswerKind.values()) {
+        Labels labels = Labels.of("command", label(command), "outcome", label(outcome));
+        counts.dataPoint(count(labels, requests.of(command, outcome).count()));
+        addIfUsed(times, labels, requests.of(command, outcome));
+      }
+    }
+    metrics.add(counts.build());
+    metrics.add(times.build());
+    counter(
+        "requests_untimed",
+        "Answers that the other request metrics miss, because too many were pending.",
+        requests.untimed());
+  }
+
+  private void disk(DiskTimes disk) {
+    var times =
+        HistogramSnapshot.builder()
+            .name(PREFIX + "disk_duration_seconds")
+            .help("Time of disk operations, with their wait in the queue.");
+    for (FileId.Kind file : FileId.Kind.values()) {
+      for (DiskTimes.Access access : DiskTimes.Access.values()) {
+        addIfUsed(
+            times,
+            Labels.of("file", file.label(), "operation", label(access)),
+            disk.of(file, access));
+      }
+    }
+    metrics.add(times.build());
+  }
+
+  private void events(NodeMeters meters) {
+    var events =
+        CounterSnapshot.builder()
+            .name(PREFIX + "events")
+            .help("Events that the kernel reported, by their name in the node's log.");
+    for (Trace event : Trace.values()) {
+      events.dataPoint(count(Labels.of("event", label(event)), meters.events(event)));
+    }
+    metrics.add(events.build());
+    counter(
+        "elections_started",
+        "Elections in which this node was a candidate.",
+        meters.events(Trace.CANDIDATE));
+    counter("elections_won", "Elections that this node won.", meters.events(Trace.LEADER));
+  }
+
+  private void resources(ServedNode node) {
+    gauge(
+        "client_connections",
+        "Open connections of clients on the node's own port.",
+        node.meters().clients());
+    gauge(
+        "memory_taken_bytes",
+        "The part of --memory that the node has taken.",
+        node.meters().memoryBytes());
+    gauge("memory_budget_bytes", "The value of --memory.", node.settings().memoryBytes());
+  }
+
+  private void state(ClusterDescription told) {
+    gauge(
+        "serving",
+        "1 if the node neither recovers nor stops.",
+        told.state() == ClusterDescription.State.SERVING ? 1 : 0);
+    gauge("log_bytes", "Size of the log on disk.", told.logBytes());
+    gauge("log_budget_bytes", "The value of --log-budget.", told.logBudgetBytes());
+    gauge(
+        "disk_full",
+        "1 if the disk has no room for the log.",
+        ClusterSurvey.isDiskFull(told) ? 1 : 0);
+  }
+
+  private void groups(List<GroupStatus> groups) {
+    var roles =
+        GaugeSnapshot.builder()
+            .name(PREFIX + "group_role")
+            .help("1 for the role that this node has in the group.");
+    for (GroupStatus group : groups) {
+      for (Role role : List.of(Role.FOLLOWER, Role.PRE_CANDIDATE, Role.CANDIDATE, Role.LEADER)) {
+        roles.dataPoint(
+            level(labels(group).add("role", label(role)), group.role() == role ? 1 : 0));
+      }
+    }
+    metrics.add(roles.build());
+    byGroup(groups, "term", "Raft's term.", GroupStatus::term);
+    byGroup(
+        groups,
+        "commit_index",
+        "The last entry that this node knows to be committed.",
+        GroupStatus::commit);
+    byGroup(
+        groups,
+        "applied_index",
+        "The last entry that this node has applied.",
+        GroupStatus::applied);
+    byGroup(
+        groups,
+        "memory_full",
+        "1 if the replica is stalled, or leads and refuses values.",
+        group -> group.stalled() || group.refusing() ? 1 : 0);
+  }
+
+  private void byGroup(
+      List<GroupStatus> groups, String name, String help, ToLongFunction<GroupStatus> value) {
+    var gauge = GaugeSnapshot.builder().name(PREFIX + "group_" + name).help(help);
+    groups.forEach(group -> gauge.dataPoint(level(labels(group), value.applyAsLong(group))));
+    metrics.add(gauge.build());
+  }
+
+  private void gauge(String name, String help, long value) {
+    metrics.add(
+        GaugeSnapshot.builder()
+            .name(PREFIX + name)
+            .help(help)
+            .dataPoint(level(Labels.EMPTY, value))
+            .build());
+  }
+
+  private void counter(String name, String help, long value) {
+    metrics.add(
+        CounterSnapshot.builder()
+            .name(PREFIX + name)
+            .help(help)
+            .dataPoint(count(Labels.EMPTY, value))
+            .build());
+  }
+
+  private static Labels labels(GroupStatus group) {
+    return Labels.of("group", Long.toString(group.group()));
+  }
+
+  private static GaugeDataPointSnapshot level(Labels labels, long value) {
+    return GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build();
+  }
+
+  private static CounterDataPointSnapshot count(Labels labels, long value) {
+    return CounterDataPointSnapshot.builder().labels(labels).value((double) value).build();
+  }
+
+  private static void addIfUsed(
+      HistogramSnapshot.Builder histogram, Labels labels, DurationCounts times) {
+    if (times.count() > 0) {
+      var buckets = ClassicHistogramBuckets.of(DurationCounts.boundsSeconds(), times.counts());
+      histogram.dataPoint(
+          HistogramDataPointSnapshot.builder()
+              .labels(labels)
+              .classicHistogramBuckets(buckets)
+              .sum(times.sumSeconds())
+              .build());
+    }
+  }
+}

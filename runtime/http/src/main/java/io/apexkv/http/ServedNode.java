@@ -1,0 +1,37 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.node.NodeSettings;
+import java.util.List;
+import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The node that an HTTP port belongs to.
+ *
+ * @param messages gives the newest messages of its log, the oldest of them first
+ */
+public record ServedNode(
+    NodeSettings settings, ClusterId cluster, NodeMeters meters, Supplier<List<Said>> messages) {
+
+  /** One message of the log. */
+  public record Said(long epochMillis, String level, String text) {}
+
+  /** Where this process reaches the node. The address that others use may not work from here. */
+  String localAddress() {
+    String bind = settings.bind();
+    String host = bind.equals("0.0.0.0") || bind.equals("::") ? "127.0.0.1" : bind;
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+        + ":"
+        + settings.port();
+  }
+
+  /** A new JSON object that says which node answers. */
+  ObjectNode identity() {
+    return HttpCall.JSON
+        .createObjectNode()
+        .put("cluster", cluster.toString())
+        .put("node", settings.node());
+  }
+}

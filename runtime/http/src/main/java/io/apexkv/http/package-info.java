@@ -1,0 +1,17 @@
+/**
+ * A node's HTTP port: keys, health, metrics and the dashboard ({@code docs/http.md}).
+ *
+ * <p>Nothing here runs on the event loop. Keys are read and written with the Java client, so HTTP
+ * has the same guarantees as any other client.
+ *
+ * <pre>
+ *   HttpFront         listens, and sets the bounds of the JDK's server
+ *   HttpRoutes        asks BrowserGuard, finds the endpoint, turns an HttpRefusal into JSON
+ *     KeyEndpoint       /v1/kv/{key}
+ *     HealthEndpoint    /health/live, /health/ready
+ *     ClusterSurvey     /v1/cluster
+ *     MetricsPage       /metrics
+ *     DashboardFiles    /, and DashboardState for what it shows
+ * </pre>
+ */
+package io.apexkv.http;

@@ -1,0 +1,246 @@
+package io.apexkv.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HttpFrontTest {
+
+  private NodeWithHttp node;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    node = NodeWithHttp.start(directory, 1);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    node.close();
+  }
+
+  @Test
+  void valuesOfAllSizesAreWrittenReadAndDeleted() throws IOException {
+    for (int size : new int[] {0, 1, 16_384, 16_385, 1 << 20}) {
+      byte[] bytes = new byte[size];
+      new Random(size).nextBytes(bytes);
+      String value = new String(bytes, ISO_8859_1);
+      assertEquals(204, node.put("sized", value).status());
+      assertEquals(value, node.ask("GET /v1/kv/sized").body());
+      assertEquals("" + size, node.ask("HEAD /v1/kv/sized").header("Content-Length"));
+    }
+    assertEquals(204, node.ask("DELETE /v1/kv/sized").status());
+    node.ask("DELETE /v1/kv/sized").assertRefused(404, "NOT_FOUND");
+    node.ask("GET /v1/kv/sized").assertRefused(404, "NOT_FOUND");
+  }
+
+  @Test
+  void keysAndVersionsAreThoseOfOtherClients() throws IOException {
+    node.put("a/+%FF%00", "v");
+    try (ApexClient client = ApexClient.connect(node.served().localAddress())) {
+      long version = client.getItem(new byte[] {'a', '/', '+', -1, 0}).orElseThrow().version();
+      assertEquals("\"" + version + "\"", node.ask("GET /v1/kv/a%2F+%ff%00").header("ETag"));
+    }
+    assertEquals(204, node.put("%FF".repeat(4096), "v").status());
+  }
+
+  @Test
+  void conditionsAreCompareAndSet() throws IOException {
+    assertEquals(204, node.put("cas", "1", "If-None-Match: *").status());
+    node.put("cas", "2", "If-None-Match: *").assertRefused(412, "CAS_FAILED");
+    String tag = node.ask("GET /v1/kv/cas").header("ETag");
+    assertEquals(304, node.ask("GET /v1/kv/cas", "If-None-Match: " + tag).status());
+    assertEquals(204, node.put("cas", "3", "If-Match: " + tag).status());
+    node.put("cas", "4", "If-Match: " + tag).assertRefused(412, "CAS_FAILED");
+    node.ask("GET /v1/kv/cas", "If-Match: " + tag).assertRefused(412, "CAS_FAILED");
+    assertEquals("3", node.ask("GET /v1/kv/cas", "If-None-Match: " + tag).body());
+  }
+
+  @Test
+  void whatTheStoreCannotDoIsRefusedAndNotIgnored() throws IOException {
+    node.put("kept", "old");
+    for (String header :
+        List.of(
+            "If-Match: *",
+            "If-Match: 3",
+            "If-Match:",
+            "If-Match: W/\"3\"",
+            "If-Match: \"0\"",
+            "If-Match: \"3\"\r\nIf-Match: \"4\"",
+            "If-Match: \"3\"\r\nIf-None-Match: *",
+            "If-None-Match: \"3\"",
+            "If-Unmodified-Since: today",
+            "Content-Range: bytes 0-2/9",
+            "Content-Encoding: gzip")) {
+      node.put("kept", "new", header).assertRefused(400, "UNSUPPORTED");
+    }
+    node.ask("DELETE /v1/kv/kept", "If-Match: \"3\"").assertRefused(400, "UNSUPPORTED");
+    node.put("kept?ttl=5", "new").assertRefused(400, "MALFORMED");
+    node.ask("POST /v1/kv/kept").assertRefused(405, "UNSUPPORTED");
+    node.ask("DELETE /v1/cluster").assertRefused(405, "UNSUPPORTED");
+    node.ask("GET /v1/kv/").assertRefused(400, "MALFORMED");
+    node.ask("GET /dashboard/../HttpFront.class").assertRefused(404, "NO_SUCH_PATH");
+    assertEquals("old", node.ask("GET /v1/kv/kept").body());
+  }
+
+  @Test
+  void keysValuesAndHeadersAreBounded() throws IOException {
+    node.put("k".repeat(4097), "v").assertRefused(414, "TOO_LARGE");
+    node.put("large", "v".repeat(7 << 20)).assertRefused(413, "TOO_LARGE");
+    String chunked = NodeWithHttp.head("PUT /v1/kv/large", "Transfer-Encoding: chunked") + "\r\n";
+    String end = "v".repeat(1 << 20) + "\r\n0\r\n\r\n";
+    assertEquals(204, node.raw(chunked + "100000\r\n" + end).status());
+    node.raw(chunked + "100001\r\nv" + end).assertRefused(413, "TOO_LARGE");
+    assertEquals(0, node.raw(chunked + "FFFFFFFF\r\nv").status());
+    assertEquals(0, node.ask("GET /health/live", "Cookie: " + "c".repeat(25 << 10)).status());
+  }
+
+  /** There are more cuts than places for connections, so none of them may keep its place. */
+  @Test
+  void aPutThatIsCutOffAnywhereStoresNothing() throws IOException {
+    String whole =
+        NodeWithHttp.head("PUT /v1/kv/cut", "Content-Length: 150") + "\r\n" + "v".repeat(150);
+    for (int length = 0; length < whole.length(); length++) {
+      node.raw(whole.substring(0, length));
+    }
+    node.ask("GET /v1/kv/cut").assertRefused(404, "NOT_FOUND");
+  }
+
+  @Test
+  void damagedRequestsFindNoBug() throws IOException {
+    String whole =
+        NodeWithHttp.head("PUT /v1/kv/f%41", "If-Match: \"1\"", "Transfer-Encoding: chunked")
+            + "\r\n1\r\nv\r\n0\r\n\r\n";
+    Random random = new Random(17);
+    for (int round = 0; round < 300; round++) {
+      char[] damaged = whole.toCharArray();
+      damaged[random.nextInt(damaged.length)] = (char) random.nextInt(256);
+      assertNotEquals(500, node.raw(new String(damaged)).status(), new String(damaged));
+    }
+    assertEquals(200, node.ask("GET /health/live").status());
+  }
+
+  @Test
+  void foreignPagesAreRefused() throws IOException {
+    for (String header :
+        List.of(
+            "Origin: http://evil.example",
+            "Origin: http://localhost:81",
+            "Origin: null",
+            "Sec-Fetch-Site: cross-site")) {
+      node.ask("GET /v1/kv/first", header).assertRefused(403, "FOREIGN_ORIGIN");
+    }
+    assertEquals(200, node.ask("GET /", "Sec-Fetch-Site: cross-site").status());
+    assertTrue(
+        node.ask("GET /").header("Content-Security-Policy").contains("frame-ancestors 'none'"));
+    assertEquals("nosniff", node.ask("GET /v1/kv/first").header("X-Content-Type-Options"));
+  }
+
+  @Test
+  void onlyAddressesAndKnownNamesAreHosts() throws IOException {
+    for (String host : List.of("evil.example", "127.0.0.1.evil.example:9001", "localhost.evil")) {
+      node.raw("GET / HTTP/1.1\r\nHost: " + host + "\r\n\r\n").assertRefused(403, "FOREIGN_HOST");
+    }
+    for (String host : List.of("10.0.0.1:80", "[::1]:9001", "[::1]", "KV.example:9001")) {
+      assertEquals(200, node.raw("GET / HTTP/1.1\r\nHost: " + host + "\r\n\r\n").status(), host);
+    }
+  }
+
+  @Test
+  void withoutAdminABrowserOnlyReads() throws IOException {
+    String own = "Origin: http://localhost";
+    node.put("first", "new", own).assertRefused(403, "READ_ONLY");
+    node.ask("DELETE /v1/kv/first", own).assertRefused(403, "READ_ONLY");
+    assertEquals("by the binary protocol", node.ask("GET /v1/kv/first", own).body());
+    assertFalse(node.ask("GET /dashboard/state").json().get("admin").asBoolean());
+  }
+
+  @Test
+  void itListensOnlyOnTheInterfaceOfTheNode() throws IOException {
+    try (Socket socket = new Socket()) {
+      var other = new InetSocketAddress("127.0.0.2", node.front().port());
+      assertThrows(IOException.class, () -> socket.connect(other, 1000));
+    }
+  }
+
+  @Test
+  void aProbeAcceptsOnlyTheNodeThatItWants() {
+    String url = "http://127.0.0.1:" + node.front().port() + "/health/live";
+    Duration patience = Duration.ofSeconds(30);
+    assertTrue(HttpProbe.get(url, RunningNode.CLUSTER, 1, patience).isPresent());
+    assertFalse(HttpProbe.get(url, RunningNode.CLUSTER, 2, patience).isPresent());
+    assertFalse(HttpProbe.get(url, ClusterId.parse("bad"), 1, patience).isPresent());
+  }
+
+  @Test
+  void errorsTellNotAppliedFromUnknown() throws IOException {
+    answerFor(new Outcome.Failed("TIMEOUT: no leader")).assertRefused(503, "TIMEOUT");
+    RawAnswer unknown = answerFor(new Outcome.Unknown("TIMEOUT: no answer"));
+    assertEquals(504, unknown.status());
+    assertEquals("unknown", unknown.json().get("outcome").asString());
+    assertEquals("", unknown.header("Retry-After"));
+  }
+
+  private static RawAnswer answerFor(Outcome outcome) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", exchange -> HttpRefusal.of(outcome).answer(new HttpCall(exchange)));
+    server.start();
+    try {
+      return RawAnswer.to(server.getAddress().getPort(), "GET / HTTP/1.0\r\n\r\n");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void aNodeWhoseLoopStandsStillIsNotLive() {
+    AtomicLong clock = new AtomicLong();
+    ServedNode stuck =
+        new ServedNode(
+            node.served().settings(), RunningNode.CLUSTER, new NodeMeters(clock::get), List::of);
+    clock.set(TimeUnit.SECONDS.toNanos(10));
+    assertThrows(HttpRefusal.class, new HealthEndpoint(stuck, new ClusterSurvey(stuck))::live);
+  }
+
+  @Test
+  @Timeout(60)
+  void aNodeWithoutAMajorityIsLiveButNotReady(@TempDir Path directory) throws Exception {
+    try (NodeWithHttp alone = NodeWithHttp.start(directory, 3)) {
+      while (!alone.ask("GET /health/ready").body().contains("knows no leader of group 1")) {
+        Thread.sleep(50);
+      }
+      alone.ask("GET /health/ready").assertRefused(503, "NOT_READY");
+      assertEquals(200, alone.ask("GET /health/live").status());
+      assertEquals(
+          List.of("serving", "unreachable", "unreachable"),
+          alone.ask("GET /v1/cluster").json().findValuesAsString("state"));
+    }
+  }
+}

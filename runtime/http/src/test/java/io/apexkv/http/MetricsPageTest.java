@@ -1,0 +1,90 @@
+package io.apexkv.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MetricsPageTest {
+
+  private static final Path ROOT = Path.of("../..");
+
+  private String text = "";
+
+  @BeforeAll
+  void scrape(@TempDir Path directory) throws Exception {
+    try (NodeWithHttp node = NodeWithHttp.start(directory, 1)) {
+      node.ask("INVENTED /v1/kv/a");
+      node.put("a", "1");
+      node.put("a", "2", "If-None-Match: *");
+      node.ask("GET /v1/kv/b");
+      text = node.ask("GET /metrics").body();
+    }
+  }
+
+  private double value(String series) {
+    String start = "apexkv_" + series.replace('\'', '"') + " ";
+    String line = text.lines().filter(one -> one.startsWith(start)).findFirst().orElseThrow();
+    return Double.parseDouble(line.substring(start.length()));
+  }
+
+  @Test
+  void requestsOfBothProtocolsAreCounted() {
+    assertEquals(2, value("requests_total{command='put',outcome='ok'}"));
+    assertEquals(1, value("requests_total{command='cas',outcome='cas_failed'}"));
+    assertEquals(1, value("request_duration_seconds_count{command='get',outcome='not_found'}"));
+    assertTrue(value("request_duration_seconds_sum{command='get',outcome='not_found'}") > 0);
+    assertEquals(1, value("http_request_duration_seconds_count{method='other',status='405'}"));
+  }
+
+  @Test
+  void raftDiskAndMemoryAreReported() {
+    assertEquals(1, value("group_role{group='1',role='leader'}"));
+    assertEquals(0, value("group_role{group='1',role='follower'}"));
+    assertEquals(1, value("elections_won_total"));
+    assertEquals(2, value("client_connections"), "HTTP's own two; the first client has left");
+    assertTrue(value("group_applied_index{group='1'}") >= 4);
+    assertTrue(value("disk_duration_seconds_count{file='wal',operation='write'}") >= 4);
+    assertTrue(value("memory_taken_bytes") > 0);
+    assertTrue(value("memory_taken_bytes") < value("memory_budget_bytes") / 2);
+  }
+
+  @Test
+  void grafanaAndTheDocsNameOnlyMetricsThatExist() throws IOException {
+    for (String file : List.of("deploy/grafana-dashboard.json", "docs/http.md")) {
+      Matcher name = Pattern.compile("apexkv_\\w+").matcher(Files.readString(ROOT.resolve(file)));
+      while (name.find()) {
+        assertTrue(
+            text.contains(name.group() + " ") || text.contains(name.group() + "{"), name.group());
+      }
+    }
+  }
+
+  @Test
+  void promtoolHasNoComplaint() throws Exception {
+    String program = System.getProperty("apex.promtool", "/usr/bin/promtool");
+    assumeTrue(
+        Files.isExecutable(Path.of(program)),
+        "no promtool here: install Debian's package prometheus, or set -Dapex.promtool=PROGRAM");
+    Process check =
+        new ProcessBuilder(program, "check", "metrics").redirectErrorStream(true).start();
+    try (OutputStream in = check.getOutputStream()) {
+      in.write(text.getBytes(UTF_8));
+    }
+    assertEquals("", new String(check.getInputStream().readAllBytes(), UTF_8));
+    assertEquals(0, check.waitFor());
+  }
+}

@@ -1,0 +1,61 @@
+package io.apexkv.http;
+
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.KeyValueClient;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Node 1 of a cluster, in this process. The other nodes do not run. */
+record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
+    implements AutoCloseable {
+
+  static NodeWithHttp start(Path directory, int members) throws Exception {
+    DataDirectory.format(directory, RunningNode.CLUSTER, 1, 1);
+    NodeSettings settings = RunningNode.settings(1, RunningNode.members(members), directory);
+    RunningNode running = RunningNode.start(settings);
+    if (members == 1) {
+      try (KeyValueClient client = KeyValueClient.await(settings.port())) {
+        client.put("first", "by the binary protocol");
+      }
+    }
+    ServedNode served =
+        new ServedNode(settings, RunningNode.CLUSTER, running.node.meters(), List::of);
+    HttpSettings http =
+        new HttpSettings(new HttpPort(HttpPort.Rule.FIXED, 0), List.of("kv.example"), false);
+    return new NodeWithHttp(running, served, HttpFront.open(http, served));
+  }
+
+  RawAnswer raw(String request) throws IOException {
+    return RawAnswer.to(front.port(), request);
+  }
+
+  RawAnswer ask(String methodAndPath, String... headers) throws IOException {
+    return raw(head(methodAndPath, headers) + "\r\n");
+  }
+
+  RawAnswer put(String key, String value, String... headers) throws IOException {
+    return raw(
+        head("PUT /v1/kv/" + key, headers)
+            + "Content-Length: "
+            + value.length()
+            + "\r\n\r\n"
+            + value);
+  }
+
+  static String head(String methodAndPath, String... headers) {
+    return methodAndPath
+        + " HTTP/1.1\r\nHost: localhost\r\n"
+        + Arrays.stream(headers).map(header -> header + "\r\n").collect(Collectors.joining());
+  }
+
+  @Override
+  public void close() throws Exception {
+    front.close();
+    running.close();
+  }
+}
