@@ -37,6 +37,10 @@
       <artifactId>apexkv-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -71,7 +75,7 @@
   </dependencies>
 
   <profiles>
-    <!-- What runs a node in a test; -Dfast compiles no tests and so makes no jar of them. -->
+    <!-- What runs a node or a browser in a test; -Dfast compiles no tests and so makes no jar of them. -->
     <profile>
       <id>contract</id>
       <activation>
@@ -83,6 +87,13 @@
         <dependency>
           <groupId>io.apexkv</groupId>
           <artifactId>apexkv-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-sim</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

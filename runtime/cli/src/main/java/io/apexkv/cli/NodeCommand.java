@@ -2,6 +2,7 @@ package io.apexkv.cli;
 
 import io.apexkv.cli.local.PidFile;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.http.HttpFront;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
@@ -131,19 +132,22 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeSettings settings = settings();
+    HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Node running;
     Optional<MutantInFront> mutant;
     try {
       mutant = MutantInFront.find();
-      running = Node.open(settings);
+      running = Node.open(settings, http.files());
     } catch (StartRefused refused) {
       throw new UserMistake(refused.problem(), refused.remedy());
     }
     startLogs();
     warnOfClassesInFront(mutant);
+    Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
     Ending ending = running.run();
+    front.ifPresent(HttpFront::close);
     int code = exitCode(ending);
     explain(ending, code);
     shutdown.ended(code);

@@ -1,5 +1,6 @@
 package io.apexkv.cli;
 
+import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -107,6 +109,8 @@ public final class NodeOptions {
               + " ${DEFAULT-VALUE}.")
   private long logFileBytes;
 
+  @Mixin private HttpOptions http;
+
   /**
    * Reads options that {@code up} saved.
    *
@@ -141,6 +145,15 @@ public final class NodeOptions {
     return given.entrySet().stream()
         .map(one -> "--" + one.getKey() + "=" + one.getValue())
         .toList();
+  }
+
+  /**
+   * The settings of HTTP.
+   *
+   * @throws UserMistake if one is invalid
+   */
+  public HttpSettings http() {
+    return http.settings();
   }
 
   /** How important a message must be to be written. */

@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.cli.log.Logs;
 import io.apexkv.client.ApexClient;
+import io.apexkv.http.HttpFront;
+import io.apexkv.http.HttpPort;
+import io.apexkv.http.HttpProbe;
+import io.apexkv.http.HttpSettings;
+import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.node.DataDirectory;
@@ -16,6 +21,7 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,11 +92,13 @@ final class Training {
     int port = freePort();
     DataDirectory.format(directory, cluster, 1, 1);
     List<Member> members = List.of(new Member(1, "127.0.0.1:" + port));
-    Node node = Node.open(NodeSettings.of(1, "127.0.0.1", port, members, directory));
+    NodeSettings settings = NodeSettings.of(1, "127.0.0.1", port, members, directory);
+    Node node = Node.open(settings);
     Logs.start("error");
     Thread thread = new Thread(node::run, "node");
     thread.start();
     load("127.0.0.1:" + port);
+    serveHttp(new ServedNode(settings, cluster, node.meters(), Logs::recent));
     node.stop();
     try {
       thread.join();
@@ -98,6 +106,15 @@ final class Training {
       Thread.currentThread().interrupt();
     }
     Logs.end();
+  }
+
+  /** Answers the one request that {@code up} sends. */
+  private static void serveHttp(ServedNode node) throws IOException {
+    HttpPort anyFree = new HttpPort(HttpPort.Rule.FIXED, 0);
+    try (HttpFront front = HttpFront.open(new HttpSettings(anyFree, List.of(), false), node)) {
+      String url = "http://127.0.0.1:" + front.port() + "/health/live";
+      HttpProbe.get(url, node.cluster(), 1, Duration.ofSeconds(5));
+    }
   }
 
   /** Reads and writes for a second, so that everything on a node's warm path runs. */

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  ./apex up",
       "  ./apex up --nodes 5 --groups 4",
-      "  ./apex up --ports 9001,9002,9003",
+      "  ./apex up --ports 7101,7102,7103",
       "  ./apex up --memory 2g --log-level debug"
     })
 public final class UpCommand implements Callable<Integer> {
@@ -141,6 +141,7 @@ public final class UpCommand implements Callable<Integer> {
   private static void requirePossible(ClusterFiles files, ClusterPlan plan, LocalCluster cluster)
       throws IOException {
     Rehearsal.requireStart(files, cluster);
+    new LocalHttp(cluster).requirePossible();
     if (plan.nodeOptions().containsKey("memory")) {
       Rehearsal.requireMemory(cluster);
     }

@@ -40,6 +40,10 @@ final class Welcome {
     screen.say("");
     table(view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
     screen.say("");
+    List<String> http = new LocalHttp(cluster).lines(dir);
+    for (int i = 0; i < http.size(); i++) {
+      paste(i == 0 ? "dashboard, HTTP" : "", http.get(i));
+    }
     paste(
         "put and get",
         ShellLine.apex("cli") + dir.toPaste() + " -c \"PUT greeting hello\" -c \"GET greeting\"");

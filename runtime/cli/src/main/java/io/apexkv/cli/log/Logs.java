@@ -7,11 +7,13 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import net.logstash.logback.encoder.LogstashEncoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +30,14 @@ public final class Logs {
   private static final int QUEUED_LINES = 8192;
   private static final int FLUSH_MILLIS = 2_000;
 
+  private static final RecentMessages RECENT = new RecentMessages();
+
   private Logs() {}
+
+  /** The newest messages that were written, the oldest of them first. */
+  public static List<ServedNode.Said> recent() {
+    return RECENT.list();
+  }
 
   /**
    * Starts logging to standard output.
@@ -82,6 +91,7 @@ public final class Logs {
     writer.setContext(context);
     writer.setEncoder(encoder);
     writer.addFilter(new Repetitions(System::nanoTime));
+    writer.addFilter(RECENT);
     writer.start();
     AsyncAppender queue = new AsyncAppender();
     queue.setContext(context);

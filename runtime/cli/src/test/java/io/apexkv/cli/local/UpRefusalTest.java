@@ -39,6 +39,11 @@ class UpRefusalTest {
           Map.entry(List.of("--record", "/no/such/place/file"), "does not exist"),
           Map.entry(List.of("--ports", "7001,7001,7002"), "is listed twice"),
           Map.entry(List.of("--ports", "7001,7002,70000"), "is not a port"),
+          Map.entry(List.of("--http", "on"), "expected a port"),
+          Map.entry(List.of("--http", "8080"), "needs its own port"),
+          Map.entry(List.of("--http", "+65000"), "is above 65535"),
+          Map.entry(List.of("--http", "off", "--admin"), "need HTTP"),
+          Map.entry(List.of("--http-hosts", "http://a"), "expected host names"),
           Map.entry(List.of("--timeout", "0"), "expected 1 to"));
 
   @TempDir private Path directory;

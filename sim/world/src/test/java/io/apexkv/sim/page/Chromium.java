@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * A headless browser with one page, driven by the DevTools protocol: real clicks and keys, and
  * whatever the page complains of or asks the network for.
  */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
 
   private static final long PATIENCE_SECONDS = 180;
   private static final String LISTENING = "DevTools listening on ws://";
@@ -44,7 +44,7 @@ final class Chromium implements AutoCloseable {
   private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
   /** The browser's program: the system property apex.chromium, or what Debian installs. */
-  static Optional<Path> find() {
+  public static Optional<Path> find() {
     return Stream.of(
             System.getProperty("apex.chromium", ""),
             "/usr/bin/chromium",
@@ -57,7 +57,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Starts the browser on an empty profile in {@code folder}. */
-  Chromium(Path program, Path folder) throws Exception {
+  public Chromium(Path program, Path folder) throws Exception {
     process =
         new ProcessBuilder(
                 program.toString(),
@@ -147,7 +147,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Calls a method of the protocol and gives its result. */
-  Map<String, Object> call(String method, String params) throws Exception {
+  public Map<String, Object> call(String method, String params) throws Exception {
     int id = nextId.incrementAndGet();
     CompletableFuture<Map<String, Object>> answer = new CompletableFuture<>();
     waiting.put(id, answer);
@@ -163,7 +163,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** What an expression of JavaScript is in the page; a promise is waited for. */
-  Object eval(String expression) throws Exception {
+  public Object eval(String expression) throws Exception {
     String params =
         new JsonText()
             .begin('{')
@@ -204,7 +204,7 @@ final class Chromium implements AutoCloseable {
     eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(1))))");
   }
 
-  void click(String id) throws Exception {
+  public void click(String id) throws Exception {
     String box = "document.getElementById('" + id + "').getBoundingClientRect()";
     long x = number(box + ".x + " + box + ".width / 2");
     long y = number(box + ".y + " + box + ".height / 2");
@@ -254,12 +254,12 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Errors, warnings and whatever else was written to the console since the last call. */
-  List<String> takeComplaints() {
+  public List<String> takeComplaints() {
     return taken(complaints);
   }
 
   /** Everything that the page has asked for since the last call. */
-  List<String> takeRequests() {
+  public List<String> takeRequests() {
     return taken(requests);
   }
 

@@ -1,0 +1,83 @@
+package io.apexkv.cli.local;
+
+import io.apexkv.cli.HttpStart;
+import io.apexkv.cli.NodeOptions;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.http.HttpPort;
+import io.apexkv.http.HttpProbe;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** The HTTP ports of a local cluster. */
+final class LocalHttp {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private final LocalCluster cluster;
+  private final HttpPort port;
+  private final List<Member> members;
+
+  LocalHttp(LocalCluster cluster) {
+    this.cluster = cluster;
+    port = NodeOptions.of(cluster.nodeOptions()).http().port();
+    members =
+        IntStream.rangeClosed(1, cluster.nodes())
+            .mapToObj(node -> new Member(node, cluster.address(node)))
+            .toList();
+  }
+
+  /**
+   * Checks what can be known before a start.
+   *
+   * @throws UserMistake if a node could not have the port that the user chose
+   */
+  void requirePossible() {
+    if (port.rule() == HttpPort.Rule.FIXED && cluster.nodes() > 1) {
+      throw new UserMistake(
+          "--http is " + port.number() + ", but each node needs its own port.",
+          "Give an offset to the nodes' ports, like --http +100.");
+    }
+    for (Member member : members) {
+      obstacle(member).ifPresent(reason -> HttpStart.refuseIfChosen(port, reason));
+    }
+  }
+
+  private Optional<String> obstacle(Member member) {
+    return port.obstacle(cluster.ports().ports().get(member.node() - 1), members);
+  }
+
+  /** Lines for the user. They name only URLs at which the right node has just answered. */
+  List<String> lines(DirOption dir) {
+    if (port.rule() == HttpPort.Rule.OFF) {
+      return List.of();
+    }
+    return members.stream()
+        .map(
+            member ->
+                CompletableFuture.supplyAsync(() -> line(member, dir), Thread::startVirtualThread))
+        .toList()
+        .stream()
+        .map(CompletableFuture::join)
+        .toList();
+  }
+
+  private String line(Member member, DirOption dir) {
+    String url = port.url(member.address());
+    ClusterId id = ClusterId.parse(cluster.id());
+    if (obstacle(member).isEmpty()
+        && HttpProbe.get(url + "/health/live", id, member.node(), PATIENCE).isPresent()) {
+      return url + "/";
+    }
+    return "not on node "
+        + member.node()
+        + "; see "
+        + ShellLine.apex("logs", Integer.toString(member.node()))
+        + dir.toPaste();
+  }
+}

@@ -1,0 +1,260 @@
+package io.apexkv.cli.local;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.NodeOptions;
+import io.apexkv.sim.page.Chromium;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One story on one cluster of {@code up}, because starting it takes longest. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(180)
+class HttpEndToEndTest {
+
+  private static final String VALUE = "<b>hello</b>";
+  private static final List<Integer> NODES = List.of(1, 2, 3);
+
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  /** Opened first and checked last, so that no test only waits for their time limits. */
+  private final List<Socket> stalled = new ArrayList<>();
+
+  private Path directory;
+  private PortList ports;
+  private String welcome;
+  private int leader;
+  private int follower;
+
+  @BeforeAll
+  void up(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    do {
+      ports = Ports.someFree(3);
+    } while (!NODES.stream().map(this::httpPort).allMatch(Ports::isFree));
+    welcome =
+        apex("up", "--ports=" + ports, "--admin", "--election-timeout=1000", "--segment-bytes=8m");
+    Matcher row = Pattern.compile("(\\d) +leader").matcher(welcome);
+    assertTrue(row.find(), welcome);
+    leader = Integer.parseInt(row.group(1));
+    follower = leader % 3 + 1;
+    put(follower, "large", "v".repeat(1 << 20));
+    stall("");
+    stall("GET / HT");
+    stall("PUT /v1/kv/half HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\nv");
+    stall("GET /v1/kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(40));
+  }
+
+  @AfterAll
+  void down() throws IOException {
+    for (Socket socket : stalled) {
+      socket.close();
+    }
+    http.shutdownNow();
+    apex("down");
+  }
+
+  @Test
+  @Order(1)
+  void everyNodeAnswersEverythingAtTheAddressThatUpShows() throws Exception {
+    for (int node : NODES) {
+      assertTrue(welcome.contains(url(node)), welcome);
+      assertServes(node);
+    }
+  }
+
+  @Test
+  @Order(2)
+  void theDashboardIsUsedWhileTheLeaderIsKilled(@TempDir Path profile) throws Exception {
+    Optional<Path> program = Chromium.find();
+    assumeTrue(program.isPresent(), "no Chromium here: install Debian's package chromium");
+    try (Chromium page = new Chromium(program.orElseThrow(), profile)) {
+      page.call("Page.navigate", "{\"url\":\"" + url(follower) + "\"}");
+      awaitText(page, "#health", "healthy");
+      awaitText(page, "#node-" + leader, "leader");
+      awaitText(page, "#messages", "node " + leader + "LEADER");
+      awaitText(page, "#measured", "3 of 3");
+      type(page, "key", "a/b?");
+      type(page, "value", VALUE);
+      page.click("put");
+      awaitText(page, "#answers", "OK");
+      await(page, "!document.querySelector('.chart.empty')");
+
+      apex("kill", "" + leader);
+      awaitText(page, "#node-" + leader, "unreachable");
+      awaitText(page, "#health", "degraded");
+      page.click("get");
+      awaitText(page, "#answers", VALUE);
+
+      Object light = page.eval("getComputedStyle(document.body).backgroundColor");
+      page.click("theme");
+      assertNotEquals(light, page.eval("getComputedStyle(document.body).backgroundColor"));
+      assertChartsCalculate(page);
+      assertEquals(List.of(), page.takeComplaints());
+      page.takeRequests().forEach(asked -> assertTrue(asked.startsWith(url(follower)), asked));
+
+      page.call("Network.setBlockedURLs", "{\"urls\":[\"*\"]}");
+      awaitText(page, "#notice:not([hidden])", "Open node " + (follower % 3 + 1));
+    }
+  }
+
+  /** Ten reads of 1 to 2 seconds within half a second; and the same across a restart. */
+  private static void assertChartsCalculate(Chromium page) throws Exception {
+    String script =
+        """
+        import('./dashboard/rates.js').then(({ rate, percentile }) => {
+          const state = (bootCounter, upMillis, reads) => ({
+            boundsSeconds: [1, 2],
+            nodes: [{ node: 1, bootCounter, upMillis, reads }],
+            details: [{ node: 1, reads: [99, reads, 0] }],
+          });
+          const [a, b, c] = [state(1, 500, 5), state(1, 1000, 15), state(2, 2000, 1)];
+          return `${rate(a, b, 'reads')} ${percentile(a, b, 'reads', 0.5)} ${rate(b, c, 'reads')}`;
+        })\
+        """;
+    assertEquals("20 1.5 null", page.eval(script));
+  }
+
+  @Test
+  @Order(3)
+  void theOthersAnswerEverythingWithoutTheLeader() throws Exception {
+    if (new ClusterFiles(directory).pid(leader).living() != null) {
+      apex("kill", "" + leader);
+    }
+    assertServes(follower);
+    assertServes(follower % 3 + 1);
+  }
+
+  @Test
+  @Order(4)
+  void aNodeWhoseDefaultPortIsTakenRunsWithoutHttp() throws Exception {
+    HttpServer other =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort(leader)), 0);
+    other.start();
+    try {
+      String again = apex("up", "--admin=false");
+      assertTrue(again.contains("not on node " + leader), again);
+      assertTrue(apex("logs", "" + leader).contains("no HTTP: port " + httpPort(leader)));
+      assertFalse(
+          NodeOptions.of(LocalCluster.read(new ClusterFiles(directory)).nodeOptions())
+              .http()
+              .admin());
+    } finally {
+      other.stop(0);
+    }
+  }
+
+  @Test
+  @Order(5)
+  void halfRequestsAndSlowReadersLoseTheirConnections() throws Exception {
+    for (Socket half : stalled.subList(0, 3)) {
+      assertEquals(-1, half.getInputStream().read());
+    }
+    // To read would end the stall. A write fails as soon as the node has closed the connection.
+    assertThrows(
+        SocketException.class,
+        () -> {
+          for (int i = 0; i < 300; i++) {
+            stalled.getLast().getOutputStream().write(' ');
+            Thread.sleep(100);
+          }
+        });
+  }
+
+  private void assertServes(int node) throws Exception {
+    while (get(node, "health/ready").statusCode() != 200) {
+      Thread.sleep(50);
+    }
+    put(node, "a", "by " + node);
+    assertEquals("by " + node, get(follower, "v1/kv/a").body());
+    for (String path : List.of("", "v1/kv/a", "v1/cluster", "health/live", "metrics")) {
+      assertEquals(200, get(node, path).statusCode(), path);
+    }
+  }
+
+  private String apex(String... arguments) {
+    ApexRun run = ApexRun.on(directory, arguments);
+    assertEquals(0, run.exitCode(), run.err());
+    return run.out();
+  }
+
+  private int httpPort(int node) {
+    return ports.ports().get(node - 1) + 2000;
+  }
+
+  private String url(int node) {
+    return "http://127.0.0.1:" + httpPort(node) + "/";
+  }
+
+  private HttpResponse<String> get(int node, String path) throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(URI.create(url(node) + path)).build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private void put(int node, String key, String value) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(url(node) + "v1/kv/" + key))
+            .PUT(HttpRequest.BodyPublishers.ofString(value));
+    var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    assertEquals(204, answer.statusCode(), answer.body());
+  }
+
+  private void stall(String sent) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort(follower));
+    stalled.add(socket);
+    socket.setSoTimeout(20_000);
+    socket.getOutputStream().write(sent.getBytes(US_ASCII));
+  }
+
+  private static void type(Chromium page, String id, String text) throws Exception {
+    page.click(id);
+    page.call("Input.insertText", "{\"text\":\"" + text + "\"}");
+  }
+
+  private static void awaitText(Chromium page, String selector, String text) throws Exception {
+    await(page, "document.querySelector('" + selector + "')?.textContent.includes('" + text + "')");
+  }
+
+  private static void await(Chromium page, String condition) throws Exception {
+    for (int tries = 0; !page.eval("String(" + condition + ")").equals("true"); tries++) {
+      if (tries == 400) {
+        throw new AssertionError(
+            condition + " in " + page.eval("document.body.innerText") + page.takeComplaints());
+      }
+      Thread.sleep(100);
+    }
+  }
+}
