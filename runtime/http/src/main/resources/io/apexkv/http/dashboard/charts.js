@@ -61,7 +61,12 @@ export class Chart {
     const options = {
       ...size(),
       cursor: { y: false, drag: { x: false } },
-      legend: { markers: { dash: (_, line) => (lines[line - 1].dashed ? "dashed" : "solid") } },
+      legend: {
+        markers: {
+          stroke: (_, line) => `var(--${lines[line - 1].kind})`,
+          dash: (_, line) => (lines[line - 1].dashed ? "dotted" : "solid"),
+        },
+      },
       scales: {
         x: { range: () => this.#period() },
         y: scale.y,
