@@ -17,6 +17,9 @@ import io.apexkv.kernel.store.wal.Wal;
  * an eighth more    followers take what leaders took before they heard of the full disk
  * the last eighth   votes and the first entries of terms, so that reads go on
  * </pre>
+ *
+ * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
+ * used up its budget, it takes only what a new leader needs to serve reads.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -29,6 +32,9 @@ final class DiskWatch implements DiskRoom {
   private int level = RoomLevel.ENOUGH;
   private boolean hangs;
 
+  /** Whether the log has used up its budget. */
+  private boolean isOverBudget;
+
   /** The last moment without a write under way; one begins in a flush, behind {@link #time}. */
   private long idleNanos;
 
@@ -40,6 +46,11 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public int level() {
+    return isOverBudget ? RoomLevel.NONE : diskLevel();
+  }
+
+  /** The room on the disk, whatever the log's budget says. */
+  int diskLevel() {
     if (!wal.isFull()) {
       return RoomLevel.ENOUGH;
     }
@@ -54,6 +65,11 @@ final class DiskWatch implements DiskRoom {
     return !wal.isFull() || leftBytes() - entryBytes >= eighth;
   }
 
+  @Override
+  public boolean isOverBudget() {
+    return isOverBudget;
+  }
+
   private long leftBytes() {
     return wal.roomBytes() - kernel.groups().unstagedBytes();
   }
@@ -65,7 +81,8 @@ final class DiskWatch implements DiskRoom {
 
   /** Looks at the disk; part of every flush, before the log gets a new batch. */
   void time(long nowNanos) {
-    int newLevel = level();
+    watchBudget(nowNanos);
+    int newLevel = diskLevel();
     if (newLevel != level) {
       boolean wasFull = level != RoomLevel.ENOUGH;
       boolean isFull = newLevel != RoomLevel.ENOUGH;
@@ -83,6 +100,18 @@ final class DiskWatch implements DiskRoom {
     }
     if (!wal.isWriting()) {
       idleNanos = nowNanos;
+    }
+  }
+
+  private void watchBudget(long nowNanos) {
+    long budgetBytes = kernel.config().limits().logBudgetBytes();
+    boolean isUsedUp = wal.usedBytes() >= budgetBytes + 8 * eighth; // deletions get a segment more
+    if (isUsedUp != isOverBudget) {
+      isOverBudget = isUsedUp;
+      if (isOverBudget) {
+        trace(Trace.LOG_FULL, budgetBytes);
+      }
+      tellGroups(nowNanos);
     }
   }
 

@@ -365,6 +365,11 @@ public final class Kernel implements Inputs, RaftListener {
     public void forgotten(long group, long index, long term) {
       groups.forgetTo(group, index, term);
     }
+
+    @Override
+    public long replicatedIndex(long group) {
+      return groups.replicatedIndex(nowNanos, group);
+    }
   }
 
   Groups groups() {

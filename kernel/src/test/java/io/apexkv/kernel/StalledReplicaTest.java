@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,10 +35,14 @@ final class StalledReplicaTest {
   }
 
   private static MiniCluster cluster(int groups) {
+    return cluster(groups, 64 << 20);
+  }
+
+  private static MiniCluster cluster(int groups, long logBudgetBytes) {
     Limits limits =
         Configs.SMALL
             .but()
-            .logBudgetBytes(64 << 20)
+            .logBudgetBytes(logBudgetBytes)
             .tailBytes(128 << 10)
             .pendingBytes(128 << 10)
             .connectionBytes(128 << 10)
@@ -182,5 +187,48 @@ final class StalledReplicaTest {
     again.get("key500");
     assertEquals(VALUE, again.text());
     assertNobodyHalted(cluster);
+  }
+
+  @Test
+  void theLogOfAStalledReplicaIsBounded() {
+    long budgetBytes = 8 << 20;
+    MiniCluster cluster = cluster(1, budgetBytes);
+    MiniServer leader = cluster.elect(1);
+    MiniServer small = cluster.follower(1);
+    restartWith(cluster, small, FEW_CHUNKS);
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    for (int round = 0; round < 8; round++) {
+      put(client, 1, 300);
+    }
+    assertTrue(isStalled(small, 1));
+    assertTrue(small.traced("LOG_FULL") > 0);
+    long mostBytes = budgetBytes + 3L * Configs.SMALL.walSegmentBytes();
+    assertTrue(small.bytesOf(FileId.Kind.WAL) <= mostBytes);
+
+    cluster.isolate(leader); // the next one needs the stalled replica
+    MiniClient reader = new MiniClient(cluster, cluster.electAnother(1, leader), 2);
+    reader.get("key1");
+    assertEquals(VALUE, reader.text());
+    cluster.healAll();
+    restartWith(cluster, small, CHUNKS);
+    cluster.assertEqualReplicas(1);
+    assertNobodyHalted(cluster);
+  }
+
+  @Test
+  void noClientMovesAGroupToANodeThatIsShortOfMemory() {
+    MiniCluster cluster = cluster(1);
+    MiniServer leader = cluster.elect(1);
+    for (MiniServer server : cluster.servers) {
+      if (server != leader) {
+        restartWith(cluster, server, FEW_CHUNKS);
+      }
+    }
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    cluster.run(2_000);
+    fill(client);
+    client.send(ClientCommand.TRANSFER_LEADER, new MiniClient.Payload().u64(1).u64(0));
+    String answer = client.text();
+    assertTrue(answer.contains("is short of memory"), answer);
   }
 }

@@ -20,6 +20,9 @@ import java.nio.ByteBuffer;
  */
 public final class Groups implements PeerReceiver {
 
+  /** No log is kept for a follower that was silent for so many election timeouts. */
+  private static final int SILENT_TIMEOUTS = 4;
+
   private final RaftNode node;
   private final GroupRegistry groups = new GroupRegistry();
 
@@ -302,6 +305,26 @@ public final class Groups implements PeerReceiver {
    */
   public void forgetTo(long group, long index, long term) {
     group(group).log().forgetTo(index, term);
+  }
+
+  /**
+   * The last entry of a group that no follower needs from this node's log; {@link Long#MAX_VALUE}
+   * if none needs any. Silent followers do not count, nor those that need a snapshot anyway.
+   */
+  public long replicatedIndex(long nowNanos, long id) {
+    Group group = groups.find(id);
+    long lowest = Long.MAX_VALUE;
+    if (group != null && group.isLeader()) {
+      long sinceNanos = nowNanos - SILENT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
+      for (Replica follower : group.replicas().others()) {
+        long index = follower.progress.assumedIndex();
+        boolean answers = outbox.isUp(follower.node()) && follower.heardNanos > sinceNanos;
+        if (answers && index + 1 >= group.log().firstIndex()) {
+          lowest = Math.min(lowest, index);
+        }
+      }
+    }
+    return lowest;
   }
 
   /**

@@ -19,7 +19,7 @@ final class Descriptions {
   private static final int VERSION = 2;
 
   // Rows with their lengths, and without what is in their strings.
-  private static final int NODE_BYTES = 96;
+  private static final int NODE_BYTES = 104;
   private static final int PARTITION_BYTES = 12;
   private static final int MEMBER_BYTES = 12;
   private static final int GROUP_BYTES = 52;
@@ -80,19 +80,20 @@ final class Descriptions {
     u32(buffer, context.state.ordinal() << 24 | config.durability().ordinal() << 16);
     u64(buffer, context.bootCounter);
     u64(buffer, context.nowNanos - context.bootedNanos);
-    u64(buffer, context.logReads.usedBytes());
+    u64(buffer, context.log.usedBytes());
     u64(buffer, config.limits().logBudgetBytes());
     u64(buffer, metrics.gets());
     u64(buffer, metrics.puts());
     u64(buffer, metrics.p99GetMicros());
     u64(buffer, metrics.p99PutMicros());
     string(buffer, disk());
+    u64(buffer, context.snapshots.fileBytes());
     endRow(buffer, row);
   }
 
   private String disk() {
     String mode = context.config.diskMode();
-    return context.logReads.isFull() ? "full (" + mode + ")" : mode;
+    return context.log.isFull() ? "full (" + mode + ")" : mode;
   }
 
   private void partitions(ByteBuffer buffer) {

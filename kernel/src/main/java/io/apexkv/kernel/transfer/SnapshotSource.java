@@ -3,15 +3,13 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
-import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -52,9 +50,9 @@ final class SnapshotSource {
   private final Sectors sectors;
   private final SnapshotFiles files;
   private final Outbox outbox;
-  private final Halt halt;
+
   private final TransferOwner owner;
-  private final DiskShare share;
+  private final Pace pace;
 
   /** Sectors of the request at hand. */
   private final ByteBuffer buffer;
@@ -83,21 +81,20 @@ final class SnapshotSource {
   SnapshotSource(
       Config config,
       Disk disk,
-      DiskShare share,
+      Pace pace,
       SnapshotFiles files,
       Outbox outbox,
       ByteBuffer buffer,
-      Halt halt,
       TransferOwner owner) {
     node = config.node();
     patienceNanos = config.timing().electionTimeoutNanos();
     sectors = Sectors.ofLog(config.cluster(), config.node());
     this.disk = disk;
-    this.share = share;
+    this.pace = pace;
     this.files = files;
     this.outbox = outbox;
     this.buffer = buffer;
-    this.halt = halt;
+
     this.owner = owner;
   }
 
@@ -112,14 +109,21 @@ final class SnapshotSource {
       PieceReceiver receiver =
           (read, bytes) ->
               !outbox.isUp(peer) || send(peer, group, sequence, offset) || nowNanos >= untilNanos;
-      waiting.add(Request.of(frame, body, receiver));
+      Request request = new Request(group, sequence, offset, Fetch.bytes(frame, body), receiver);
+      waiting.add(request);
+      if (leftBytes(request) > 0) {
+        owner.servesPeer(group, leftBytes(request) <= request.bytes());
+      }
     }
   }
 
   /** A client asks for a piece; the body is valid. Returns false if too many wait. */
   boolean onClientFetch(ByteBuffer frame, int body, PieceReceiver receiver) {
-    return waitingClients.size() < MOST_CLIENTS_WAITING
-        && waitingClients.add(Request.of(frame, body, receiver));
+    Request request = Request.of(frame, body, receiver);
+    if (leftBytes(request) > 0) {
+      owner.servesClient(request.group());
+    }
+    return waitingClients.size() < MOST_CLIENTS_WAITING && waitingClients.add(request);
   }
 
   /** Answers what was read, and reads for the next request. */
@@ -132,7 +136,7 @@ final class SnapshotSource {
       }
       current = null;
       ArrayDeque<Request> next = waiting.isEmpty() ? waitingClients : waiting;
-      if (next.isEmpty() || !share.isFree()) {
+      if (next.isEmpty() || !pace.allows(leftBytes(next.element()))) {
         return;
       }
       current = next.remove();
@@ -140,21 +144,26 @@ final class SnapshotSource {
     }
   }
 
-  private void read(Request request) {
+  /** Payload from the piece that is asked for to the end; 0 if the snapshot is gone. */
+  private long leftBytes(Request request) {
     SnapshotHeader header = newest(request);
+    return header == null ? 0 : Math.max(0, header.payloadBytes() - request.offset());
+  }
+
+  private void read(Request request) {
+    long leftBytes = leftBytes(request);
     foundBytes = 0;
-    if (header == null || request.offset() >= header.payloadBytes()) {
+    if (leftBytes == 0) {
       return;
     }
-    long leftBytes = header.payloadBytes() - request.offset();
     int readBytes = Math.min(MOST_READ_BYTES, buffer.capacity());
     int mostBytes = Math.min(request.bytes(), Sectors.payloadCapacity(readBytes));
     int bytes = (int) Math.min(leftBytes, mostBytes);
     FileId file = files.newestFile(request.group());
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
-    owner.serves(request.group());
-    share.takes(bytes);
+
+    pace.used(bytes);
     disk.read(
         file,
         fileOffset,
@@ -179,21 +188,15 @@ final class SnapshotSource {
     if (isWhole) {
       foundBytes = bytes;
     } else {
-      halt.halt(
-          status == DiskStatus.OK ? HaltReason.DAMAGE : HaltReason.DISK_FAILURE,
-          "snapshot file "
-              + Long.toHexString(file.id())
-              + " can't be read at offset "
-              + fileOffset
-              + "; "
-              + Damage.ADVICE);
+      files.damaged(request.group(), fileOffset);
     }
   }
 
-  /** The header of the snapshot that is asked for; null if it is not the newest one any more. */
+  /** The header of the snapshot that is asked for; null if it is replaced or damaged. */
   private @Nullable SnapshotHeader newest(Request request) {
     SnapshotHeader header = files.newest(request.group());
-    return files.newestSequence(request.group()) == request.sequence() ? header : null;
+    boolean isNewest = files.newestSequence(request.group()) == request.sequence();
+    return isNewest && !files.isDamaged(request.group()) ? header : null;
   }
 
   /** Sends what was found, unless appends need the room. */

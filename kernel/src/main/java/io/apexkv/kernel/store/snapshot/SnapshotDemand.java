@@ -10,20 +10,21 @@ import java.util.List;
 /**
  * Which group is to be saved next: the one that needs the log furthest back, once that is too far.
  * So busy groups and idle ones follow one rule: an idle group is saved once, and then needs
- * nothing. Bytes of log count, never entries or time.
+ * nothing. Bytes of log count, never entries or time. A group whose snapshot is damaged is saved
+ * when no other is due.
  */
 final class SnapshotDemand {
 
   /** Nodes begin at lengths that differ by one part in so many in all, lest all save at once. */
   private static final int SPREAD_PARTS = 8;
 
-  /**
-   * A snapshot that others fetch stays until the log has one part in so many of its budget left.
-   */
-  private static final int KEPT_PARTS = 4;
-
   /** Whoever fetches asks again sooner, or not at all. */
   private static final int KEPT_ELECTION_TIMEOUTS = 4;
+
+  /**
+   * A peer in the middle of a fetch gets so many times as long: it may have lost its connection.
+   */
+  private static final int MIDWAY_TIMES = 8;
 
   private final Wal wal;
   private final Limits limits;
@@ -54,7 +55,12 @@ final class SnapshotDemand {
 
   /** The newest snapshot of a group should stay the newest for a while. */
   void keep(long nowNanos, long group) {
-    keptUntilNanos.put(group, nowNanos + keptNanos);
+    keptUntilNanos.put(group, Math.max(keptUntilNanos.get(group), nowNanos + keptNanos));
+  }
+
+  /** The same for a peer, which asks for the last piece or for an earlier one. */
+  void keepForPeer(long nowNanos, long group, boolean isLast) {
+    keptUntilNanos.put(group, nowNanos + (isLast ? 1 : MIDWAY_TIMES) * keptNanos);
   }
 
   /** Whether somebody may still be fetching the newest snapshot of a group. */
@@ -74,26 +80,28 @@ final class SnapshotDemand {
       mostLogBytes = newMostBytes;
       nextAtBytes = 0;
     }
-    if (wal.writtenBytes() < nextAtBytes) {
+    if (wal.writtenBytes() < nextAtBytes && !files.isAnyDamaged()) {
       return null;
     }
-    long budgetBytes = Math.min(limits.logBudgetBytes(), mostLogBytes);
+    long mostKeptBytes = Math.min(wal.mostKeptBytes(), mostLogBytes);
     long dataBytes = 0;
     long furthest = 0;
     long furthestOfAll = 0; // a group that has applied nothing yet may do so at any moment
     GroupState next = null;
-    boolean isSkipped = false;
+    GroupState damaged = null;
+
     for (GroupState group : groups) {
       dataBytes += SnapshotSave.itemBytes(group);
       SnapshotHeader newest = files.newest(group.group());
       long savedIndex = newest == null ? 0 : newest.index();
       long neededBytes = wal.bytesBehind(group.group(), savedIndex);
       furthestOfAll = Math.max(furthestOfAll, neededBytes);
-      boolean hasRoom = neededBytes < budgetBytes / KEPT_PARTS * (KEPT_PARTS - 1);
-      boolean isKept = isKept(nowNanos, group.group()) && hasRoom;
-      if (isKept || group.group() == reservedGroup) {
-        isSkipped = true;
-      } else if (neededBytes > furthest && group.appliedIndex() > savedIndex) {
+      boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
+      boolean isFree = !isKept && group.group() != reservedGroup;
+      if (files.isDamaged(group.group()) && group.group() != reservedGroup) {
+        damaged = group;
+      }
+      if (isFree && neededBytes > furthest && group.appliedIndex() > savedIndex) {
         furthest = neededBytes;
         next = group;
       }
@@ -103,7 +111,7 @@ final class SnapshotDemand {
     if (furthest > mostBytes) {
       return next;
     }
-    nextAtBytes = wal.writtenBytes() + (isSkipped ? 0 : mostBytes - furthestOfAll);
-    return null;
+    nextAtBytes = wal.writtenBytes() + mostBytes - furthestOfAll;
+    return damaged;
   }
 }

@@ -42,8 +42,8 @@ public final class Snapshots {
   private final SnapshotReader reader;
   private final SnapshotDemand demand;
   private final int longestItemBytes;
-  private final long logBudgetBytes;
-  private final Pace pace = new Pace();
+
+  private final Pace pace;
 
   private final List<GroupState> groups = new ArrayList<>();
 
@@ -79,13 +79,13 @@ public final class Snapshots {
     this.halt = halt;
     ByteBuffer[] chunks = {take(config.memory()), take(config.memory())};
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
-    files = new SnapshotFiles(disk, sectors, chunks[0], halt);
+    files = new SnapshotFiles(disk, sectors, chunks[0], traces, halt);
     writer = new SnapshotWriter(disk, sectors, chunks, halt);
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);
     Limits limits = config.limits();
     longestItemBytes = Items.longestBytes(limits.maxValueBytes());
-    logBudgetBytes = limits.logBudgetBytes();
+    pace = Pace.ofSave(wal);
   }
 
   private static ByteBuffer take(Memory memory) {
@@ -119,6 +119,15 @@ public final class Snapshots {
   /** What {@link #find} found: the newest snapshot of each group that has one. */
   public List<SnapshotHeader> found() {
     return files.found();
+  }
+
+  /** Bytes of all snapshot files. */
+  public long fileBytes() {
+    long bytes = 0;
+    for (GroupState state : groups) {
+      bytes += files.bytes(state.group());
+    }
+    return bytes;
   }
 
   /** The node has a group. */
@@ -232,9 +241,14 @@ public final class Snapshots {
     hasMore = true;
   }
 
-  /** A server or client fetches a group's newest snapshot: for a while none takes its place. */
+  /** A client fetches a group's newest snapshot: for a while none takes its place. */
   public void keep(long nowNanos, long group) {
     demand.keep(nowNanos, group);
+  }
+
+  /** The same for a peer, which asks for the last piece or for an earlier one. */
+  public void keepForPeer(long nowNanos, long group, boolean isLast) {
+    demand.keepForPeer(nowNanos, group, isLast);
   }
 
   // Loading.
@@ -330,18 +344,16 @@ public final class Snapshots {
     long sequence = nextSequence++;
     FileId file = files.next(group);
     writer.begin(file, sequence);
-    pace.begin(wal.writtenBytes());
+
     save = new SnapshotSave(state, writer, longestItemBytes, header -> saved(header, sequence));
     goOnSaving(save);
   }
 
   private void goOnSaving(SnapshotSave job) {
     job.walk();
-    long mostLogBytes = Math.min(logBudgetBytes, wal.mostBytes());
-    pace.logged(wal.writtenBytes(), job.leftBytes(), mostLogBytes - wal.usedBytes());
-    boolean mayWrite = !job.mayChange() || !wal.isWriting() || pace.allows();
+    boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {
-      pace.wrote(writer.write());
+      pace.used(writer.write());
     }
     hasMore = job.hasMore();
   }

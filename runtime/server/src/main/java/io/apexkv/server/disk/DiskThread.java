@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * The disk's own thread: takes operations from a bounded queue, performs them, and puts them into
+ * A thread of the disk: takes operations from a bounded queue, performs them, and puts them into
  * another for the event loop. Both queues have one producer and one consumer and room for every
  * operation there is, so neither is ever full.
  */
@@ -37,11 +37,13 @@ final class DiskThread {
   private volatile @Nullable Throwable failure;
 
   /**
-   * The files that are being made while other operations go on. The smallest comes first: the log
-   * must not wait for its next segment until gigabytes for a snapshot are written.
+   * The files that are being made or deleted while other operations go on. The smallest new one
+   * comes first, so that it does not wait for gigabytes.
    */
-  private final PriorityQueue<DiskOperation> creating =
-      new PriorityQueue<>(Comparator.comparingLong(creation -> creation.at));
+  private final PriorityQueue<DiskOperation> sliced =
+      new PriorityQueue<>(
+          Comparator.comparingLong(
+              each -> each.kind == DiskOperation.Kind.CREATE ? each.at : Long.MAX_VALUE));
 
   /**
    * @param operations how many there are at most
@@ -96,8 +98,9 @@ final class DiskThread {
   }
 
   /**
-   * Ends what was asked, then the thread. Of a disk that hangs longer than this waits, what is
-   * under way may still happen, at any time; what was asked after it never begins.
+   * Ends what was asked, then the thread, and closes its files. Of a disk that hangs longer than
+   * this waits, what is under way may still happen, at any time; what was asked after it never
+   * begins.
    *
    * @return whether the thread has ended; if not, what it uses has to be left to it
    */
@@ -110,7 +113,11 @@ final class DiskThread {
       Thread.currentThread().interrupt();
     }
     abandoned = true;
-    return !thread.isAlive();
+    if (thread.isAlive()) {
+      return false;
+    }
+    performer.close();
+    return true;
   }
 
   private void run() {
@@ -128,9 +135,9 @@ final class DiskThread {
       if (operation != null) {
         perform(operation);
         makeWhatIsDue();
-      } else if (!creating.isEmpty() && stopping) {
+      } else if (!sliced.isEmpty() && stopping) {
         step(); // who stops waits for the file
-      } else if (!creating.isEmpty()) {
+      } else if (!sliced.isEmpty()) {
         await(CreationPace.IDLE_NANOS);
         if (asked.isEmpty()) {
           pace.nothingAsked();
@@ -149,13 +156,13 @@ final class DiskThread {
       pace.transferred(operation.length);
       end(operation);
     } else {
-      creating.add(operation);
+      sliced.add(operation);
       pace.begin(nanoTime.getAsLong());
     }
   }
 
   private void makeWhatIsDue() {
-    while (!creating.isEmpty() && !abandoned && pace.isDue(nanoTime.getAsLong())) {
+    while (!sliced.isEmpty() && !abandoned && pace.isDue(nanoTime.getAsLong())) {
       step();
       if (!asked.isEmpty()) {
         pace.asked();
@@ -164,12 +171,16 @@ final class DiskThread {
   }
 
   private void step() {
-    DiskOperation creation = creating.element();
-    boolean last = performer.step(creation);
-    pace.made(nanoTime.getAsLong());
+    DiskOperation operation = sliced.element();
+    boolean last = performer.step(operation);
+    if (operation.kind == DiskOperation.Kind.CREATE) {
+      pace.made(nanoTime.getAsLong());
+    } else {
+      pace.begin(nanoTime.getAsLong()); // these slices are slow: never two in a row
+    }
     if (last) {
-      creating.remove();
-      end(creation);
+      sliced.remove();
+      end(operation);
     }
   }
 

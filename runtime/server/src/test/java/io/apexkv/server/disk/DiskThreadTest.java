@@ -49,7 +49,7 @@ class DiskThreadTest {
     @Override
     boolean perform(DiskOperation operation) {
       performed.add(operation.ticket);
-      if (operation.kind == DiskOperation.Kind.CREATE) {
+      if (operation.kind != DiskOperation.Kind.WRITE) {
         await(allAsked);
         return false;
       }
@@ -84,6 +84,17 @@ class DiskThreadTest {
   }
 
   @Test
+  void noWriteWaitsForMoreThanOneSliceOfADeletion() {
+    ask(DiskOperation.Kind.DELETE, FILE, 0);
+    ask(DiskOperation.Kind.WRITE, 2, BATCH);
+    ask(DiskOperation.Kind.WRITE, 3, BATCH);
+    allAsked.countDown();
+    await(fileMade);
+    assertEquals(List.of(1L, 2L, 1L, 3L, 1L), recorder.performed.subList(0, 5));
+    assertTrue(thread.close(LONG));
+  }
+
+  @Test
   void aDiskWithNothingElseToDoMakesTheWholeFile() {
     ask(DiskOperation.Kind.CREATE, FILE, 0);
     allAsked.countDown();
@@ -107,7 +118,7 @@ class DiskThreadTest {
   }
 
   @Test
-  void aSegmentAndTheWritesBehindItDoNotWaitForTheLargeFileOfASnapshot() {
+  void aSmallFileAndTheWritesBehindItDoNotWaitForALargeFile() {
     ask(DiskOperation.Kind.CREATE, FILE, 1 << 30);
     ask(DiskOperation.Kind.CREATE, 2, 64 << 20);
     ask(DiskOperation.Kind.WRITE, 3, 4096);

@@ -133,6 +133,8 @@ final class Tracer implements WorldObserver {
       case SNAPSHOT_FETCHED -> "has a snapshot of index " + first + " from node " + second;
       case LOG_GIVEN_UP ->
           "gives up its log, which ended at " + second + ", for a snapshot of index " + first;
+      case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
+      case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";
       case HANDS_OVER -> "begins to hand over to node " + second;
       case HAND_OVER_FAILED -> "ends its hand-over to node " + second + " without success";
@@ -155,7 +157,7 @@ final class Tracer implements WorldObserver {
 
   @Override
   public void halted(SimNode node, String message) {
-    event(node, "halts: " + message.substring(0, Math.max(0, message.indexOf(';'))));
+    event(node, "halts: " + firstClause(message));
     oracles.halted(node, message);
   }
 
@@ -164,5 +166,10 @@ final class Tracer implements WorldObserver {
     event(node, "is down");
     roles[node.id()] = "follower";
     oracles.died(node);
+  }
+
+  private static String firstClause(String message) {
+    String clauses = message.replace(". ", "; ") + ";";
+    return clauses.substring(0, clauses.indexOf(';'));
   }
 }
