@@ -32,10 +32,10 @@ final class SocketConnection {
   private final SelectionKey key;
 
   /** Bytes that came and are no whole frame yet, from 0 to the position. */
-  private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private ByteBuffer in = ByteBuffer.allocate(0);
 
   /** Bytes to be sent, from 0 to the position. */
-  private ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private ByteBuffer out = ByteBuffer.allocate(0);
 
   private boolean closed;
 
@@ -68,13 +68,15 @@ final class SocketConnection {
       return false;
     }
     key.interestOps(SelectionKey.OP_READ);
+    // Not earlier: only a garbage collection frees direct memory, and refused attempts cause none.
+    in = ByteBuffer.allocateDirect(BUFFER_BYTES);
     return true;
   }
 
   /** Adds a frame to the backlog. */
   void add(ByteBuffer buffer, int offset, int length) {
     if (out.remaining() < length) {
-      int needed = out.position() + length;
+      int needed = Math.max(BUFFER_BYTES, out.position() + length);
       ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(needed, 2 * out.capacity()));
       out = larger.put(out.flip());
     }

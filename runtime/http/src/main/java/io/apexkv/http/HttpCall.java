@@ -56,7 +56,27 @@ record HttpCall(HttpExchange exchange) {
         "This path does not take " + method() + ". Use one of " + allowed + ".");
   }
 
+  /** The next bytes of the request's body; fewer only at its end. */
+  byte[] readUpTo(int bytes) throws IOException {
+    try {
+      return exchange.getRequestBody().readNBytes(bytes);
+    } catch (IndexOutOfBoundsException overflow) { // the JDK's answer to a chunk of over 2 GiB
+      throw new IOException("invalid chunk length", overflow);
+    }
+  }
+
+  /**
+   * If the JDK finds a broken chunk only after the answer, it keeps the dead connection's memory.
+   */
+  private void skipChunks() throws IOException {
+    boolean hasMore = header("Transfer-Encoding") != null;
+    while (hasMore) { // the time limit of a request ends this
+      hasMore = readUpTo(WRITE_BYTES).length > 0;
+    }
+  }
+
   void send(int status) throws IOException {
+    skipChunks();
     exchange.sendResponseHeaders(status, -1);
   }
 
@@ -71,6 +91,7 @@ record HttpCall(HttpExchange exchange) {
       send(status);
       return;
     }
+    skipChunks();
     exchange.sendResponseHeaders(status, body.length);
     try (OutputStream out = exchange.getResponseBody()) {
       for (int at = 0; at < body.length; at += WRITE_BYTES) {

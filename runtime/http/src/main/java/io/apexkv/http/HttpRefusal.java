@@ -31,7 +31,8 @@ final class HttpRefusal extends Exception {
           told(
               504,
               message,
-              "The write may be applied, now or later. It is safe to repeat only with If-Match.");
+              "The write may be applied, now or later. It is safe to repeat only with If-Match, and"
+                  + " a 412 may then mean that this write was applied.");
       default -> throw new IllegalStateException("not an error: " + outcome);
     };
   }

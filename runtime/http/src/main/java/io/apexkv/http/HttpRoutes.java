@@ -12,7 +12,10 @@ final class HttpRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(HttpRoutes.class);
 
   /** With a thousand groups, each has about a megabyte. */
-  private final Quota reports = new Quota(8, "reports");
+  private final Quota reports = new Quota(4, "reports");
+
+  /** These wait for other nodes, and must not hold up the metrics. */
+  private final Quota polls = new Quota(4, "updates of dashboards");
 
   private final BrowserGuard guard;
   private final OnFirstUse<KeyEndpoint> keys;
@@ -73,17 +76,17 @@ final class HttpRoutes {
     return switch (path) {
       case "/health/live" -> call -> call.send(200, health.live());
       case "/health/ready" -> call -> call.send(200, health.ready());
-      case "/v1/cluster" -> report(call -> call.send(200, survey.cluster()));
-      case "/metrics" -> report(call -> metrics.get().answer(call));
-      case "/dashboard/state" -> report(call -> call.send(200, dashboard.ofCluster()));
+      case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
+      case "/metrics" -> within(reports, call -> metrics.get().answer(call));
+      case "/dashboard/state" -> within(polls, call -> call.send(200, dashboard.ofCluster()));
       case DashboardState.NODE_PATH -> call -> call.send(200, dashboard.ofNode());
       default -> files.get().find(path).orElseThrow(HttpRoutes::noSuchPath)::answer;
     };
   }
 
-  private Page report(Page page) {
+  private static Page within(Quota quota, Page page) {
     return call -> {
-      try (Quota.Claim claim = reports.claim()) {
+      try (Quota.Claim claim = quota.claim()) {
         claim.take();
         page.answer(call);
       }

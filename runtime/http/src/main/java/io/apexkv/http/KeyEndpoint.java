@@ -8,7 +8,6 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -26,7 +25,9 @@ final class KeyEndpoint {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MOST_BYTES = ClientRequest.MAX_VALUE_BYTES;
 
-  private final Quota largeValues = new Quota(8, "values over 16 KiB");
+  // Writes that wait for memory must not hold up reads.
+  private final Quota largeReads = new Quota(4, "reads over 16 KiB");
+  private final Quota largeWrites = new Quota(4, "writes over 16 KiB");
 
   /** Any read may bring a large value. */
   private final Quota reads = new Quota(16, "reads");
@@ -40,7 +41,7 @@ final class KeyEndpoint {
   void answer(HttpCall call) throws IOException, HttpRefusal {
     byte[] key = key(call);
     Precondition condition = Precondition.of(call);
-    try (Quota.Claim large = largeValues.claim()) {
+    try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim()) {
       switch (call.method()) {
         case "GET", "HEAD" -> send(call, condition, read(key, large));
         case "PUT" -> write(call, put(key, condition, body(call, large)));
@@ -114,25 +115,17 @@ final class KeyEndpoint {
 
   private static byte[] body(HttpCall call, Quota.Claim large) throws IOException, HttpRefusal {
     checkBodyHeaders(call);
-    InputStream in = call.exchange().getRequestBody();
-    byte[] first = readUpTo(in, SMALL_BYTES + 1);
+
+    byte[] first = call.readUpTo(SMALL_BYTES + 1);
     if (first.length <= SMALL_BYTES) {
       return first;
     }
     large.take();
-    byte[] rest = readUpTo(in, MOST_BYTES + 1 - first.length);
+    byte[] rest = call.readUpTo(MOST_BYTES + 1 - first.length);
     if (first.length + rest.length > MOST_BYTES) {
       throw tooLarge();
     }
     return ByteBuffer.allocate(first.length + rest.length).put(first).put(rest).array();
-  }
-
-  private static byte[] readUpTo(InputStream in, int bytes) throws IOException {
-    try {
-      return in.readNBytes(bytes);
-    } catch (IndexOutOfBoundsException overflow) { // the JDK's answer to a chunk of over 2 GiB
-      throw new IOException("invalid chunk length", overflow);
-    }
   }
 
   private static void checkBodyHeaders(HttpCall call) throws HttpRefusal {

@@ -31,7 +31,11 @@ class MetricsPageTest {
       node.put("a", "1");
       node.put("a", "2", "If-None-Match: *");
       node.ask("GET /v1/kv/b");
-      text = node.ask("GET /metrics").body();
+      // Groups are missing if the node did not describe itself in time.
+      for (int tries = 0; tries < 20 && !text.contains("apexkv_group_role{"); tries++) {
+        text = node.ask("GET /metrics").body();
+        Thread.sleep(100L * tries);
+      }
     }
   }
 

@@ -109,7 +109,10 @@ class HttpEndToEndTest {
       type(page, "value", VALUE);
       page.click("put");
       awaitText(page, "#answers", "OK");
-      await(page, "!document.querySelector('.chart.empty')");
+      while (page.eval("String(!document.querySelector('.chart.empty'))").equals("false")) {
+        put(follower, "load", "v"); // a chart needs requests between two polls that both succeed
+        Thread.sleep(100);
+      }
 
       apex("kill", "" + leader);
       awaitText(page, "#node-" + leader, "unreachable");

@@ -89,6 +89,10 @@ class HttpAbuseTest {
     try (SpawnedNode node = SpawnedNode.startWithFiles(2048, temporary, arguments());
         KeyValueClient client = KeyValueClient.await(port)) {
       client.put("large", "v".repeat(MIB));
+      // An answer would leave the JDK with a dead connection that no limit counts.
+      String broken = GET_LARGE.strip() + "\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nXX";
+      assertEquals("", status(send(httpPort, broken)));
+      closeSockets();
       for (int i = 0; i < CROWD; i++) {
         Socket reader = send(httpPort, GET_LARGE);
         assertEquals("200", status(reader));
