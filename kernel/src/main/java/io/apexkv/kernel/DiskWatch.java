@@ -2,6 +2,7 @@ package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.DiskRoom;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.store.wal.Wal;
 
@@ -35,6 +36,9 @@ final class DiskWatch implements DiskRoom {
   /** Whether the log has used up its budget. */
   private boolean isOverBudget;
 
+  /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
+  private boolean staysOverBudget;
+
   /** The last moment without a write under way; one begins in a flush, behind {@link #time}. */
   private long idleNanos;
 
@@ -46,7 +50,7 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public int level() {
-    return isOverBudget ? RoomLevel.NONE : diskLevel();
+    return staysOverBudget ? RoomLevel.NONE : diskLevel();
   }
 
   /** The room on the disk, whatever the log's budget says. */
@@ -106,11 +110,12 @@ final class DiskWatch implements DiskRoom {
   private void watchBudget(long nowNanos) {
     long budgetBytes = kernel.config().limits().logBudgetBytes();
     boolean isUsedUp = wal.usedBytes() >= budgetBytes + 8 * eighth; // deletions get a segment more
-    if (isUsedUp != isOverBudget) {
-      isOverBudget = isUsedUp;
-      if (isOverBudget) {
-        trace(Trace.LOG_FULL, budgetBytes);
-      }
+    if (isUsedUp && !isOverBudget) {
+      trace(Trace.LOG_FULL, budgetBytes);
+    }
+    isOverBudget = isUsedUp;
+    if ((isUsedUp && kernel.groups().isAny(GroupView::isStalled)) != staysOverBudget) {
+      staysOverBudget = !staysOverBudget;
       tellGroups(nowNanos);
     }
   }

@@ -254,7 +254,7 @@ public final class Kernel implements Inputs, RaftListener {
     }
     snapshots.flush(nowNanos);
     groups.send(nowNanos);
-    if (!ending && wal.notes().isInDoubt() && !groups.isAnyInDoubt()) {
+    if (!ending && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
     }
     transfers.flush(nowNanos);

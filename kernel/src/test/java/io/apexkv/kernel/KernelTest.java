@@ -121,7 +121,7 @@ final class KernelTest {
       client.put("k" + i, "x".repeat(8000));
       last = client.text();
     }
-    assertTrue(last.startsWith("LOG_FULL: the log reached its budget of 524288 bytes"), last);
+    assertTrue(last.startsWith("BUSY: the log reached its budget of 524288 bytes"), last);
     client.get("k0");
     assertEquals("x".repeat(8000), client.text());
     cluster.run(100);

@@ -9,6 +9,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 
 /**
  * All Raft groups of a node: the one door through which inputs come to them and their messages and
@@ -349,11 +350,11 @@ public final class Groups implements PeerReceiver {
     return group(group).snapshots().arrived(nowNanos, index, term, logTimeMillis);
   }
 
-  /** Whether a replica on this node is in {@link Doubt}. */
-  public boolean isAnyInDoubt() {
+  /** Whether something is true of a replica on this node. */
+  public boolean isAny(Predicate<GroupView> test) {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
-      if (groups.at(place).view().isInDoubt()) {
+      if (test.test(groups.at(place).view())) {
         return true;
       }
     }

@@ -107,7 +107,8 @@ final class GroupService implements Applier.Results {
     if (context.logFull(number, hasValue)) {
       context.answers.error(
           request,
-          "LOG_FULL: the log reached its budget of "
+          (context.snapshots.waitsForRoom() ? "LOG_FULL" : "BUSY")
+              + ": the log reached its budget of "
               + context.config.limits().logBudgetBytes()
               + " bytes; writes go on after the next snapshots. If this lasts, raise --log-budget");
       return;

@@ -178,7 +178,7 @@ public final class Snapshots {
       goOnLoading(load, nowNanos);
     } else if (save != null) {
       goOnSaving(save);
-    } else if (retryAtNanos == TimerQueue.NONE && !isBusy()) {
+    } else if (!waitsForRoom() && !isBusy()) {
       if (unloaded.isEmpty()) {
         beginSaving(nowNanos);
       } else {
@@ -186,6 +186,11 @@ public final class Snapshots {
       }
     }
     requestedGroup = 0;
+  }
+
+  /** Whether disk or memory had no room for the last job, so that no snapshot is on its way. */
+  public boolean waitsForRoom() {
+    return retryAtNanos != TimerQueue.NONE;
   }
 
   /** Whether the disk still works for a job that is over. */
@@ -303,7 +308,7 @@ public final class Snapshots {
    */
   public boolean request(long group) {
     requestedGroup = group;
-    return unloaded.isEmpty() && retryAtNanos == TimerQueue.NONE;
+    return unloaded.isEmpty() && !waitsForRoom();
   }
 
   private @Nullable GroupState requested(long nowNanos) {

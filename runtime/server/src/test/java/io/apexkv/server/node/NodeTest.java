@@ -169,7 +169,7 @@ class NodeTest {
         answer = client.put("big", 500_000);
       }
       assertEquals(ClientAnswer.ERROR, answer.code());
-      assertTrue(answer.text().startsWith("LOG_FULL: "), answer.text());
+      assertTrue(answer.text().startsWith("BUSY: the log reached its budget"), answer.text());
       assertTrue(accepted > 5, "accepted " + accepted);
       assertEquals("kept", client.get("k"));
       assertEquals(new Ending.Stopped(true), node.stop());
