@@ -21,9 +21,9 @@ final class RingMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.store.snapshot.Snapshots",
-                  "    pace.begin(wal.writtenBytes());",
-                  "    pace.begin(wal.writtenBytes());\n"
-                      + "    wal.covered(state.group(), state.appliedIndex());")),
+                  "    save = new SnapshotSave(",
+                  "    wal.covered(state.group(), state.appliedIndex());\n"
+                      + "    save = new SnapshotSave(")),
           WHAT_ENDS_PROCESSES,
           Checker.DURABILITY);
 
@@ -38,10 +38,10 @@ final class RingMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.store.wal.GroupLog",
-                  "    long first = Math.max(coveredIndex + 1, index.firstIndex());",
+                  "    return segmentBehind(coveredIndex);",
                   "    long covered = group > 1 ? Math.max(coveredIndex, index.lastIndex() - 200) :"
                       + " coveredIndex;\n"
-                      + "    long first = Math.max(covered + 1, index.firstIndex());")),
+                      + "    return segmentBehind(covered);")),
           WHAT_ENDS_PROCESSES,
           Checker.DURABILITY);
 

@@ -37,10 +37,7 @@ final class TransferMutants {
           "A fetched snapshot is one that a server has made (peer-protocol.md, Snapshots).",
           List.of(
               new Edit(
-                  SOURCE,
-                  "    return files.newestSequence(request.group()) == request.sequence() ? header"
-                      + " : null;",
-                  "    return header;"),
+                  SOURCE, "files.newestSequence(request.group()) == request.sequence();", "true;"),
               new Edit(
                   SOURCE,
                   "              && Sectors.sequence(buffer, at) == request.sequence();",

@@ -85,7 +85,10 @@ final class PlantedBugs {
       edit("raft.Takeover", "leader.ballot.isGranted()", "true");
 
   static final List<Edit> GIVES_UP_WITHOUT_A_SUCCESSOR =
-      edit("raft.Group", "standing.reluctance().isStalled()", "standing.reluctance().isStuck()");
+      edit(
+          "raft.Group",
+          "standing.reconsider(nowNanos);",
+          "if (room.hangs()) { standing.becomeFollower(nowNanos, null); }");
 
   // Replication.
 
@@ -116,9 +119,7 @@ final class PlantedBugs {
 
   static final List<Edit> NOTHING_IS_SENT_AGAIN =
       edit(
-          "raft.Progress",
-          "    probe(probing ? probeIndex : matchIndex + 1);",
-          "    retryAtNanos = TimerQueue.NONE;");
+          "raft.Progress", "    probe(assumedIndex() + 1);", "    retryAtNanos = TimerQueue.NONE;");
 
   static final List<Edit> WAITS_FOR_ITS_OWN_DISK =
       edit("raft.CommitRule", "durability == DurabilityMode.STRICT", "true");
@@ -208,7 +209,12 @@ final class PlantedBugs {
   static final List<Edit> FORWARDS_NOTHING = ofMutant(41);
 
   static final List<Edit> LOG_HAS_NO_BUDGET =
-      edit("service.ServiceContext", "full = usedBytes >= budgetBytes;", "full = false;");
+      List.of(
+          new Edit(
+              KERNEL + "service.ServiceContext",
+              "full = usedBytes >= budgetBytes;",
+              "full = false;"),
+          new Edit(KERNEL + "DiskWatch", "wal.usedBytes() >= budgetBytes + 8 * eighth", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =
