@@ -65,7 +65,7 @@ class OldDiskTest {
     restartWith(other, old);
     cluster.await(() -> !other.halted.isEmpty(), "it halts");
     assertTrue(other.halted.contains(" has heard its boot 2, but"), other.halted);
-    assertTrue(other.halted.contains(" this is another boot 2; "), other.halted);
+    assertTrue(other.halted.contains(" this is another boot 2. "), other.halted);
   }
 
   @Test
