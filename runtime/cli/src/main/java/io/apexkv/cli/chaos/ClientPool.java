@@ -21,7 +21,7 @@ final class ClientPool implements AutoCloseable {
   /**
    * The patience of a buggy client: less than an election takes, so that failovers show its bug.
    */
-  private static final Duration IMPATIENT = Duration.ofMillis(120);
+  private static final Duration IMPATIENT = Duration.ofMillis(20);
 
   private final String seeds;
   private final Deque<ApexClient> clients = new ArrayDeque<>();
