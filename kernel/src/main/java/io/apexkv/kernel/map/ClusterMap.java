@@ -1,0 +1,161 @@
+package io.apexkv.kernel.map;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which servers belong to the cluster, and where the replicas of each group shall be.
+ *
+ * @param highestServer the highest id that any server ever had
+ * @param highestReplica the highest id that any replica ever had
+ * @param servers ascending by id
+ * @param assignments by group, from group 0 on
+ */
+public record ClusterMap(
+    int highestServer,
+    long highestReplica,
+    Policy policy,
+    List<ServerRow> servers,
+    List<Assignment> assignments) {
+
+  /**
+   * What the cluster does by itself.
+   *
+   * @param copies replicas of each partition, as far as there are servers
+   * @param deadAfterMillis how long a server may be dead before its replicas are rebuilt elsewhere
+   */
+  public record Policy(int copies, long deadAfterMillis) {
+
+    public static final int DEFAULT_COPIES = 3;
+    public static final int MAX_COPIES = 9;
+    public static final long DEFAULT_DEAD_AFTER_MILLIS = 300_000;
+  }
+
+  /** The group that holds the map. */
+  public static final long GROUP = 0;
+
+  /** Most servers of a cluster, including those that leave. */
+  public static final int MAX_SERVERS = 32;
+
+  /** What a server that has joined knows until it gets the map. */
+  public static final ClusterMap UNKNOWN =
+      new ClusterMap(0, 0, new Policy(0, 0), List.of(), List.of());
+
+  public ClusterMap {
+    servers = List.copyOf(servers);
+    assignments = List.copyOf(assignments);
+  }
+
+  /** The map of a cluster that was never changed: all founders vote in all groups. */
+  public static ClusterMap ofFounders(List<Member> founders, int groups) {
+    List<ServerRow> servers = new ArrayList<>();
+    for (Member founder : founders) {
+      servers.add(
+          new ServerRow(
+              founder.node(),
+              founder.address(),
+              "",
+              ServerRow.DEFAULT_VIRTUAL_NODES,
+              ServerRow.State.MEMBER,
+              0));
+    }
+    Configuration first = Configuration.ofFounders(founders);
+    List<Assignment> assignments = new ArrayList<>();
+    for (int group = 0; group <= groups; group++) {
+      List<Row> target = new ArrayList<>();
+      for (int i = 0; i < founders.size(); i++) {
+        target.add(first.rows().get((group + i) % founders.size())); // as the first election prefers
+      }
+      assignments.add(new Assignment(group, target, first, Assignment.Reason.FOUNDED));
+    }
+    int copies = Math.max(Policy.DEFAULT_COPIES, founders.size());
+    return new ClusterMap(
+        founders.get(founders.size() - 1).node(),
+        Configuration.FIRST_GIVEN_ID - 1,
+        new Policy(copies, Policy.DEFAULT_DEAD_AFTER_MILLIS),
+        servers,
+        assignments);
+  }
+
+  /** The row of a server, or null if it has none. */
+  public @Nullable ServerRow server(int id) {
+    for (ServerRow server : servers) {
+      if (server.id() == id) {
+        return server;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a server has left for good. A server that is newer than this map has not. */
+  public boolean isGone(int server) {
+    return server <= highestServer && server(server) == null;
+  }
+
+  public Assignment assignment(long group) {
+    return assignments.get((int) group);
+  }
+
+  /** The assignments of the groups that hold keys: all but that of group 0. */
+  public List<Assignment> partitions() {
+    return assignments.isEmpty() ? assignments : assignments.subList(1, assignments.size());
+  }
+
+  /**
+   * Whether a server must drop its replica of a group. This map must be newer than the replica,
+   * and neither want it nor show it. A leader reports each configuration before it appends the next
+   * one, so such a replica has no vote.
+   */
+  public boolean hasEnded(long group, long replica) {
+    return replica <= highestReplica && !assignment(group).hasReplica(replica);
+  }
+
+  /** Whether every group has what its target asks for. */
+  public boolean isSettled() {
+    for (Assignment assignment : assignments) {
+      if (!assignment.isSettled()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The same with a new row of a server, or with another one in place of the one that it has. */
+  public ClusterMap with(ServerRow server) {
+    List<ServerRow> rows = new ArrayList<>(servers);
+    int place = rows.indexOf(server(server.id()));
+    if (place < 0) {
+      rows.add(server);
+    } else {
+      rows.set(place, server);
+    }
+    int highest = Math.max(highestServer, server.id());
+    return new ClusterMap(highest, highestReplica, policy, rows, assignments);
+  }
+
+  /** The same without a server, which is gone from now on. */
+  public ClusterMap without(int server) {
+    List<ServerRow> rows = new ArrayList<>(servers);
+    rows.remove(server(server));
+    return new ClusterMap(highestServer, highestReplica, policy, rows, assignments);
+  }
+
+  /** The same with another assignment of one group. The ids of its replicas are used up. */
+  public ClusterMap with(Assignment assignment) {
+    List<Assignment> rows = new ArrayList<>(assignments);
+    rows.set((int) assignment.group(), assignment);
+    long highest = highestReplica;
+    for (Row row : assignment.target()) {
+      highest = Math.max(highest, row.replica());
+    }
+    return new ClusterMap(highestServer, highest, policy, servers, rows);
+  }
+
+  public ClusterMap with(Policy newPolicy) {
+    return new ClusterMap(highestServer, highestReplica, newPolicy, servers, assignments);
+  }
+}

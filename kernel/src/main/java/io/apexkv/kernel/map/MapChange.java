@@ -1,0 +1,27 @@
+package io.apexkv.kernel.map;
+
+/**
+ * What a client can ask of the cluster's map. Each change can be repeated without harm, so none
+ * needs a session.
+ */
+public sealed interface MapChange {
+
+  /**
+   * Adds a server. It gets the next id.
+   *
+   * @param token random, and not 0; the new row has it, so the client can find that row
+   */
+  record Join(String address, String zone, int virtualNodes, long token) implements MapChange {}
+
+  /** Moves all replicas away from a server, and then removes it. */
+  record Leave(int server) implements MapChange {}
+
+  /** Declares that a dead server will not come back. A new server may take its address. */
+  record Replace(int server) implements MapChange {}
+
+  /** Gives a server another zone or weight. */
+  record Relabel(int server, String zone, int virtualNodes) implements MapChange {}
+
+  /** Sets what the cluster does by itself. */
+  record SetPolicy(ClusterMap.Policy policy) implements MapChange {}
+}

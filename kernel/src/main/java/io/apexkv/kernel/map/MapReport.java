@@ -1,0 +1,17 @@
+package io.apexkv.kernel.map;
+
+import java.util.List;
+
+/**
+ * The answer to GET_MAP: the newest map that a node has, and what that node sees.
+ *
+ * @param version the index of the entry of group 0 that wrote the map; 0 if it is implied
+ * @param mapLeader the server that leads group 0; 0 if the node knows none
+ * @param connected the servers to which the node has a connection, ascending
+ */
+public record MapReport(long version, int mapLeader, List<Integer> connected, ClusterMap map) {
+
+  public MapReport {
+    connected = List.copyOf(connected);
+  }
+}

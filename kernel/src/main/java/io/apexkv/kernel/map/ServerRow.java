@@ -1,0 +1,43 @@
+package io.apexkv.kernel.map;
+
+/**
+ * A server in the cluster's map. When a server has left and no group needs it, its row is removed:
+ * then it is <em>gone</em>, and all others refuse it.
+ *
+ * @param id never given to another server
+ * @param address "host:port"
+ * @param zone servers of one zone may fail together; empty if none was named
+ * @param virtualNodes its points on the ring, and so its weight
+ * @param token chosen by whoever made it join, so that a repeated request adds no second server; 0
+ *     for a founder
+ */
+public record ServerRow(
+    int id, String address, String zone, int virtualNodes, State state, long token) {
+
+  /** What a server is to the cluster. */
+  public enum State {
+    /** It gets its share of the replicas. */
+    MEMBER,
+    /** Its replicas move to the others. */
+    LEAVING,
+    /** It will not come back. Its replicas are rebuilt as soon as there is a server for them. */
+    LOST
+  }
+
+  public static final int DEFAULT_VIRTUAL_NODES = 150;
+  public static final int MAX_VIRTUAL_NODES = 1500;
+
+  /** Most characters of an address. */
+  public static final int MAX_ADDRESS_LENGTH = 255;
+
+  /** Most characters of a zone. */
+  public static final int MAX_ZONE_LENGTH = 32;
+
+  public boolean isMember() {
+    return state == State.MEMBER;
+  }
+
+  public ServerRow with(State newState) {
+    return new ServerRow(id, address, zone, virtualNodes, newState, token);
+  }
+}
