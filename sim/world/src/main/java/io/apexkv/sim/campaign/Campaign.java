@@ -1,11 +1,13 @@
 package io.apexkv.sim.campaign;
 
+import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /**
  * Runs a range of seeds on some threads, some of them twice ({@link Determinism}). Results come in
@@ -18,6 +20,7 @@ public final class Campaign {
     void ended(RunResult result);
   }
 
+  private final LongFunction<Plan> planner;
   private final long firstSeed;
   private final long lastSeed;
   private final int jobs;
@@ -31,6 +34,18 @@ public final class Campaign {
    * @param off names of checks that don't judge
    */
   public Campaign(long firstSeed, long lastSeed, int jobs, Set<String> off, Listener listener) {
+    this(Planner::plan, firstSeed, lastSeed, jobs, off, listener);
+  }
+
+  /** With other plans than those that the seeds have by default. */
+  public Campaign(
+      LongFunction<Plan> planner,
+      long firstSeed,
+      long lastSeed,
+      int jobs,
+      Set<String> off,
+      Listener listener) {
+    this.planner = planner;
     this.firstSeed = firstSeed;
     this.lastSeed = lastSeed;
     this.jobs = jobs;
@@ -80,10 +95,11 @@ public final class Campaign {
         seed <= lastSeed;
         seed = nextSeed.getAndIncrement()) {
       boolean twice = runsTwice(seed);
+      Plan plan = planner.apply(seed);
       RunResult result =
           twice
-              ? Determinism.runTwice(Planner.plan(seed), KernelSubject.FACTORY, off)
-              : run(seed, off);
+              ? Determinism.runTwice(plan, KernelSubject.FACTORY, off)
+              : new Run(plan, KernelSubject.FACTORY, off).run();
       synchronized (totals) {
         totals.add(result);
         if (twice) {

@@ -6,6 +6,7 @@ import io.apexkv.sim.campaign.MarkTally;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.RunResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -85,7 +86,10 @@ final class Reports {
       out.println("  " + failure.message());
       String seed = Long.toString(result.plan().seed());
       if (failure.check().equals(Determinism.CHECK)) {
-        out.println("  again:  " + ShellLine.apex("sim", "--seeds", seed + ".." + seed));
+        out.println(
+            "  again:  "
+                + ShellLine.apex("sim", "--seeds", seed + ".." + seed)
+                + membershipOption(result.plan()));
       } else {
         String replay = ShellLine.apex("sim") + " " + plan + CheckOptions.options(off);
         out.println("  replay: " + replay);
@@ -250,5 +254,17 @@ final class Reports {
       json.writeEndObject();
     }
     json.writeEndObject();
+  }
+
+  /** The options that run the plan of a seed. */
+  static String seedOptions(Plan plan) {
+    return "--seed " + plan.seed() + membershipOption(plan);
+  }
+
+  /** Empty, unless the seed changes its cluster only with this option. */
+  static String membershipOption(Plan plan) {
+    return plan.changesCluster() && !Planner.plan(plan.seed()).changesCluster()
+        ? " --membership"
+        : "";
   }
 }

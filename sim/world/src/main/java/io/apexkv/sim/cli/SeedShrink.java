@@ -44,7 +44,7 @@ final class SeedShrink {
     String without = CheckOptions.options(off);
     Shrinking.Commands commands =
         new Shrinking.Commands(
-            ShellLine.apex("sim", "--seed", Long.toString(plan.seed())) + without,
+            ShellLine.apex("sim") + " " + Reports.seedOptions(plan) + without,
             ShellLine.apex("scenario") + without,
             ShellLine.apex("scenario") + without);
     Trials.Goal goal =
@@ -63,7 +63,8 @@ final class SeedShrink {
             ? (result.undecided() ? " is undecided" : " passes") + ": there is nothing to shrink"
             : " passes, but a second run gives another result: it fails the check determinism. Such"
                 + " failures are not shrunk. To see where the runs differ: "
-                + ShellLine.apex("sim", "--seeds", seed + ".." + seed);
+                + ShellLine.apex("sim", "--seeds", seed + ".." + seed)
+                + Reports.membershipOption(result.plan());
     line.getOut().println("seed " + seed + answer);
     line.getOut().flush();
     return repeats;

@@ -59,6 +59,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private static final String SEEDS = "--seeds";
   private static final String SEED = "--seed";
+  private static final String MEMBERSHIP = "--membership";
   private static final String JSON = "--json";
   private static final String JOBS = "--jobs";
 
@@ -78,6 +79,12 @@ public final class SimCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Seeds to run at a time. Default: the number of processors.")
   private int jobs = Runtime.getRuntime().availableProcessors();
+
+  @Option(
+      names = MEMBERSHIP,
+      description =
+          "Lets servers join, leave and die for good in every seed. Default: in every fifth seed.")
+  private boolean membership;
 
   @Mixin private ShrinkOptions shrink = new ShrinkOptions();
 
@@ -121,6 +128,7 @@ public final class SimCommand implements Callable<Integer> {
     }
     WrongUse.alone(line, SEEDS, ShrinkOptions.SHRINK, PageFile.OPTION, PageOptions.MUTANT);
     WrongUse.alone(line, SEED, JOBS);
+    WrongUse.alone(line, MEMBERSHIP, PageOptions.MUTANT);
     WrongUse.alone(line, JSON, ShrinkOptions.SHRINK, PageOptions.MUTANT);
     if (shrink.isWanted() && page.isMutantWanted()) {
       throw WrongUse.found(
@@ -150,13 +158,13 @@ public final class SimCommand implements Callable<Integer> {
     if (shrink.isWanted()) {
       Shrinking.requirePlace(line, shrunk);
     }
-    Plan plan = Planner.plan(number);
+    Plan plan = plan(number);
     PrintWriter out = line.getOut();
     if (!json) {
       out.print(plan.print());
       out.flush();
     }
-    String again = SEED + " " + number;
+    String again = Reports.seedOptions(plan);
     RunResult result;
     boolean written = true;
     if (page.isPageWanted()) {
@@ -180,6 +188,10 @@ public final class SimCommand implements Callable<Integer> {
     return good ? exitCode(result) : FAILED;
   }
 
+  private Plan plan(long number) {
+    return membership ? Planner.withMembership(number) : Planner.plan(number);
+  }
+
   /** A verdict that is unknown is none. */
   static int exitCode(RunResult result) {
     return result.passed() && !result.undecided() ? PASSED : FAILED;
@@ -191,6 +203,7 @@ public final class SimCommand implements Callable<Integer> {
     CampaignProgress progress = new CampaignProgress(err, range.size());
     Campaign campaign =
         new Campaign(
+            this::plan,
             range.first(),
             range.last(),
             jobs,
@@ -199,7 +212,7 @@ public final class SimCommand implements Callable<Integer> {
               progress.ended(result);
               if (!result.passed() && !json) {
                 progress.clear();
-                Reports.printFailure(out, result, SEED + " " + result.plan().seed(), off);
+                Reports.printFailure(out, result, Reports.seedOptions(result.plan()), off);
                 out.flush();
               }
             });

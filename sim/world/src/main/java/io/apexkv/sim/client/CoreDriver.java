@@ -92,7 +92,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   @Override
   public void connect(long connection, String address) {
-    int node = World.nodeAt(address);
+    int node = world.nodeAt(address);
     connections.put(connection, world.clients().connect(client, node, this));
   }
 

@@ -88,7 +88,7 @@ final class PlainCall implements ClientPort {
       case ClientAnswer.OK -> Reply.of(Word.OK);
       case ClientAnswer.CAS_FAILED -> Reply.of(Word.NOT_SWAPPED);
       case ClientAnswer.REDIRECT -> {
-        int node = World.nodeAt(RawFrames.text(answer));
+        int node = world.nodeAt(RawFrames.text(answer));
         yield Reply.of(Word.REDIRECT, "to node " + node);
       }
       case ClientAnswer.ERROR -> error(RawFrames.text(answer));

@@ -301,7 +301,7 @@ public final class RawClient implements SimClient, ClientPort {
         if (pending.ordered) {
           order.redirected(client, pending.sequence);
         }
-        node = World.nodeAt(RawFrames.text(answer));
+        node = world.nodeAt(RawFrames.text(answer));
         if (leads(node, key)) {
           journal.elsewhere(operation);
         } else {

@@ -55,7 +55,9 @@ public enum Purpose {
   /** Whether a seed of a campaign runs twice. */
   RUN_TWICE,
   /** How old a copy of a disk is. */
-  OLD_DISK;
+  OLD_DISK,
+  /** How a cluster is changed, and which node its administrator asks. */
+  MEMBERSHIP;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -100,6 +100,12 @@ final class Needs {
   /** Crashes of nodes that acknowledge what is not on their disks. */
   static final Predicate<Plan> UNSAFE_DEATH = DEATH.and(plan -> plan.cluster().isUnsafe());
 
+  /** Replicas that move. */
+  static final Predicate<Plan> MOVES = any(FaultKind.JOIN);
+
+  /** Servers that leave. */
+  static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
+
   private Needs() {}
 
   /** Faults of a kind. */

@@ -229,7 +229,36 @@ public enum RarePath implements Mark {
       Needs.BATCHES_OF_ONE),
   LARGE_BATCH(
       "a batch took sixteen or more inputs: one write to the log holds many requests",
-      Needs.LARGE_BATCHES);
+      Needs.LARGE_BATCHES),
+  JOINT_UNDER_NEW_LEADER(
+      "a leader was elected with a joint configuration, and must finish the change (Raft, section"
+          + " 6)",
+      Needs.MOVES),
+  CONFIGURATION_TRUNCATED(
+      "a configuration was cut from a log: the one before it counts again",
+      Needs.MOVES.and(Needs.CHANGES),
+      60),
+  LEADER_MAKES_WAY(
+      "a leader that will lose its vote hands over while the configuration is joint",
+      Needs.LEAVERS),
+  LEARNER_VOTES(
+      "a replica voted although its own log says that it only learns: the candidate knows better",
+      Needs.MOVES.and(Needs.CHANGES),
+      100),
+  CONFIGURATION_FETCHED(
+      "a new replica got its configuration with a snapshot", Needs.MOVES.and(Needs.SNAPSHOTS)),
+  GROUP_COMES_BACK(
+      "a server got a new replica of a group whose replica it had dropped", Needs.LEAVERS),
+  CRASH_IN_DROP(
+      "a process died after it dropped a replica and before it had deleted the snapshots",
+      Needs.MOVES.and(Needs.SNAPSHOTS).and(Needs.DEATH),
+      200),
+  BACK_AMONG_STRANGERS(
+      "a server started when all others that it was formatted with were gone",
+      Needs.LEAVERS.and(Needs.DEATH),
+      60),
+  GONE_SERVER_HALTED(
+      "a server that was removed from the map learned it, and halted", Needs.LEAVERS);
 
   /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
   private static final int USUAL_SEEDS = 25;

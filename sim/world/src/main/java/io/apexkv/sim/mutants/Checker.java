@@ -24,6 +24,10 @@ public enum Checker {
   CONNECTION_ORDER("connection-order", true, Set.of(), Set.of()),
   LINEARIZABLE("linearizable", true, Set.of(), Set.of()),
   EXACTLY_ONCE("exactly-once", true, Set.of(), Set.of()),
+  CONFIGURATIONS("configurations", false, Set.of(), Set.of()),
+  /** Needs to be told what is committed. */
+  HOSTING("hosting", false, Set.of("canonical-history"), Set.of()),
+  PLACEMENT("placement", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of());
 
   private final String check;

@@ -1,6 +1,7 @@
 package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.plan.FaultKind;
+import java.util.Arrays;
 import java.util.List;
 
 /** Kinds of faults that reveal the same sort of bug. */
@@ -48,7 +49,10 @@ public enum FaultFamily {
   HOARD("H", FaultKind.HOARD_SESSIONS),
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
-  BACKUP("B", FaultKind.OLD_DISK);
+  BACKUP("B", FaultKind.OLD_DISK),
+  /** Servers that come and go, and replicas that move. */
+  SERVERS(
+      "S", Arrays.stream(FaultKind.values()).filter(FaultKind::isChange).toArray(FaultKind[]::new));
 
   private final String letter;
   private final List<FaultKind> kinds;

@@ -75,6 +75,11 @@ public final class PeerNetwork {
     listener = newListener;
   }
 
+  /** Whether two nodes have a connection, as far as either knows. */
+  public boolean areConnected(int one, int two) {
+    return !link(one, two).isDown();
+  }
+
   /** Frames delivered so far. */
   public long delivered() {
     return delivered;
@@ -395,7 +400,9 @@ public final class PeerNetwork {
     long lowerBoot = port(link, 0).bootId();
     long higherBoot = port(link, 1).bootId();
     boolean connects = reach.connects(Reach.node(link.nodes[0]), Reach.node(link.nodes[1]));
-    if (lowerBoot == 0 || higherBoot == 0 || !connects) {
+    boolean wanted =
+        port(link, 0).connectsTo(link.nodes[1]) && port(link, 1).connectsTo(link.nodes[0]);
+    if (lowerBoot == 0 || higherBoot == 0 || !connects || !wanted) {
       retry(link);
       return;
     }

@@ -6,6 +6,11 @@ public interface PeerPort {
   /** The boot id that the node's handshake announces; 0: it does not speak to peers now. */
   long bootId();
 
+  /** Whether the node does its part for a connection with a peer: it dials, or need not dial. */
+  default boolean connectsTo(int peer) {
+    return true;
+  }
+
   /** See {@link io.apexkv.kernel.Inputs#peerUp}. */
   void peerUp(int peer, long bootId);
 

@@ -9,16 +9,20 @@ public final class Checks {
   public static final List<String> NAMES =
       List.of(
           "canonical-history",
+          "configurations",
           "connection-order",
           "convergence",
           "determinism",
           "durability",
+          "equal-maps",
           "exactly-once",
+          "hosting",
           "leader-completeness",
           "linearizable",
           "log-matching",
           "never-back",
           "one-leader-a-term",
+          "placement",
           "sessions-in-use",
           "snapshot-image",
           "state-digest");

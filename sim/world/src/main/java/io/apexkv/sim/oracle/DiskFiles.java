@@ -2,6 +2,7 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class DiskFiles {
   private long firstSegment;
   private final List<FileId> segments = new ArrayList<>();
 
+  private final LongLongMap lives = new LongLongMap(0);
   private long snapshotIndex;
   private long snapshotTerm;
 
@@ -53,11 +55,20 @@ final class DiskFiles {
     int voters = copy.getInt(88);
     firstSegment = copy.getLong(64);
     segments.clear();
-    int at = SUPERBLOCK_HEADER_BYTES + 24 * voters + 32 * rows;
+    int at = SUPERBLOCK_HEADER_BYTES + 24 * voters;
+    for (int left = rows; left > 0; left--) {
+      lives.put(copy.getLong(at), Math.max(life(copy.getLong(at)), copy.getLong(at + 24)));
+      at += 32;
+    }
     for (int left = copy.getInt(72); left > 0; left--) {
       segments.add(new FileId(FileId.Kind.WAL, copy.getInt(at)));
       at += 4;
     }
+  }
+
+  /** The life of a group, as the superblock has it. */
+  long life(long group) {
+    return lives.get(group);
   }
 
   /** Number of the log's first segment. */

@@ -53,6 +53,12 @@ final class DiskLog {
   private final LogChain[] logs;
   private final long[] terms;
 
+  /** By group: twice the id of the node's last replica, plus 1 if that was dropped; 0 at first. */
+  private final long[] lives;
+
+  private final int node;
+  private final boolean isFounder;
+
   /**
    * By group: entries up to this index mean nothing, since a snapshot of another server covers
    * them. The log may still get such entries, until it begins behind the snapshot.
@@ -68,7 +74,16 @@ final class DiskLog {
   private ByteBuffer payload = ByteBuffer.allocate(0);
   private long lastSequence;
 
-  DiskLog(ClusterId cluster, int node, DurableImage image, int groups, Histories histories) {
+  DiskLog(
+      ClusterId cluster,
+      int node,
+      boolean isFounder,
+      DurableImage image,
+      int groups,
+      Histories histories) {
+    this.node = node;
+    this.isFounder = isFounder;
+    this.lives = new long[groups + 1];
     this.sectors = new DiskSectors(cluster, node);
     this.image = image;
     this.files = new DiskFiles(cluster, node, image);
@@ -88,6 +103,28 @@ final class DiskLog {
 
   LogChain of(int group) {
     return logs[group];
+  }
+
+  /** The replica whose log this disk has; 0 for none. */
+  long replica(int group) {
+    if (lives[group] == 0) {
+      return isFounder || group == 0 ? node : 0;
+    }
+    return (lives[group] & 1) == 0 ? lives[group] >>> 1 : 0;
+  }
+
+  /** No replica with this id or a lower one may live here again. */
+  long ended(int group) {
+    return Math.max(0, (lives[group] - 1) >> 1);
+  }
+
+  /** A higher life voids the entries before it. */
+  private void lives(int group, long life) {
+    if (life > lives[group]) {
+      lives[group] = life;
+      voidTo[group] = 0;
+      logs[group].truncate(1);
+    }
   }
 
   /** A write to a log segment became durable. */
@@ -122,7 +159,8 @@ final class DiskLog {
       }
       isTrimmed = false;
     }
-    for (int group = 1; group < logs.length; group++) {
+    for (int group = 0; group < logs.length; group++) {
+      lives(group, files.life(group));
       covered(group);
     }
   }
@@ -136,7 +174,7 @@ final class DiskLog {
   /** The newest snapshot of a group counts, also if the log does not reach it. */
   void covered(int group) {
     files.readSnapshot(group);
-    if (!logs[group].has(files.snapshotIndex(), files.snapshotTerm())) {
+    if (replica(group) != 0 && !logs[group].has(files.snapshotIndex(), files.snapshotTerm())) {
       begin(group, files.snapshotIndex(), files.snapshotTerm());
       voidTo[group] = files.snapshotIndex();
     }
@@ -172,6 +210,7 @@ final class DiskLog {
         case LOG_START -> begin(group, payload.getLong(body) - 1, payload.getLong(body + 8));
         case HARD_STATE, GROUP_HEAD -> {
           terms[group] = Math.max(terms[group], payload.getLong(body));
+          lives(group, payload.getLong(body + (payload.get(at) == GROUP_HEAD ? 32 : 16)));
           if (isFirst && payload.get(at) == GROUP_HEAD) {
             begin(group, payload.getLong(body + 16), payload.getLong(body + 24));
           }

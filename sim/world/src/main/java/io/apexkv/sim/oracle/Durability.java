@@ -4,7 +4,9 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
+import java.util.List;
 
 /**
  * Every committed entry, and so every acknowledged write, is on the disks of a quorum and stays
@@ -26,10 +28,16 @@ public final class Durability implements Oracle {
   private final long[] firstSegments;
 
   private final int groups;
+  private final int founders;
 
   /** Watches the disks of the nodes: node n at n - 1. */
   public Durability(
-      ClusterId cluster, int groups, DurableImage[] images, CanonicalHistory canonical) {
+      ClusterId cluster,
+      int founders,
+      int groups,
+      DurableImage[] images,
+      CanonicalHistory canonical) {
+    this.founders = founders;
     this.cluster = cluster;
     this.canonical = canonical;
     this.images = images.clone();
@@ -52,6 +60,16 @@ public final class Durability implements Oracle {
     return disks[node - 1].of(group);
   }
 
+  /** The replica of a group that the disk of a node has; 0 for none. */
+  long replica(int node, int group) {
+    return disks[node - 1].replica(group);
+  }
+
+  /** The highest id of a replica that has ended, by the disk of a node. */
+  long ended(int node, int group) {
+    return disks[node - 1].ended(group);
+  }
+
   /** A write has become durable on a node. */
   public void becameDurable(int node, FileId file, long offset) {
     switch (file.kind()) {
@@ -68,8 +86,14 @@ public final class Durability implements Oracle {
     return firstSegments[node - 1] > Math.max(1, before);
   }
 
-  /** A leader has committed more of a group: the disks must have what its mode promises. */
-  public void committed(int group, int leader, DurabilityMode mode) {
+  /**
+   * A leader has committed more of a group: the disks must have what its mode promises.
+   *
+   * @param configurations the leader's newest one before its batch and after it; it has counted by
+   *     one of them
+   */
+  public void committed(
+      int group, int leader, DurabilityMode mode, List<Configuration> configurations) {
     LogChain history = canonical.of(group);
     long index = history.last();
     if (mode == DurabilityMode.STRICT && !of(leader, group).agrees(history, index)) {
@@ -82,38 +106,54 @@ public final class Durability implements Oracle {
               + group
               + " in strict mode, but its own disk lacks it");
     }
-    // Where memory counts, only the first entry of a term waits for the disks.
-    requireOnMajority(group, mode == DurabilityMode.UNSAFE ? history.firstOfLastTerm() : index);
+    for (Configuration configuration : configurations) {
+      if (isOnQuorum(group, mustBeDurable(group, mode, configuration), configuration)) {
+        return;
+      }
+    }
+    Configuration newest = configurations.getLast();
+    long wanted = mustBeDurable(group, mode, newest);
+    StringBuilder ends = new StringBuilder();
+    int copies = 0;
+    for (DiskLog disk : disks) {
+      ends.append(ends.isEmpty() ? "" : ", ").append(disk.of(group).last());
+      copies += disk.of(group).agrees(history, wanted) ? 1 : 0;
+    }
+    throw violation(
+        "group "
+            + group
+            + " committed up to "
+            + wanted
+            + ", which is durable on "
+            + copies
+            + " of "
+            + disks.length
+            + " disks (whose logs end at "
+            + ends
+            + ")"
+            + (newest.index() == 0 ? "" : ": no quorum of " + ConfigurationChain.words(newest)));
   }
 
-  private void requireOnMajority(int group, long index) {
+  /** Where memory counts, only configurations and the first entry of a term wait for the disks. */
+  private long mustBeDurable(int group, DurabilityMode mode, Configuration configuration) {
     LogChain history = canonical.of(group);
-    int copies = 0;
-
-    for (DiskLog disk : disks) {
-
-      if (disk.of(group).agrees(history, index)) {
-        copies++;
-      }
+    if (mode != DurabilityMode.UNSAFE) {
+      return history.last();
     }
-    if (copies < disks.length / 2 + 1) {
-      StringBuilder ends = new StringBuilder();
-      for (DiskLog disk : disks) {
-        ends.append(ends.isEmpty() ? "" : ", ").append(disk.of(group).last());
-      }
-      throw violation(
-          "group "
-              + group
-              + " committed up to "
-              + index
-              + ", which is durable on "
-              + copies
-              + " of "
-              + disks.length
-              + " disks (whose logs end at "
-              + ends
-              + ")");
-    }
+    // The new voters of a configuration that is not committed may not have counted for anything
+    // yet.
+    return configuration.index() > history.last()
+        ? 0
+        : Math.max(history.firstOfLastTerm(), configuration.index());
+  }
+
+  private boolean isOnQuorum(int group, long index, Configuration configuration) {
+    return index == 0
+        || ConfigurationChain.isQuorum(
+            configuration,
+            row ->
+                replica(row.server(), group) == row.replica()
+                    && of(row.server(), group).agrees(canonical.of(group), index));
   }
 
   /** Reads a node's image from scratch. */
@@ -129,7 +169,10 @@ public final class Durability implements Oracle {
     DiskLog before = disks[node - 1];
     reread(node);
     DiskLog after = disks[node - 1];
-    for (int group = 1; group <= groups; group++) {
+    for (int group = 0; group <= groups; group++) {
+      if (after.ended(group) > before.ended(group)) {
+        continue; // whether it may be dropped is judged by ReplicaLives
+      }
       LogChain history = canonical.of(group);
       long durable = Math.min(before.of(group).last(), history.last());
       if (before.of(group).agrees(history, durable) && !after.of(group).agrees(history, durable)) {
@@ -147,7 +190,7 @@ public final class Durability implements Oracle {
   }
 
   private DiskLog newDisk(int node) {
-    return new DiskLog(cluster, node, images[node - 1], groups, this::history);
+    return new DiskLog(cluster, node, node <= founders, images[node - 1], groups, this::history);
   }
 
   private @Nullable LogChain history(int group, long index, long term) {

@@ -32,7 +32,7 @@ public final class NeverBack implements Oracle {
   /** Nothing was seen of any replica. */
   public NeverBack(int nodes, int groups) {
     this.groups = groups;
-    this.replicas = new Seen[nodes * groups];
+    this.replicas = new Seen[nodes * (groups + 1)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Seen();
     }
@@ -73,6 +73,12 @@ public final class NeverBack implements Oracle {
     seen.applied = applied;
   }
 
+  /** A node has another replica of a group, or none. Its term and its vote stay. */
+  public void beginsAnew(int node, int group) {
+    seen(node, group).commit = 0;
+    seen(node, group).applied = 0;
+  }
+
   /** A replica speaks in a term. */
   public void speaks(int node, int group, long term) {
     Seen seen = seen(node, group);
@@ -105,7 +111,7 @@ public final class NeverBack implements Oracle {
   }
 
   private Seen seen(int node, int group) {
-    return replicas[(node - 1) * groups + group - 1];
+    return replicas[(node - 1) * (groups + 1) + group];
   }
 
   private static String replica(int node, int group) {

@@ -2,6 +2,8 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.ReplicaView;
@@ -10,6 +12,7 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -33,6 +36,13 @@ public final class Oracles implements WorldObserver {
   private final Durability durability;
   private final SnapshotImage snapshots;
   private final SessionsInUse sessions;
+  private final ConfigurationChain configurations;
+  private final ReplicaLives lives;
+  private final EqualMaps maps = new EqualMaps();
+
+  /** By node: the version of its map that was judged last. */
+  private final long[] mapVersions;
+
   private final Set<String> off;
   private final Replica[] replicas;
   private final DurabilityMode mode;
@@ -43,6 +53,8 @@ public final class Oracles implements WorldObserver {
   private static final class Replica {
     LogChain log = new LogChain();
     long life;
+    long id;
+    long ledTerm;
     long commit;
     long applied;
   }
@@ -60,9 +72,15 @@ public final class Oracles implements WorldObserver {
     matching = new LogMatching(groups);
     canonical = new CanonicalHistory(groups);
     completeness = new LeaderCompleteness(groups);
-    durability = new Durability(World.CLUSTER, groups, images, canonical);
-    snapshots = new SnapshotImage(World.CLUSTER, groups, images, digests);
-    replicas = new Replica[images.length * groups];
+    durability =
+        new Durability(World.CLUSTER, plan.cluster().founders(), groups, images, canonical);
+    configurations =
+        new ConfigurationChain(groups, Configuration.ofFounders(World.founders(plan.cluster())));
+    lives = new ReplicaLives(images.length, groups);
+    mapVersions = new long[images.length + 1];
+    snapshots =
+        new SnapshotImage(World.CLUSTER, groups, images, digests, durability, configurations);
+    replicas = new Replica[images.length * (groups + 1)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Replica();
     }
@@ -71,6 +89,11 @@ public final class Oracles implements WorldObserver {
   /** What clients with sessions tell of them. */
   public SessionsInUse sessions() {
     return sessions;
+  }
+
+  /** The check that knows which replicas a server must have in the end. */
+  public ReplicaLives lives() {
+    return lives;
   }
 
   /** Whether acknowledged writes may be gone, as unsafe durability allows after crashes. */
@@ -112,22 +135,28 @@ public final class Oracles implements WorldObserver {
     if (subject == null || subject.bootId() == 0 || node.isOutdated()) {
       return; // what it holds is being read, or counts for nothing
     }
-    for (int group = 1; group <= groups; group++) {
+    for (int group = subject.firstGroup(); group <= groups; group++) {
       judge(node, subject.replica(group));
+    }
+    if (subject.mapVersion() != mapVersions[node.id()]) {
+      mapVersions[node.id()] = subject.mapVersion();
+      if (subject.mapVersion() > 0 && on(maps)) {
+        maps.shows(node.id(), subject.mapVersion(), subject.map());
+      }
     }
   }
 
   private void judge(SimNode node, ReplicaView view) {
     int group = view.group();
     Replica replica = replica(node.id(), group);
-    if (replica.life != node.lives()) {
-      replica.life = node.lives();
-      replica.log = new LogChain();
-      replica.commit = 0;
-      replica.applied = 0;
+    if (replica.life != node.lives() || replica.id != view.replica()) {
+      beginsAnew(node, view, replica);
     }
+    Configuration before = newest(group, replica.log);
     follow(node, view, replica);
     long commit = view.commitIndex();
+    DurabilityMode mode = group == ClusterMap.GROUP ? DurabilityMode.DURABLE : this.mode;
+    judgeConfiguration(node.id(), view, replica);
     if (on(neverBack)) {
       neverBack.shows(
           node.id(),
@@ -142,7 +171,8 @@ public final class Oracles implements WorldObserver {
       boolean elected = !on(oneLeader) || oneLeader.leads(node.id(), group, view.term());
       if (mode == DurabilityMode.UNSAFE
           && completeness.lacks(group, view.term(), replica.log, canonical.of(group))) {
-        excuseLoss(group, replica.log.firstDifference(canonical.of(group)));
+        excuseLoss(
+            group, replica.log.firstDifference(canonical.of(group)), newest(group, replica.log));
       }
       if (elected && on(completeness)) {
         completeness.elected(node.id(), group, view.term(), replica.log, canonical.of(group));
@@ -152,7 +182,10 @@ public final class Oracles implements WorldObserver {
       if (canonical.commits(node.id(), group, replica.log, commit, view.term())) {
         completeness.commits(group, view.term());
         if (on(durability)) {
-          durability.committed(group, node.id(), mode);
+          durability.committed(group, node.id(), mode, List.of(before, newest(group, replica.log)));
+        }
+        if (on(lives)) {
+          lives.commits(group, newest(group, canonical.of(group)));
         }
       }
       replica.commit = commit;
@@ -168,16 +201,63 @@ public final class Oracles implements WorldObserver {
     }
   }
 
-  private Replica replica(int node, int group) {
-    return replicas[(node - 1) * groups + group - 1];
+  /** A node has a new process, or has made or dropped a replica. */
+  private void beginsAnew(SimNode node, ReplicaView view, Replica replica) {
+    int group = view.group();
+    if (on(lives) && replica.id != 0 && replica.id != view.replica()) {
+      lives.ends(node.id(), group, replica.id, newest(group, canonical.of(group)));
+    }
+    if (replica.life != node.lives()) {
+      lives.restarts(node.id(), group);
+    }
+    if (on(lives) && view.replica() != 0) {
+      lives.begins(node.id(), group, view.replica(), durability.ended(node.id(), group));
+    }
+    neverBack.beginsAnew(node.id(), group);
+    replica.life = node.lives();
+    replica.id = view.replica();
+    replica.log = new LogChain();
+    replica.commit = 0;
+    replica.applied = 0;
   }
 
-  /** With unsafe durability a leader may lack a committed entry, but only if no node has it. */
-  private void excuseLoss(int group, long index) {
+  private void judgeConfiguration(int node, ReplicaView view, Replica replica) {
+    if (replica.id == 0) {
+      return;
+    }
+    int group = view.group();
+    Configuration shown = view.configuration();
+    replica.ledTerm = view.leads() ? view.term() : replica.ledTerm;
+    boolean isNew = configurations.learns(group, replica.log, replica.ledTerm, shown);
+    if (on(configurations)) {
+      if (isNew) {
+        configurations.appends(node, group, replica.log, view.commitIndex(), shown);
+      }
+      configurations.shows(node, group, replica.log, shown);
+    }
+  }
+
+  private Configuration newest(int group, LogChain log) {
+    return configurations.at(group, log, log.last());
+  }
+
+  private Replica replica(int node, int group) {
+    return replicas[(node - 1) * (groups + 1) + group];
+  }
+
+  /**
+   * With unsafe durability a leader may lack a committed entry, but only if no voter has it, and no
+   * other replica knows it to be committed.
+   */
+  private void excuseLoss(int group, long index, Configuration configuration) {
     LogChain history = canonical.of(group);
-    for (int node = 1; node <= replicas.length / groups; node++) {
-      if (replica(node, group).log.agrees(history, index)
-          || durability.of(node, group).agrees(history, index)) {
+    for (int node = 1; node < mapVersions.length; node++) {
+      Replica replica = replica(node, group);
+      Configuration.Row row = configuration.onServer(node);
+      boolean counts = (row != null && !row.isLearner()) || replica.commit >= index;
+      if (counts
+          && (replica.log.agrees(history, index)
+              || durability.of(node, group).agrees(history, index))) {
         return;
       }
     }
@@ -266,7 +346,7 @@ public final class Oracles implements WorldObserver {
       }
       case 12 -> { // a candidate votes for itself
         neverBack.speaks(node, group, term);
-        neverBack.grants(node, group, term, node);
+        neverBack.grants(node, group, term, frames.getLong(at + 40));
       }
       case 20, 21, 22 -> neverBack.speaks(node, group, term);
       case 30, 31 -> {

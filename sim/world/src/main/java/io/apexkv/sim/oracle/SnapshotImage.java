@@ -4,6 +4,8 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -18,9 +20,11 @@ import java.util.zip.CRC32C;
 final class SnapshotImage implements Oracle {
 
   private static final int MAGIC = 0x41505850; // "APXP"
+  private static final int HEADER_PAYLOAD_BYTES = 496;
   private static final int SESSION_BYTES = 48;
   private static final int ANSWER_BYTES = 9;
   private static final int ITEM_HEADER_BYTES = 22;
+  private static final int ITEM_CHANGED_AT = 14;
   private static final int ITEM_EXPIRES = 0x2000;
   private static final long ITEM_SEED = 0x4170_6578_4B56_0001L;
   private static final int SESSION_PURPOSE = 0x5E55;
@@ -28,13 +32,26 @@ final class SnapshotImage implements Oracle {
   private final DurableImage[] images;
   private final DiskSectors[] sectors;
   private final StateDigests digests;
+  private final Durability logs;
+  private final ConfigurationChain configurations;
   private final int groups;
   private final CRC32C crc = new CRC32C();
 
   /** By node and group: the last index whose snapshot counted. */
   private final long[] indexes;
 
-  SnapshotImage(ClusterId cluster, int groups, DurableImage[] images, StateDigests digests) {
+  /** By node and group: the replica that had this snapshot. */
+  private final long[] replicas;
+
+  SnapshotImage(
+      ClusterId cluster,
+      int groups,
+      DurableImage[] images,
+      StateDigests digests,
+      Durability logs,
+      ConfigurationChain configurations) {
+    this.logs = logs;
+    this.configurations = configurations;
     this.images = images.clone();
     this.digests = digests;
     this.groups = groups;
@@ -42,7 +59,8 @@ final class SnapshotImage implements Oracle {
     for (int node = 1; node <= images.length; node++) {
       sectors[node - 1] = new DiskSectors(cluster, node);
     }
-    indexes = new long[images.length * groups];
+    indexes = new long[images.length * (groups + 1)];
+    replicas = new long[indexes.length];
   }
 
   @Override
@@ -57,14 +75,19 @@ final class SnapshotImage implements Oracle {
       throw violation("node " + node + " wrote a snapshot whose header does not verify: " + file);
     }
     ByteBuffer header = disk.payload();
-    indexes[place(node, (int) header.getLong(8))] = header.getLong(16);
+    int group = (int) header.getLong(8);
+    indexes[place(node, group)] = header.getLong(16);
+    replicas[place(node, group)] = logs.replica(node, group);
     judge(node, file);
   }
 
   /** A node has crashed: what counted must still be there. */
   void crashed(int node) {
     DiskSectors disk = sectors[node - 1];
-    for (int group = 1; group <= groups; group++) {
+    for (int group = 0; group <= groups; group++) {
+      if (logs.replica(node, group) == 0) {
+        continue; // its files are being deleted
+      }
       long newest = 0;
       long index = 0;
       FileId counts = null;
@@ -80,7 +103,8 @@ final class SnapshotImage implements Oracle {
           counts = file;
         }
       }
-      if (index < indexes[place(node, group)]) {
+      if (index < indexes[place(node, group)]
+          && replicas[place(node, group)] == logs.replica(node, group)) {
         throw violation(
             "node "
                 + node
@@ -108,6 +132,14 @@ final class SnapshotImage implements Oracle {
     int itemBytes = (int) header.getLong(56);
     int sessionBytes = (int) header.getLong(72);
     String snapshot = "the snapshot of group " + group + " at index " + index + " on node " + node;
+    Configuration saved = Configuration.decode(disk.payload(), 88, HEADER_PAYLOAD_BYTES - 88);
+    LogChain log = logs.of(node, group);
+    Configuration right = configurations.at(group, log, index);
+    if (saved == null
+        || (log.has(index, header.getLong(24)) && !ConfigurationChain.isSame(right, saved))) {
+      throw violation(
+          snapshot + " must have " + ConfigurationChain.words(right) + ", but has " + saved);
+    }
     int bytes = itemBytes + sessionBytes;
     if (!disk.readSnapshot(images[node - 1], file, disk.snapshotSequence(), bytes)) {
       throw violation(snapshot + " has a header, but is not whole");
@@ -123,7 +155,9 @@ final class SnapshotImage implements Oracle {
     if (digest != header.getLong(40)) {
       throw violation(snapshot + " has another digest than its header says");
     }
-    if (known != StateDigests.UNKNOWN && known != StateDigests.stored(digest)) {
+    long mapVersion = itemBytes == 0 ? 0 : payload.getLong(sessionBytes + ITEM_CHANGED_AT);
+    long state = group == ClusterMap.GROUP ? StateDigests.ofMap(mapVersion) : digest;
+    if (known != StateDigests.UNKNOWN && known != StateDigests.stored(state)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }
   }
@@ -161,6 +195,6 @@ final class SnapshotImage implements Oracle {
   }
 
   private int place(int node, int group) {
-    return (node - 1) * groups + group - 1;
+    return (node - 1) * (groups + 1) + group;
   }
 }

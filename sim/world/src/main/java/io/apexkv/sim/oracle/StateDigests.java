@@ -26,6 +26,11 @@ public final class StateDigests implements Oracle {
   /** What {@link #known} answers if no state of an index was seen. */
   static final long UNKNOWN = 0;
 
+  /** What stands for the state of group 0. {@link EqualMaps} compares the maps of a version. */
+  public static long ofMap(long version) {
+    return version << 1;
+  }
+
   /** What is known of a digest: all but its last bit. */
   static long stored(long digest) {
     return digest | 1;

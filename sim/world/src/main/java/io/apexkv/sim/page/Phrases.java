@@ -93,6 +93,19 @@ final class Phrases {
               + (fault.magnitude() == 1 ? " and uses each once" : " and uses none");
       case DISK_ERROR -> who + (plural ? " get" : " gets") + " a disk error within " + lasts;
       case OLD_DISK -> who + " restarts with an older copy of its disk, for " + lasts;
+      case JOIN ->
+          who
+              + (plural ? " are" : " is")
+              + " asked to join"
+              + (fault.magnitude() == 0 ? "" : " in zone " + fault.magnitude());
+      case LEAVE -> who + (plural ? " are" : " is") + " asked to leave";
+      case DESTROY -> who + " will die for good, if each group can spare it";
+      case REPLACE -> who + " will die for good and be declared lost, if each group can spare it";
+      case WIPE -> who + " will lose its disk and join as a new server, if each group can spare it";
+      case ZONE -> who + " shall be in zone " + fault.magnitude();
+      case WEIGHT -> who + " shall have " + fault.magnitude() + " points on the ring";
+      case COPIES -> "the number of copies shall be " + fault.magnitude();
+      case DEAD_AFTER -> "a server shall count as dead after " + fault.magnitude() + " ms";
       case LATE_ENGINE -> "the store of " + who + " answers late";
       case UNEVEN_MEMORY ->
           who + (plural ? " restart" : " restarts") + " with less memory than others, for " + lasts;

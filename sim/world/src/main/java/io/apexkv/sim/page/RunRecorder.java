@@ -3,6 +3,7 @@ package io.apexkv.sim.page;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.Watcher;
@@ -151,7 +152,7 @@ public final class RunRecorder implements Watcher {
           case LEADER -> State.LEADER;
           default -> State.DEAD;
         };
-    if (state != State.DEAD) {
+    if (state != State.DEAD && group != ClusterMap.GROUP) {
       replicas[node.id() - 1][(int) group - 1].traced = state;
     }
   }

@@ -9,13 +9,15 @@ import io.apexkv.kernel.wire.Placement;
 /**
  * The cluster of a run and its configuration.
  *
- * @param nodes servers, 1 to 9
+ * @param nodes servers, 1 to 9, spare ones included
  * @param groups Raft groups, each with one partition of the keys
  * @param timing Raft's clocks
  * @param limits small, so that every bound is reached
  * @param chunkBytes size of a chunk of memory
  * @param memoryChunks budget of a kernel
  * @param durability of all nodes
+ * @param spares how many of the nodes, the last ones, are no founders; they run once they have
+ *     joined
  */
 public record Cluster(
     int nodes,
@@ -24,17 +26,34 @@ public record Cluster(
     Limits limits,
     int chunkBytes,
     int memoryChunks,
-    DurabilityMode durability) {
+    DurabilityMode durability,
+    int spares) {
 
-  /** A cluster with the usual durability. */
+  /** A cluster of founders with the usual durability. */
   public Cluster(
       int nodes, int groups, Timing timing, Limits limits, int chunkBytes, int memoryChunks) {
-    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE);
+    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE, 0);
   }
 
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
-    return new Cluster(nodes, groups, timing, limits, chunkBytes, memoryChunks, other);
+    return new Cluster(nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares);
+  }
+
+  /** The same cluster with other servers. */
+  public Cluster withServers(int newNodes, int newSpares) {
+    return new Cluster(
+        newNodes, groups, timing, limits, chunkBytes, memoryChunks, durability, newSpares);
+  }
+
+  /** The same cluster with other limits. */
+  public Cluster with(Limits other) {
+    return new Cluster(nodes, groups, timing, other, chunkBytes, memoryChunks, durability, spares);
+  }
+
+  /** How many servers the cluster begins with. They have the lowest ids. */
+  public int founders() {
+    return nodes - spares;
   }
 
   /** Whether entries count before they are on disk. */

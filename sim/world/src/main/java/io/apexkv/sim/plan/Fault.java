@@ -24,7 +24,8 @@ import io.apexkv.kernel.base.Check;
  *     sessions that a hoarder asks for at once, and uses none, or 1: it uses each once; for an old
  *     disk the milliseconds from a copy of the running node to its return, or 0 for a copy from
  *     before its last start; for a disk error 1 if only syncs fail, 0 if writes fail too, or {@link
- *     #MISREAD}
+ *     #MISREAD}; for a join and a change of zone the number of the zone, 0 for none; points on the
+ *     ring for a weight; replicas for copies; milliseconds for dead-after
  */
 public record Fault(
     FaultKind kind,

@@ -78,7 +78,30 @@ public enum FaultKind {
   /** A write or a sync fails. The node must halt, and is restarted in the end. */
   DISK_ERROR,
   /** A client asks again and again that one of these nodes shall lead. */
-  TRANSFER;
+  TRANSFER,
+  /** Spare servers join, in the order of their ids, up to the highest of these nodes. */
+  JOIN,
+  /** A server is asked to leave. It halts when no group needs it any more. */
+  LEAVE,
+  /** A server dies for good. Nobody tells the cluster before the liveness phase. */
+  DESTROY,
+  /** A server dies for good, and is declared lost. */
+  REPLACE,
+  /** A server loses its disk and is declared lost. The next spare one joins at its address. */
+  WIPE,
+  /** A server gets another zone. */
+  ZONE,
+  /** A server gets another number of points on the ring. */
+  WEIGHT,
+  /** Each partition shall have another number of replicas. */
+  COPIES,
+  /** Replicas of a dead server shall be rebuilt after another time. */
+  DEAD_AFTER;
+
+  /** Whether it is something that an administrator does to the cluster's map. */
+  public boolean isChange() {
+    return compareTo(JOIN) >= 0;
+  }
 
   /** Whether it makes things slow or unreliable for a while, and nobody has to recover from it. */
   public boolean isWeather() {

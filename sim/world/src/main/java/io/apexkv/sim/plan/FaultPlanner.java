@@ -199,6 +199,15 @@ final class FaultPlanner {
               new Fault(kind, at, at + span(100 * MILLI, 5000 * MILLI), subsetOrAll(), 0, 0, 0));
         }
       }
+      case JOIN,
+          LEAVE,
+          DESTROY,
+          REPLACE,
+          WIPE,
+          ZONE,
+          WEIGHT,
+          COPIES,
+          DEAD_AFTER -> {} // see ChangePlanner
       case HOARD_SESSIONS -> {
         for (int left = count(1, 3); left > 0; left--) {
           long at = moment();
@@ -274,8 +283,9 @@ final class FaultPlanner {
     return leastNanos + prng.below(mostNanos - leastNanos + 1);
   }
 
+  /** Where the cluster changes, the leader of the map is struck too. */
   private int group() {
-    return 1 + below(cluster.groups());
+    return cluster.spares() > 0 ? below(cluster.groups() + 1) : 1 + below(cluster.groups());
   }
 
   private int node() {

@@ -63,6 +63,11 @@ public record Plan(
         List.of());
   }
 
+  /** Whether the cluster has spare servers, or somebody changes its map. */
+  public boolean changesCluster() {
+    return cluster.spares() > 0 || faults.stream().anyMatch(fault -> fault.kind().isChange());
+  }
+
   /** The same plan but for these. */
   private Plan with(
       Shapes newShapes,
@@ -125,7 +130,8 @@ public record Plan(
   public String print() {
     StringBuilder text = new StringBuilder();
     line(text, "seed", seed);
-    line(text, "cluster", cluster.nodes() + " nodes, " + cluster.groups() + " groups");
+    String spares = cluster.spares() == 0 ? "" : cluster.spares() + " of them spare, ";
+    line(text, "cluster", cluster.nodes() + " nodes, " + spares + cluster.groups() + " groups");
     line(
         text,
         "timing",

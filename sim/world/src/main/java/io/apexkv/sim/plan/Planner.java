@@ -9,6 +9,7 @@ import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -37,19 +38,40 @@ public final class Planner {
 
   private Planner() {}
 
-  /** The plan of a seed. */
+  /** The plan of a seed. Every fifth seed, those that end in 4 or 9, changes its cluster. */
   public static Plan plan(long seed) {
+    return plan(seed, Math.floorMod(seed, 5) == 4);
+  }
+
+  /** The plan of a seed with changes of its cluster, whether or not it has them by default. */
+  public static Plan withMembership(long seed) {
+    return plan(seed, true);
+  }
+
+  /** The plan of a seed with or without changes of its cluster. */
+  static Plan plan(long seed, boolean changes) {
     Luck luck = new Luck(seed);
     Cluster cluster = cluster(section(luck, 1));
+    Prng phases = section(luck, 4);
+    long safetyNanos = (5 + phases.below(7)) * SECOND;
+    List<Fault> story = List.of();
+    if (changes) {
+      boolean isUnsafe = durability(section(luck, 17)) == DurabilityMode.UNSAFE;
+      ChangePlanner planner =
+          new ChangePlanner(
+              new Prng(luck.draw(Purpose.MEMBERSHIP, 0, 0, 0)), cluster, safetyNanos, isUnsafe);
+      story = planner.plan();
+      cluster = planner.cluster();
+    }
     Workload workload = workload(section(luck, 2), section(luck, 7), cluster);
     Prng chunks = section(luck, 9);
     // Some seeds fill their memory: writes are refused, and restarted nodes must find room again.
-    if (chunks.chance(3, 50)) {
+    if (!changes && chunks.chance(3, 50)) {
       cluster = FewChunks.cluster(chunks, cluster);
       workload = FewChunks.workload(chunks, workload);
     }
     // In others the memory of some servers is smaller for a while, and only theirs runs full.
-    boolean isUneven = !cluster.hasFewChunks() && section(luck, 10).chance(1, 12);
+    boolean isUneven = !changes && !cluster.hasFewChunks() && section(luck, 10).chance(1, 12);
     if (isUneven) {
       cluster = FewChunks.unevenCluster(section(luck, 11), cluster);
       workload = FewChunks.workload(section(luck, 12), workload);
@@ -67,10 +89,8 @@ public final class Planner {
     cluster = withSnapshots(cluster, section(luck, 16));
     cluster = cluster.with(durability(section(luck, 17)));
     Shapes shapes = shapes(section(luck, 3));
-    Prng phases = section(luck, 4);
-    long safetyNanos = (5 + phases.below(7)) * SECOND;
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
-    int core = core(phases, cluster);
+    int core = changes ? cluster.everyNode() : core(phases, cluster);
     Outsiders outsiders = oneOf(phases, Outsiders.values());
     FaultPlanner.Intensity intensity = oneOf(section(luck, 6), FaultPlanner.Intensity.values());
     Prng swarm = section(luck, 5);
@@ -80,7 +100,11 @@ public final class Planner {
     List<Fault> faults = new ArrayList<>();
     for (FaultKind kind : FaultKind.values()) {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
-      if (kind == FaultKind.UNEVEN_MEMORY ? isUneven : isOn) {
+      if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
+        if (story.stream().anyMatch(fault -> fault.kind() == kind)) {
+          enabled.add(kind);
+        }
+      } else if (kind == FaultKind.UNEVEN_MEMORY ? isUneven : isOn) {
         enabled.add(kind);
         Prng prng = section(luck, 100 + kind.ordinal());
         int clients = workload.clients();
@@ -90,15 +114,19 @@ public final class Planner {
     if (cluster.isUnsafe()) {
       faults.addAll(stallsBeforeCrashes(faults));
     }
-    faults.sort((one, two) -> Long.compare(one.atNanos(), two.atNanos()));
-    boolean inTurn = section(luck, 8).chance(1, 3);
+    faults.sort(Comparator.comparingLong(Fault::atNanos));
+    if (section(luck, 8).chance(1, 3)) {
+      faults = inTurn(faults, 2 * cluster.timing().electionTimeoutNanos());
+    }
+    faults.addAll(story);
+    faults.sort(Comparator.comparingLong(Fault::atNanos));
     return new Plan(
         seed,
         cluster,
         shapes,
         workload,
         enabled,
-        inTurn ? inTurn(faults, 2 * cluster.timing().electionTimeoutNanos()) : faults,
+        faults,
         safetyNanos,
         livenessNanos,
         core,
@@ -197,26 +225,19 @@ public final class Planner {
 
   /** The same cluster, whose append messages have other bounds. */
   private static Cluster withAppends(Cluster cluster, int appendBytes, int appendWindowBytes) {
-    Limits limits = cluster.limits();
-    return new Cluster(
-        cluster.nodes(),
-        cluster.groups(),
-        cluster.timing(),
-        limits.but().appendBytes(appendBytes).appendWindowBytes(appendWindowBytes).build(),
-        cluster.chunkBytes(),
-        cluster.memoryChunks());
+    return cluster.with(
+        cluster
+            .limits()
+            .but()
+            .appendBytes(appendBytes)
+            .appendWindowBytes(appendWindowBytes)
+            .build());
   }
 
   /** The same cluster, which mostly saves its groups after every few batches of its log. */
   private static Cluster withSnapshots(Cluster cluster, Prng prng) {
     long keptLogBytes = prng.chance(1, 8) ? 1L << 29 : MANY_SNAPSHOTS_BYTES << prng.below(5);
-    return new Cluster(
-        cluster.nodes(),
-        cluster.groups(),
-        cluster.timing(),
-        cluster.limits().but().keptLogBytes(keptLogBytes).build(),
-        cluster.chunkBytes(),
-        cluster.memoryChunks());
+    return cluster.with(cluster.limits().but().keptLogBytes(keptLogBytes).build());
   }
 
   /** Bounds that hardly matter, as in an ordinary cluster. */

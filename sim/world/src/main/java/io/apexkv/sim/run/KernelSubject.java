@@ -4,10 +4,13 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Kernel;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
@@ -22,7 +25,10 @@ public final class KernelSubject implements Subject {
       new SubjectFactory() {
         @Override
         public byte[] format(Config config) {
-          Superblock first = Superblock.formatted(config.cluster(), config.node(), config.groups());
+          Superblock first =
+              config.joined()
+                  ? Superblock.joined(config.cluster(), config.node(), config.groups())
+                  : Superblock.formatted(config.cluster(), config.node(), config.groups());
           ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
           for (long sequence = 1; sequence <= 2; sequence++) {
             Superblock copy = first.withSequence(sequence);
@@ -39,10 +45,12 @@ public final class KernelSubject implements Subject {
       };
 
   private final Kernel kernel;
+  private final DigestingEngines engines;
   private final ReplicaView[] replicas;
 
   private KernelSubject(Kernel kernel, DigestingEngines engines, int groups) {
     this.kernel = kernel;
+    this.engines = engines;
     replicas = new ReplicaView[groups];
     for (int group = 1; group <= groups; group++) {
       replicas[group - 1] = new Replica(kernel, kernel.view(group), engines);
@@ -66,7 +74,24 @@ public final class KernelSubject implements Subject {
 
   @Override
   public ReplicaView replica(int group) {
-    return replicas[group - 1];
+    return group == ClusterMap.GROUP
+        ? new Replica(kernel, kernel.view(group), engines)
+        : replicas[group - 1];
+  }
+
+  @Override
+  public int firstGroup() {
+    return kernel.hasMapGroup() ? 0 : 1;
+  }
+
+  @Override
+  public ClusterMap map() {
+    return kernel.map();
+  }
+
+  @Override
+  public long mapVersion() {
+    return kernel.mapVersion();
   }
 
   /** A group as oracles see it. */
@@ -76,6 +101,16 @@ public final class KernelSubject implements Subject {
     @Override
     public int group() {
       return (int) view.group();
+    }
+
+    @Override
+    public long replica() {
+      return view.replica();
+    }
+
+    @Override
+    public Configuration configuration() {
+      return view.configuration();
     }
 
     @Override
@@ -130,6 +165,9 @@ public final class KernelSubject implements Subject {
 
     @Override
     public long stateDigest() {
+      if (view.group() == ClusterMap.GROUP) {
+        return StateDigests.ofMap(kernel.mapVersion());
+      }
       return 31 * engines.digest(view.group()) + kernel.sessionDigest(view.group());
     }
   }

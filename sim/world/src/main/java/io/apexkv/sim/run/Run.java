@@ -21,6 +21,7 @@ import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.oracle.SettledPlacement;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -49,6 +50,9 @@ public final class Run {
 
   /** Time for clients to hear the last answers: a client's patience and more. */
   private static final long REST_NANOS = 4_000 * MILLI;
+
+  /** Time for the last changes of a cluster and for their moves, after the clients have stopped. */
+  private static final long PLACE_NANOS = 20_000 * MILLI;
 
   private static final long READ_ALL_NANOS = 6_000 * MILLI;
 
@@ -171,6 +175,9 @@ public final class Run {
       client.stop();
     }
     rest(REST_NANOS);
+    if (plan.changesCluster()) {
+      awaitPlacement();
+    }
     readAll();
     if (isMemoryFull()) {
       makeRoom();
@@ -218,11 +225,29 @@ public final class Run {
     for (int id = 1; id <= world.size(); id++) {
       Subject subject = world.node(id).subject();
       boolean inCore = (plan.core() & 1 << (id - 1)) != 0;
-      if (inCore && subject != null && subject.bootId() != 0) {
+      if (inCore
+          && subject != null
+          && subject.bootId() != 0
+          && !world.newestMap().isGone(id)
+          && group >= subject.firstGroup()) {
         replicas.add(subject.replica(group));
       }
     }
     return replicas;
+  }
+
+  /** Within a bound the map has settled, and the servers have what it says. */
+  private void awaitPlacement() {
+    long bound = world.nowNanos() + PLACE_NANOS;
+    SettledPlacement placement = new SettledPlacement();
+    Violation found = placement.objection(world, oracles.lives());
+    while (found != null && world.nowNanos() < bound) {
+      world.runUntil(world.nowNanos() + 50 * MILLI);
+      found = placement.objection(world, oracles.lives());
+    }
+    if (found != null && !off.contains(found.check())) {
+      throw found;
+    }
   }
 
   /** Nobody asks anything; what is under way is answered. */
@@ -298,8 +323,9 @@ public final class Run {
 
   private boolean isConverged(boolean judging) {
     boolean all = true;
-    for (int group = 1; group <= plan.cluster().groups(); group++) {
+    for (int group = 0; group <= plan.cluster().groups(); group++) {
       List<ReplicaView> replicas = core(group);
+      replicas.removeIf(replica -> replica.replica() == 0);
       for (ReplicaView replica : replicas) {
         all &= !replica.isInDoubt();
         if (judging) {

@@ -39,6 +39,15 @@ sealed interface Condition {
   /** {@code no answer [by CLIENT]}: the client still waits for one. */
   record Unanswered(char client) implements Condition {}
 
+  /** {@code voters WHO = NODES [to NODES]}: who votes by the newest configuration in its log. */
+  record Voters(NodeSelector who, String voters) implements Condition {}
+
+  /** {@code replica on WHO}, {@code no replica on WHO}. */
+  record HasReplica(NodeSelector who, boolean has) implements Condition {}
+
+  /** {@code settled}: no change is under way, and all running servers have what the map says. */
+  record Settled() implements Condition {}
+
   /** {@code converged}: all running nodes have equal logs, and have applied all of them. */
   record Converged() implements Condition {}
 }

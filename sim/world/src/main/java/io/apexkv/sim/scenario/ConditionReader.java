@@ -10,7 +10,7 @@ final class ConditionReader {
 
   private static final String CONDITIONS =
       "a condition: leader, no leader, role, term, vote, log, commit, up, down, event, no event,"
-          + " no answer or converged";
+          + " no answer, voters, replica, no replica, settled or converged";
   private static final String TERMS = "terms of entries as 1 1 4, or 1*2 4; none for an empty log";
 
   /** What nodes are, as a script and a trace say it. */
@@ -41,6 +41,9 @@ final class ConditionReader {
         if (words.take("answer")) {
           yield new Condition.Unanswered(words.take("by") ? CallReader.client(words) : 'a');
         }
+        if (words.take("replica")) {
+          yield new Condition.HasReplica(on(words), false);
+        }
         words.must("event");
         yield new Condition.NeverReported(EVENT.read(words), on(words));
       }
@@ -67,9 +70,22 @@ final class ConditionReader {
       case "up" -> new Condition.Runs(who(words), true);
       case "down" -> new Condition.Runs(who(words), false);
       case "event" -> new Condition.Reported(EVENT.read(words), on(words));
+      case "voters" -> {
+        NodeSelector who = who(words);
+        words.must("=");
+        String voters = servers(words);
+        yield new Condition.Voters(
+            who, words.take("to") ? voters + " to " + servers(words) : voters);
+      }
+      case "replica" -> new Condition.HasReplica(on(words), true);
+      case "settled" -> new Condition.Settled();
       case "converged" -> new Condition.Converged();
       default -> throw words.wrong(word, CONDITIONS);
     };
+  }
+
+  private static String servers(WordReader words) {
+    return ValueFormats.NODES.write(ValueFormats.NODES.read(words));
   }
 
   private NodeSelector on(WordReader words) {

@@ -64,6 +64,10 @@ final class Consistency {
         plan.shapes().creditBytes() >= chunk,
         "the credit is less than a chunk, and a whole chunk is sent at once");
     check(plan.workload(), cluster.limits().maxValueBytes());
+    require(cluster.founders() > 0, "all nodes are spares, and none is a founder");
+    require(
+        cluster.spares() == 0 || plan.core() == cluster.everyNode(),
+        "where there are spares, all nodes are in the core");
     require((plan.core() & ~cluster.everyNode()) == 0, "the core has a node that does not exist");
     require(Integer.bitCount(plan.core()) >= cluster.quorum(), "the core is less than a majority");
   }

@@ -31,7 +31,9 @@ final class FaultLine {
                 ? everyNode
                 : some(words, everyNode, "leader, all, or some of the nodes ");
     int usualGroup = usualGroup(kind, nodes);
-    ValueFormat<Integer> groups = ValueFormats.number(usualGroup, settings.groups());
+    ValueFormat<Integer> groups =
+        ValueFormats.number(
+            settings.founders() < settings.nodes() ? 0 : usualGroup, settings.groups());
     int group = words.take("group") ? groups.read(words) : usualGroup;
     words.must("from");
     long from = ValueFormats.DURATION.read(words);

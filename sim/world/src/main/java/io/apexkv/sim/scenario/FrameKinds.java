@@ -14,8 +14,11 @@ import java.util.List;
  *
  * @param kinds as in the frames
  * @param after only appends whose entries come behind this index; 0 for all frames
+ * @param group only frames of this group, as their header names it; {@link #ANY_GROUP} for all
  */
-record FrameKinds(List<Integer> kinds, long after) {
+record FrameKinds(List<Integer> kinds, long after, long group) {
+
+  private static final long ANY_GROUP = -1;
 
   private static final List<FrameKind> ALL =
       Arrays.stream(FrameKind.values())
@@ -27,7 +30,9 @@ record FrameKinds(List<Integer> kinds, long after) {
   /** What others could win or keep an election with. */
   static final FrameKinds CAMPAIGN =
       new FrameKinds(
-          List.of(PeerFrame.PRE_VOTE, PeerFrame.VOTE, PeerFrame.APPEND, PeerFrame.HEARTBEAT), 0);
+          List.of(PeerFrame.PRE_VOTE, PeerFrame.VOTE, PeerFrame.APPEND, PeerFrame.HEARTBEAT),
+          0,
+          ANY_GROUP);
 
   FrameKinds {
     kinds = List.copyOf(kinds);
@@ -48,7 +53,8 @@ record FrameKinds(List<Integer> kinds, long after) {
         throw words.wrong(word, expected);
       }
     }
-    return new FrameKinds(kinds, words.take("after") ? INDEX.read(words) : 0);
+    long group = words.take("group") ? ValueFormats.wide(0, 1).read(words) : ANY_GROUP;
+    return new FrameKinds(kinds, words.take("after") ? INDEX.read(words) : 0, group);
   }
 
   boolean matches(byte[] frame) {
@@ -58,6 +64,8 @@ record FrameKinds(List<Integer> kinds, long after) {
         after == 0
             || (kind == PeerFrame.APPEND
                 && Append.previousIndex(buffer, PeerFrame.HEADER_BYTES) >= after);
-    return kinds.contains(kind) && behind;
+    return kinds.contains(kind)
+        && behind
+        && (group == ANY_GROUP || group == PeerFrame.group(buffer, 0));
   }
 }

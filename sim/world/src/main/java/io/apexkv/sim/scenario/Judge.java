@@ -1,6 +1,10 @@
 package io.apexkv.sim.scenario;
 
+import io.apexkv.sim.oracle.ConfigurationChain;
+import io.apexkv.sim.oracle.ReplicaLives;
+import io.apexkv.sim.oracle.SettledPlacement;
 import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,8 +16,10 @@ final class Judge {
   private final Stage stage;
   private final Tracer tracer;
   private final ScriptCalls calls;
+  private final ReplicaLives lives;
 
-  Judge(World world, Stage stage, Tracer tracer, ScriptCalls calls) {
+  Judge(World world, Stage stage, Tracer tracer, ScriptCalls calls, ReplicaLives lives) {
+    this.lives = lives;
     this.calls = calls;
     this.world = world;
     this.stage = stage;
@@ -69,6 +75,20 @@ final class Judge {
                   + " was told "
                   + Expected.told(calls.answer(none.client()))
               : "";
+      case Condition.Voters voters ->
+          replicas(
+              voters.who(),
+              replica -> ConfigurationChain.voters(replica.configuration()).equals(voters.voters()),
+              replica -> "has voters " + ConfigurationChain.voters(replica.configuration()));
+      case Condition.HasReplica has ->
+          replicas(
+              has.who(),
+              replica -> (replica.replica() != 0) == has.has(),
+              replica -> has.has() ? "has no replica" : "has a replica");
+      case Condition.Settled settled -> {
+        Violation found = new SettledPlacement().objection(world, lives);
+        yield found == null ? "" : String.valueOf(found.getMessage());
+      }
       case Condition.Converged converged -> converged();
     };
   }
@@ -137,7 +157,7 @@ final class Judge {
     int otherNode = 0;
     for (int id = 1; id <= world.size(); id++) {
       ReplicaView replica = stage.replica(id);
-      if (replica == null && stage.isDown(id)) {
+      if (replica == null ? stage.isDown(id) : replica.replica() == 0) {
         continue;
       }
       if (replica == null) {

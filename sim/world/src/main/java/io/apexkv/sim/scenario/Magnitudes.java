@@ -1,5 +1,7 @@
 package io.apexkv.sim.scenario;
 
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -44,6 +46,13 @@ record Magnitudes(int least, int most, String unit) {
       case DEPOSE, CRASH_ELECTING -> new Magnitudes(0, Integer.MAX_VALUE, "microseconds");
       case CLIENT_PARTITION, CONNECTION_RESET, CRASH_WRITING, STOP, SWIZZLE, RING -> NONE;
       case DISK_FULL, UNEVEN_MEMORY, TRANSFER -> NONE;
+      case LEAVE, DESTROY, REPLACE, WIPE -> NONE;
+      case JOIN, ZONE -> new Magnitudes(0, 9, "the number of a zone, or 0");
+      case WEIGHT -> new Magnitudes(1, ServerRow.MAX_VIRTUAL_NODES, "points on the ring");
+      case COPIES -> new Magnitudes(1, ClusterMap.Policy.MAX_COPIES, "replicas of a partition");
+      case DEAD_AFTER ->
+          new Magnitudes(
+              (int) ClusterMap.Policy.MIN_DEAD_AFTER_MILLIS, Integer.MAX_VALUE, "milliseconds");
       case OLD_DISK -> new Magnitudes(0, Integer.MAX_VALUE, "milliseconds");
     };
   }
@@ -60,6 +69,12 @@ record Magnitudes(int least, int most, String unit) {
     if (allowed.equals(NONE)) {
       throw words.wrong(WORD, "none: " + ValueFormats.label(kind) + " has no magnitude");
     }
+    return readNumber(words, kind, nodes);
+  }
+
+  /** Reads the number alone. */
+  static int readNumber(WordReader words, FaultKind kind, int nodes) {
+    Magnitudes allowed = of(kind, nodes);
     String word = words.next(allowed.expected());
     try {
       int magnitude = Integer.parseInt(word);

@@ -14,6 +14,7 @@ import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.world.Administrator;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -72,7 +73,7 @@ final class ScriptRun {
       callers[client] = new Caller(world, journal, oracles.sessions(), client);
     }
     this.calls = new ScriptCalls(world, text, callers, scenario.keys());
-    this.judge = new Judge(world, stage, tracer, calls);
+    this.judge = new Judge(world, stage, tracer, calls, oracles.lives());
     world.observe(tracer);
     world.operator().decide(rules);
   }
@@ -147,6 +148,7 @@ final class ScriptRun {
         world.operator().decide(rules);
       }
       case Step.Inject fault -> inject(fault, some(fault.who()));
+      case Step.ChangeCluster change -> change(change);
       case Step.Elect elect -> eachOf(elect.who(), this::elect);
       case Step.RunFor run -> world.runUntil(world.nowNanos() + run.nanos());
       case Step.Await await -> await(await.condition(), await.withinNanos());
@@ -169,6 +171,16 @@ final class ScriptRun {
           .inject(
               new Fault(
                   fault.kind(), now, now + fault.nanos(), whom, 1, ALL_CLIENTS, fault.magnitude()));
+    }
+  }
+
+  private void change(Step.ChangeCluster change) {
+    inject(new Step.Inject(change.kind(), change.who(), 0, change.magnitude()), some(change.who()));
+    Administrator administrator = world.administrator();
+    if (!waitUntil(administrator::isIdle, MOST_WAIT_NANOS)) {
+      disappoint("the cluster has neither granted nor refused the change");
+    } else if (!administrator.refusal().isEmpty()) {
+      disappoint(administrator.refusal());
     }
   }
 
@@ -201,7 +213,12 @@ final class ScriptRun {
       return;
     }
     switch (deed) {
-      case START -> world.operator().start(node);
+      case START -> {
+        if (!world.node(node).isInService()) {
+          disappoint("node " + node + " has not joined, or has ended for good");
+        }
+        world.operator().start(node);
+      }
       case STOP -> stop(node);
       case KILL -> world.operator().kill(node);
       case POWER_OFF -> world.operator().losePower(node);

@@ -45,6 +45,8 @@ final class Settings {
       add("seed", ValueFormats.wide(Long.MIN_VALUE, Long.MAX_VALUE), 1L, Plan::seed);
   private static final Setting<Integer> NODES =
       add("nodes", ValueFormats.number(1, 9), 3, plan -> plan.cluster().nodes());
+  private static final Setting<Integer> SPARES =
+      add("spares", ValueFormats.number(0, 8), 0, plan -> plan.cluster().spares());
   private static final Setting<Integer> GROUPS =
       add("groups", ValueFormats.number(1, 64), 1, plan -> plan.cluster().groups());
   private static final Setting<Long> ELECTION =
@@ -311,6 +313,11 @@ final class Settings {
     return get(NODES);
   }
 
+  /** How many of the nodes are founders. */
+  int founders() {
+    return nodes() - get(SPARES);
+  }
+
   /** How many Raft groups there are. */
   int groups() {
     return get(GROUPS);
@@ -376,7 +383,8 @@ final class Settings {
             limits,
             get(CHUNK),
             get(CHUNKS),
-            get(DURABILITY));
+            get(DURABILITY),
+            get(SPARES));
     Shapes shapes =
         new Shapes(
             get(PEER_LINK),

@@ -1,6 +1,8 @@
 package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.oracle.ConfigurationChain;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
@@ -127,7 +129,10 @@ final class Stage {
   private String look(int node) {
     ReplicaView replica = replica(node);
     if (replica == null) {
-      return isDown(node) ? "down" : "recovering";
+      return world.node(node).isSpare() ? "spare" : isDown(node) ? "down" : "recovering";
+    }
+    if (replica.replica() == 0) {
+      return "no replica";
     }
     return pad(role(node), 13)
         + "  term "
@@ -135,7 +140,22 @@ final class Stage {
         + "  commit "
         + pad(Long.toString(replica.commitIndex()), 3)
         + "  log "
-        + terms(replica);
+        + terms(replica)
+        + configuration(replica.configuration());
+  }
+
+  /** Nothing, as long as the group has its first one. */
+  private static String configuration(Configuration configuration) {
+    if (configuration.index() == 0) {
+      return "";
+    }
+    boolean hasLearners = configuration.rows().stream().anyMatch(Configuration.Row::isLearner);
+    return "  voters "
+        + ConfigurationChain.voters(configuration)
+        + (hasLearners
+            ? "  learners "
+                + ConfigurationChain.servers(configuration, Configuration.Row::isLearner)
+            : "");
   }
 
   private static String pad(String text, int columns) {

@@ -46,6 +46,12 @@ sealed interface Step {
   /** {@code fault KIND on WHO for TIME [magnitude N]}. */
   record Inject(FaultKind kind, NodeSelector who, long nanos, int magnitude) implements Step {}
 
+  /**
+   * {@code join|leave|destroy|replace|wipe WHO}, or {@code set ...}: the script waits until the
+   * cluster has granted it.
+   */
+  record ChangeCluster(FaultKind kind, NodeSelector who, int magnitude) implements Step {}
+
   /** {@code elect WHO}: frames by which others could win or keep an election are lost meanwhile. */
   record Elect(NodeSelector who) implements Step {}
 

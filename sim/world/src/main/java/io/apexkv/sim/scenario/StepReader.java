@@ -39,13 +39,23 @@ final class StepReader {
           "del",
           "cas",
           "send",
-          "answer");
+          "answer",
+          "join",
+          "leave",
+          "destroy",
+          "replace",
+          "wipe",
+          "set");
 
   private static final long USUAL_WAIT_NANOS = 5_000_000_000L;
 
   private static final ValueFormat<Step.Deed> DEED = new ValueFormats.Names<>(Step.Deed.values());
   private static final ValueFormat<Fate> FATE = new ValueFormats.Names<>(Fate.values());
   private static final ValueFormat<FaultKind> KIND = new ValueFormats.Names<>(FaultKind.values());
+
+  private static final ValueFormat<FaultKind> SETTING =
+      new ValueFormats.Names<>(
+          List.of(FaultKind.COPIES, FaultKind.DEAD_AFTER, FaultKind.ZONE, FaultKind.WEIGHT));
 
   /** A given log is written as one batch, and the smallest log takes so many entries in one. */
   private static final int MOST_GIVEN = 500;
@@ -83,6 +93,8 @@ final class StepReader {
       case "drop", "hold", "copy" -> frames(words);
       case "pass" -> words.hasNext() ? frames(words) : new Step.PassAll();
       case "fault" -> inject(words);
+      case "join", "leave", "destroy", "replace", "wipe" -> change(words);
+      case "set" -> set(words);
       case "elect" -> {
         NodeSelector who = who(words);
         processes.elect(fixed(who), words);
@@ -198,6 +210,22 @@ final class StepReader {
     NodeSelector from = words.take("from") ? who(words) : NodeSelector.all();
     NodeSelector to = words.take("to") ? who(words) : NodeSelector.all();
     return new Step.Frames(fate, kinds, from, to);
+  }
+
+  private Step change(WordReader words) {
+    FaultKind kind = KIND.read(words.again());
+    processes.strike(kind);
+    return new Step.ChangeCluster(kind, who(words), 0);
+  }
+
+  private Step set(WordReader words) {
+    FaultKind kind = SETTING.read(words);
+    NodeSelector who = NodeSelector.all();
+    if (kind == FaultKind.ZONE || kind == FaultKind.WEIGHT) {
+      words.must("of");
+      who = who(words);
+    }
+    return new Step.ChangeCluster(kind, who, Magnitudes.readNumber(words, kind, settings.nodes()));
   }
 
   private Step inject(WordReader words) {

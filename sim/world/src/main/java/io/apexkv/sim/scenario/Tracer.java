@@ -2,6 +2,7 @@ package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteAnswer;
 import io.apexkv.sim.world.SimNode;
@@ -65,7 +66,8 @@ final class Tracer implements WorldObserver {
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
     oracles.sent(node, peer, frames, offset, length);
     for (int at = offset; at < offset + length; at += frames.getInt(at)) {
-      if (PeerFrame.kind(frames, at) == PeerFrame.VOTE_ANSWER) {
+      if (PeerFrame.kind(frames, at) == PeerFrame.VOTE_ANSWER
+          && PeerFrame.group(frames, at) != ClusterMap.GROUP) {
         boolean granted = VoteAnswer.ballot(frames, at + PeerFrame.HEADER_BYTES).isGranted();
         String verb = granted ? "votes for node " : "refuses its vote to node ";
         event(node, verb + peer + " in term " + PeerFrame.term(frames, at));
@@ -76,6 +78,9 @@ final class Tracer implements WorldObserver {
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     oracles.traced(node, event, group, first, second);
+    if (group == ClusterMap.GROUP && !isOfNode(event)) {
+      return;
+    }
     reported[node.id()][event.ordinal()]++;
     boolean stays = stays(node.id(), event, first, second);
     switch (event) {
@@ -88,6 +93,23 @@ final class Tracer implements WorldObserver {
     if (!what.isEmpty() && !stays) {
       event(node, what);
     }
+  }
+
+  /** Whether an event is about the whole node. Traces leave out what the map's own group does. */
+  private static boolean isOfNode(Trace event) {
+    return switch (event) {
+      case RECOVERED,
+          TORN_TAIL_CUT,
+          DRAINED,
+          FRAME_DROPPED,
+          PEER_OUTDATED,
+          BUSY,
+          LOG_FULL,
+          MEMORY_FULL ->
+          true;
+      case DISK_FULL, DISK_HAS_ROOM, DISK_HANGS, DISK_GOES_ON, MAP_CHANGED, SERVER_GONE -> true;
+      default -> false;
+    };
   }
 
   /** Whether a node only goes on being what it is: a follower, or one that asks for pre-votes. */

@@ -37,15 +37,7 @@ final class FewerNodes implements Pass {
   /** The plan on the nodes with the lowest numbers. */
   static Plan with(Plan plan, int size) {
     Cluster old = plan.cluster();
-    Cluster cluster =
-        new Cluster(
-            size,
-            old.groups(),
-            old.timing(),
-            old.limits(),
-            old.chunkBytes(),
-            old.memoryChunks(),
-            old.durability());
+    Cluster cluster = old.withServers(size, Math.max(0, size - old.founders()));
     int every = cluster.everyNode();
     List<Fault> faults = new ArrayList<>();
     for (Fault fault : plan.faults()) {

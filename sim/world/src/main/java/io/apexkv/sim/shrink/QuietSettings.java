@@ -15,7 +15,7 @@ final class QuietSettings implements Pass {
   private static final int USUAL_CLIENTS = 0b111;
   private static final int OTHER_SEEDS = 5;
   private static final List<String> KEPT =
-      List.of("nodes", "safety", "liveness", "fault", "strike");
+      List.of("nodes", "spares", "safety", "liveness", "fault", "strike");
 
   @Override
   public String name() {
@@ -34,7 +34,8 @@ final class QuietSettings implements Pass {
 
   /** The lines of the faults, on as many nodes and clients as are usual, all in one group. */
   private static List<String> quiet(Plan plan) {
-    Plan small = plan.cluster().nodes() > USUAL_NODES ? FewerNodes.with(plan, USUAL_NODES) : plan;
+    boolean isLarge = plan.cluster().nodes() > USUAL_NODES && !plan.changesCluster();
+    Plan small = isLarge ? FewerNodes.with(plan, USUAL_NODES) : plan;
     List<Fault> faults = new ArrayList<>();
     for (Fault fault : small.faults()) {
       Fault one = fault.group() > 1 ? FaultVariants.ofGroup(fault, 1) : fault;

@@ -135,6 +135,7 @@ final class Effects implements Host {
     if (happens(1, peer, frames, offset, length)) {
       world.observer().sent(node, peer, frames, offset, length);
       world.lookout().sent(node, frames, offset, length);
+      world.changes().sent(node, frames, offset, length);
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
     }
   }
@@ -249,7 +250,12 @@ final class Effects implements Host {
     if (diskFailed) {
       world.mark(RarePath.HALT_AFTER_DISK_ERROR);
     }
-    if (diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
+    boolean isGone = reason == HaltReason.REMOVED && world.newestMap().isGone(node.id());
+    if (isGone) {
+      world.mark(RarePath.GONE_SERVER_HALTED);
+      node.retire();
+    }
+    if (isGone || diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
       node.isAware = isDamage;
       world.observer().halted(node, message);
       crashed = true;

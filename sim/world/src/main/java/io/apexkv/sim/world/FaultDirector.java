@@ -31,6 +31,7 @@ public final class FaultDirector {
   private final Agenda agenda;
   private final Cuts cuts;
   private final Deaths deaths;
+  private final Administrator administrator;
   private final long[] injected = new long[FaultKind.values().length];
   private final List<Fault> lateEngines = new ArrayList<>();
   private final List<Deposition> depositions = new ArrayList<>();
@@ -44,6 +45,11 @@ public final class FaultDirector {
     this.agenda = new Agenda(world.queue());
     this.cuts = new Cuts(reach, world.size(), plan.workload().clients());
     this.deaths = new Deaths(world, agenda);
+    this.administrator = new Administrator(world, agenda);
+  }
+
+  Administrator administrator() {
+    return administrator;
   }
 
   /** How often a kind was injected; for kinds that strike single frames: how many. */
@@ -122,6 +128,9 @@ public final class FaultDirector {
               });
       case DISK_ERROR -> each(struck, node -> diskError(fault, node));
       case TRANSFER -> new TransferClient(world, agenda, fault.on(struck)).ask();
+      case JOIN, LEAVE, DESTROY, REPLACE, WIPE, ZONE, WEIGHT ->
+          each(struck, node -> administrator.order(fault.kind(), node.id(), fault.magnitude()));
+      case COPIES, DEAD_AFTER -> administrator.order(fault.kind(), 0, fault.magnitude());
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
@@ -333,7 +342,7 @@ public final class FaultDirector {
     long newest = -1;
     for (int id = 1; id <= world.size(); id++) {
       Subject subject = world.node(id).subject();
-      if (subject != null && subject.bootId() != 0) {
+      if (subject != null && subject.bootId() != 0 && group >= subject.firstGroup()) {
         ReplicaView replica = subject.replica(group);
         if (replica.leads() && replica.term() > newest) {
           newest = replica.term();
@@ -390,6 +399,7 @@ public final class FaultDirector {
         }
       }
     }
+    administrator.endSafety();
     world.peers().reachChanged();
   }
 

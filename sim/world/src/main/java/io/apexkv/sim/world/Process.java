@@ -63,7 +63,7 @@ final class Process implements DiskListener, Lateness {
     this.memory = node.hasLeastMemory ? world.leastMemory() : world.newMemory();
     this.effects = new Effects(world, node, this);
     long seed = world.luck().draw(Purpose.KERNEL_SEED, node.id(), life, 0);
-    this.subject = world.factory().boot(world.config(node.id(), memory), seed, effects, this);
+    this.subject = world.factory().boot(world.config(node, memory), seed, effects, this);
     this.kernel = subject.inputs();
   }
 
@@ -224,6 +224,7 @@ final class Process implements DiskListener, Lateness {
     } catch (RuntimeException bug) {
       throw new Violation("kernel-exception", "node " + node.id() + ": " + bug, bug);
     }
+    world.changes().flushed(node);
     world.observer().flushed(node); // also if it dies now: some of its answers may be on their way
     if (effects.crashed()) {
       node.crash();

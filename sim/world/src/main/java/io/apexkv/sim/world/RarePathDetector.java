@@ -2,6 +2,7 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.marks.RarePath;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -81,7 +82,7 @@ final class RarePathDetector {
   /** A kernel reports something; what it holds is already as it was after the batch. */
   void traced(SimNode node, Trace event, int group, long first, long second) {
     Subject subject = node.subject();
-    if (subject == null) {
+    if (subject == null || (group == ClusterMap.GROUP && event != Trace.RECOVERED)) {
       return;
     }
     switch (event) {

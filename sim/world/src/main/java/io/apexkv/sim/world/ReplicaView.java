@@ -1,10 +1,18 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.wire.Configuration;
+
 /** What checks may see of one group on one node. Reading it changes nothing. */
 public interface ReplicaView {
 
-  /** The group, from 1. */
+  /** The group; group 0 holds the map. */
   int group();
+
+  /** The id of the node's replica; 0 if it has none, and only knows term and leader. */
+  long replica();
+
+  /** The newest configuration in the log. */
+  Configuration configuration();
 
   /** Whether this replica believes that it leads. */
   boolean leads();

@@ -1,12 +1,15 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.PeerPort;
 import io.apexkv.sim.network.ServerPort;
+import java.util.List;
 
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
 public final class SimNode implements PeerPort, ServerPort {
@@ -20,6 +23,15 @@ public final class SimNode implements PeerPort, ServerPort {
 
   private @Nullable Process process;
   private long lives;
+
+  /** The servers that its directory was formatted with; none while it is a spare. */
+  private List<Member> members = List.of();
+
+  /** The servers of which its process knows that they are gone, a bit each. */
+  private int knownGone;
+
+  private boolean hasEnded;
+
   private boolean lostPower;
 
   /** The disk before some earlier start of a process; by luck before which one. */
@@ -90,10 +102,41 @@ public final class SimNode implements PeerPort, ServerPort {
     return process;
   }
 
+  /** Whether it has a data directory, and will run again if it is down. */
+  public boolean isInService() {
+    return !members.isEmpty() && !hasEnded;
+  }
+
+  /** Whether it is no founder, and has not joined yet. */
+  public boolean isSpare() {
+    return members.isEmpty();
+  }
+
+  List<Member> members() {
+    return members;
+  }
+
+  /** Makes its data directory. */
+  void format(List<Member> servers) {
+    members = List.copyOf(servers);
+    disk.install(Superblock.FILE, world.factory().format(world.config(this, world.newMemory())));
+  }
+
+  /** No process starts here any more. */
+  void retire() {
+    hasEnded = true;
+  }
+
+  /** Its kernel has told its host that a server is gone. */
+  void learnsGone(int server) {
+    knownGone |= 1 << server;
+  }
+
   /** Starts a process, unless one runs. */
   void boot() {
-    if (process == null && !diedUnaware) {
+    if (process == null && !diedUnaware && isInService()) {
       lives++;
+      knownGone = 0;
       boolean copies = oldDisk == null || world.luck().chance(HALF, Purpose.OLD_DISK, id, lives, 0);
       if (copies) {
         copyDisk();
@@ -177,6 +220,7 @@ public final class SimNode implements PeerPort, ServerPort {
     diedUnaware = isOutdated() && !isAware;
     if (dying != null) {
       world.lookout().dying(this, dying.subject(), losesPower);
+      world.changes().dying(this, dying.subject());
     }
     process = null;
     lostPower = losesPower;
@@ -196,6 +240,23 @@ public final class SimNode implements PeerPort, ServerPort {
   public long bootId() {
     Process running = process;
     return running == null || running.isPaused() ? 0 : running.subject().bootId();
+  }
+
+  /** Of two founders the lower id dials. A server that joined dials all lower ids that it knows. */
+  @Override
+  public boolean connectsTo(int peer) {
+    int founders = world.plan().cluster().founders();
+    boolean dials = id > founders ? peer < id : peer > id && peer <= founders;
+    return !dials || (isMember(peer) && (knownGone & 1 << peer) == 0);
+  }
+
+  private boolean isMember(int server) {
+    for (Member member : members) {
+      if (member.node() == server) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.map.ClusterMap;
 
 /** A kernel under test: its inputs, and what may be seen of it. */
 public interface Subject {
@@ -11,6 +12,21 @@ public interface Subject {
   /** What handshakes announce; 0 while it recovers. */
   long bootId();
 
-  /** The view of a group, from 1; valid as long as the kernel lives. */
+  /** The view of a group, from {@link #firstGroup}; valid as long as the kernel lives. */
   ReplicaView replica(int group);
+
+  /** 0 once the node has a replica of the group that holds the map; until then 1. */
+  default int firstGroup() {
+    return 1;
+  }
+
+  /** The newest map that the node has. */
+  default ClusterMap map() {
+    return ClusterMap.UNKNOWN;
+  }
+
+  /** The index of the entry that wrote that map; 0 if none did. */
+  default long mapVersion() {
+    return 0;
+  }
 }

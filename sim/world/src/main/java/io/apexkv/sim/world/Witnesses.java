@@ -37,6 +37,9 @@ final class Witnesses {
   }
 
   private static @Nullable Superblock superblock(SimNode node) {
+    if (node.isSpare()) {
+      return null;
+    }
     ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
     node.disk().read(Superblock.FILE, 0, file, 0, Superblock.FILE_BYTES);
     return SuperblockFile.read(file).newest();

@@ -2,9 +2,9 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
@@ -40,12 +40,13 @@ public final class World {
   private final Luck luck;
   private final TraceHash traceHash = new TraceHash();
   private final SimMemory.Pool memoryPool;
-  private final List<Member> members = new ArrayList<>();
+
   private final SimNode[] nodes;
   private final PeerNetwork peers;
   private final ClientNetwork clients;
   private final FaultDirector faults;
   private final RarePathDetector lookout;
+  private final ChangeDetector changes;
   private final Noise noise;
   private final Operator operator;
   private final long[] traces = new long[Trace.values().length];
@@ -67,17 +68,19 @@ public final class World {
     this.luck = new Luck(plan.seed());
     Cluster cluster = plan.cluster();
     this.memoryPool = new SimMemory.Pool(cluster.chunkBytes());
-    for (int id = 1; id <= cluster.nodes(); id++) {
-      members.add(new Member(id, address(id)));
-    }
+
     this.nodes = new SimNode[cluster.nodes()];
-    SimMemory none = newMemory();
+
     for (int id = 1; id <= nodes.length; id++) {
       SimDisk disk = new SimDisk(queue, luck, id, plan.shapes().disk());
-      disk.install(new FileId(FileId.Kind.SUPERBLOCK, 0), factory.format(config(id, none)));
+
       long start = luck.below(1L << 40, Purpose.PLAN, -1, id, 0);
       long wall = WALL_START_MILLIS + luck.below(2000, Purpose.PLAN, -2, id, 0);
       nodes[id - 1] = new SimNode(this, id, disk, new SimClock(start, wall - start / 1_000_000));
+    }
+    List<Member> founders = founders(cluster);
+    for (Member founder : founders) {
+      node(founder.node()).format(founders);
     }
     Reach reach = new Reach();
     this.noise = new Noise();
@@ -85,6 +88,7 @@ public final class World {
     this.peers = new PeerNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.clients = new ClientNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.lookout = new RarePathDetector(this);
+    this.changes = new ChangeDetector(this);
     this.faults = new FaultDirector(this, reach, noise);
     this.operator = new Operator(this, reach);
     if (schedules) {
@@ -114,8 +118,22 @@ public final class World {
     return "node" + node + ":" + (FIRST_PORT + node);
   }
 
-  /** The node that an address names. */
-  public static int nodeAt(String address) {
+  /** The servers that a cluster begins with. */
+  public static List<Member> founders(Cluster cluster) {
+    List<Member> founders = new ArrayList<>();
+    for (int id = 1; id <= cluster.founders(); id++) {
+      founders.add(new Member(id, address(id)));
+    }
+    return founders;
+  }
+
+  /** The node that an address names. A server that joined may have the address of a lost one. */
+  public int nodeAt(String address) {
+    for (int id = size(); id > plan.cluster().founders(); id--) {
+      if (!node(id).isSpare() && node(id).members().getLast().address().equals(address)) {
+        return id;
+      }
+    }
     return Integer.parseInt(address.substring(address.indexOf(':') + 1)) - FIRST_PORT;
   }
 
@@ -152,6 +170,21 @@ public final class World {
   /** The faults of the plan. */
   public FaultDirector faults() {
     return faults;
+  }
+
+  /** Who changes the cluster. */
+  public Administrator administrator() {
+    return faults.administrator();
+  }
+
+  /** The newest map that any node has had. */
+  public ClusterMap newestMap() {
+    return changes.newestMap();
+  }
+
+  /** Whether two nodes have a connection. */
+  public boolean areConnected(int one, int two) {
+    return peers.areConnected(one, two);
   }
 
   /** Acts on this world directly. */
@@ -206,6 +239,10 @@ public final class World {
     return lookout;
   }
 
+  ChangeDetector changes() {
+    return changes;
+  }
+
   WorldObserver observer() {
     return observer;
   }
@@ -219,24 +256,29 @@ public final class World {
     return new SimMemory(memoryPool, plan.cluster().leastChunks());
   }
 
-  Config config(int id, SimMemory memory) {
+  Config config(SimNode node, SimMemory memory) {
     Cluster cluster = plan.cluster();
     return new Config(
         CLUSTER,
-        id,
-        members,
+        node.id(),
+        node.members(),
         cluster.groups(),
         cluster.timing(),
         cluster.limits(),
         memory,
         cluster.durability(),
-        "simulated");
+        "simulated",
+        node.id() > cluster.founders());
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {
     traces[event.ordinal()]++;
     mark(RarePath.of(event));
     lookout.traced(node, event, (int) group, first, second);
+    changes.traced(node, event, (int) group, first);
+    if (event == Trace.SERVER_GONE) {
+      node.learnsGone((int) first);
+    }
     observer.traced(node, event, group, first, second);
     faults.traced(node, event, group);
   }

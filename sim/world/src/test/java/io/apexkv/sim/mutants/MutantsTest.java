@@ -77,7 +77,9 @@ class MutantsTest {
       on.removeAll(checker.offWhileHunting());
       assertTrue(on.contains(checker.check()), checker.check());
       boolean toldWhatIsCommitted =
-          checker == Checker.DURABILITY || checker == Checker.LEADER_COMPLETENESS;
+          checker == Checker.DURABILITY
+              || checker == Checker.LEADER_COMPLETENESS
+              || checker == Checker.HOSTING;
       assertEquals(toldWhatIsCommitted ? 2 : 1, on.size(), checker.check());
     }
   }

@@ -2,7 +2,10 @@ package io.apexkv.sim.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.world.World;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -16,16 +19,22 @@ import org.junit.jupiter.api.Test;
 
 class ChecksTest {
 
+  private static final DurableImage[] NO_DISKS = {};
+  private static final Durability DURABILITY =
+      new Durability(World.CLUSTER, 0, 1, NO_DISKS, new CanonicalHistory(1));
+  private static final ConfigurationChain CONFIGURATIONS =
+      new ConfigurationChain(1, Configuration.FIRST);
+
   private static final List<Oracle> ORACLES =
       List.of(
           new CanonicalHistory(1),
           new ConnectionOrder(0),
           new Convergence(),
-          new Durability(
-              io.apexkv.sim.world.World.CLUSTER,
-              1,
-              new io.apexkv.sim.disk.DurableImage[0],
-              new CanonicalHistory(1)),
+          DURABILITY,
+          CONFIGURATIONS,
+          new EqualMaps(),
+          new ReplicaLives(1, 1),
+          new SettledPlacement(),
           new ExactlyOnce(),
           new LeaderCompleteness(1),
           new Linearizable(),
@@ -34,10 +43,7 @@ class ChecksTest {
           new OneLeaderATerm(),
           new SessionsInUse(Planner.plan(1), Set.of()),
           new SnapshotImage(
-              io.apexkv.sim.world.World.CLUSTER,
-              1,
-              new io.apexkv.sim.disk.DurableImage[0],
-              new StateDigests()),
+              World.CLUSTER, 1, NO_DISKS, new StateDigests(), DURABILITY, CONFIGURATIONS),
           new StateDigests());
 
   @Test

@@ -39,7 +39,7 @@ class DurabilityTest {
       begin(i + 1, 1);
     }
     oracle =
-        new Durability(CLUSTER, 1, new DurableImage[] {disks[0], disks[1], disks[2]}, canonical);
+        new Durability(CLUSTER, 3, 1, new DurableImage[] {disks[0], disks[1], disks[2]}, canonical);
   }
 
   /** Makes a node's superblock say that the log begins with this segment, in file 1. */

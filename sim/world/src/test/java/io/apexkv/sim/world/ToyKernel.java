@@ -6,6 +6,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +145,16 @@ final class ToyKernel implements Inputs, Subject, ReplicaView {
   @Override
   public int group() {
     return 1;
+  }
+
+  @Override
+  public long replica() {
+    return node;
+  }
+
+  @Override
+  public Configuration configuration() {
+    return Configuration.FIRST;
   }
 
   @Override

@@ -1,0 +1,126 @@
+package io.apexkv.sim.oracle;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.util.List;
+
+/**
+ * After healing, the map settles. Each group has the configuration that its target asks for, and
+ * nothing is left to move. Partitions have their copies, in as many zones as possible, and servers
+ * of equal weight have equal shares. Servers that left or were lost are gone, unless there are too
+ * few others. A gone server has halted, unless nobody has a connection with it to tell it.
+ */
+public final class SettledPlacement implements Oracle {
+  /** Ready to judge. */
+  public SettledPlacement() {}
+
+  @Override
+  public String name() {
+    return "placement";
+  }
+
+  /** What is not yet as it must be in the end, also by the other check; null if nothing is. */
+  public @Nullable Violation objection(World world, ReplicaLives lives) {
+    ClusterMap map = world.newestMap();
+    String what =
+        world.administrator().isIdle()
+            ? objection(map)
+            : "the cluster has neither granted nor refused a change";
+    for (int id = 1; id <= world.size() && what.isEmpty(); id++) {
+      SimNode node = world.node(id);
+      Subject subject = node.subject();
+      if (subject == null) {
+        continue;
+      }
+      if (map.isGone(id)) {
+        what = isToldOfIt(world, id) ? "node " + id + " is gone, but has not halted" : "";
+      } else if (subject.bootId() == 0 || !subject.map().equals(map)) {
+        what = "node " + id + " does not have the newest map";
+      } else {
+        String wrong = lives.objection(node, subject, map);
+        if (!wrong.isEmpty()) {
+          return lives.violation(wrong);
+        }
+      }
+    }
+    return what.isEmpty() ? null : violation(what);
+  }
+
+  private static boolean isToldOfIt(World world, int gone) {
+    return world.newestMap().servers().stream().anyMatch(row -> world.areConnected(gone, row.id()));
+  }
+
+  /** What is wrong with a map whose members all answer; empty if nothing is. */
+  static String objection(ClusterMap map) {
+    for (Assignment group : map.assignments()) {
+      if (!group.isSettled()) {
+        return "group " + group.group() + " has not reached its target: " + group;
+      }
+    }
+    List<ServerRow> members = map.servers().stream().filter(ServerRow::isMember).toList();
+    Liveness.Seen seen = id -> members.contains(map.server(id)) ? Liveness.READY : Liveness.DEAD;
+    if (members.size() < map.servers().size()) {
+      return members.size() < map.policy().copies()
+          ? ""
+          : "not all servers that leave or are lost are gone: " + map.servers();
+    }
+    int copies = Math.min(map.policy().copies(), members.size());
+    int zones = Math.min(copies, zones(members));
+    for (Assignment group : map.partitions()) {
+      List<ServerRow> holders = members.stream().filter(row -> group.hasServer(row.id())).toList();
+      if (holders.size() != copies || group.target().size() != copies || zones(holders) != zones) {
+        return "group "
+            + group.group()
+            + " must have "
+            + copies
+            + " copies in "
+            + zones
+            + " zones, but is on "
+            + holders;
+      }
+    }
+    String unfair = unfairShare(map, copies);
+    return !unfair.isEmpty() || Rebalancer.next(map, seen).equals(map)
+        ? unfair
+        : "the map's leader has not made the next move";
+  }
+
+  /** A server without a zone is a zone of its own. */
+  private static int zones(List<ServerRow> servers) {
+    return (int)
+        servers.stream()
+            .map(row -> row.zone().isEmpty() ? " " + row.id() : row.zone())
+            .distinct()
+            .count();
+  }
+
+  /** Only where neither zones nor weights decide. */
+  private static String unfairShare(ClusterMap map, int copies) {
+    List<ServerRow> servers = map.servers();
+    if (zones(servers) < servers.size()
+        || servers.stream().map(ServerRow::virtualNodes).distinct().count() > 1) {
+      return "";
+    }
+    int all = copies * map.partitions().size();
+    for (ServerRow server : servers) {
+      long has = map.partitions().stream().filter(group -> group.hasServer(server.id())).count();
+      if (Math.abs(has * servers.size() - all) > servers.size()) {
+        return "server "
+            + server.id()
+            + " has "
+            + has
+            + " of "
+            + all
+            + " replicas, which is not within one of its share";
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,205 @@
+package io.apexkv.sim.plan;
+
+import io.apexkv.kernel.base.Prng;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Draws how a cluster changes: one of a few stories, and then changes at random. Where servers die
+ * for good, each group has at least three copies, so that no majority is lost.
+ */
+final class ChangePlanner {
+  private static final long MILLI = 1_000_000L;
+  private static final int MOST_NODES = 7;
+  private static final int ZONES = 3;
+
+  /** The map of so many servers and of eight groups fits into a value of this length. */
+  private static final int LEAST_VALUE_BYTES = 2048;
+
+  private enum Beginning {
+    /** One founder becomes three servers. */
+    GROWTH,
+    /** Three servers join, and all founders leave. */
+    EXODUS,
+    /** A founder is down while all servers that it knew leave. */
+    SLEEP,
+    /** Servers drop replicas, and get those groups again. */
+    RETURN,
+    /** A server dies for good. */
+    LOSS,
+    /** One server joins. */
+    NEWCOMER
+  }
+
+  /** A change that has no time yet. */
+  private record Wish(FaultKind kind, int node, int magnitude) {}
+
+  private final Prng prng;
+  private final Cluster usual;
+  private final long safetyNanos;
+  private final Beginning beginning;
+  private final boolean hasLosses;
+  private final boolean hasZones;
+  private final int founders;
+  private final List<Wish> wishes = new ArrayList<>();
+
+  /** Servers that neither leave nor are dead, after the wishes so far. */
+  private final List<Integer> members = new ArrayList<>();
+
+  private int nodes;
+  private int copies;
+
+  /**
+   * @param isUnsafe then an election may need all voters, so none may die for good
+   */
+  ChangePlanner(Prng prng, Cluster usual, long safetyNanos, boolean isUnsafe) {
+    this.prng = prng;
+    this.usual = usual;
+    this.safetyNanos = safetyNanos;
+    Beginning drawn = Beginning.values()[below(Beginning.values().length)];
+    beginning = isUnsafe && drawn == Beginning.LOSS ? Beginning.EXODUS : drawn;
+    hasLosses = beginning == Beginning.LOSS || (!isUnsafe && prng.chance(1, 4));
+    hasZones = prng.chance(1, 3);
+    founders =
+        switch (beginning) {
+          case GROWTH -> 1;
+          case EXODUS, SLEEP, RETURN -> 3;
+          case LOSS -> prng.chance(1, 4) ? 5 : 3;
+          case NEWCOMER -> 1 + below(5);
+        };
+    while (nodes < founders) {
+      members.add(++nodes);
+    }
+    copies = Math.max(3, founders);
+  }
+
+  /** The changes in their order, and the crash that a story needs. */
+  List<Fault> plan() {
+    if (prng.chance(2, 3)) {
+      wish(FaultKind.DEAD_AFTER, 0, 300 + below(2000));
+    }
+    begin();
+    for (int left = below(5); left > 0; left--) {
+      changeAtRandom();
+    }
+    List<Fault> faults = new ArrayList<>();
+    // The changes follow each other at once, or are spread over most of the phase.
+    long gapNanos = (safetyNanos - 1000 * MILLI) / wishes.size() >> below(3);
+    long atNanos = 300 * MILLI;
+    if (beginning == Beginning.SLEEP) {
+      faults.add(new Fault(FaultKind.CRASH, atNanos, safetyNanos, 1 << 2, 0, 0, 0));
+    }
+    for (Wish wish : wishes) {
+      long at = atNanos + prng.below(gapNanos);
+      int struck = wish.node == 0 ? (1 << nodes) - 1 : 1 << (wish.node - 1);
+      faults.add(new Fault(wish.kind, at, at, struck, 0, 0, wish.magnitude));
+      atNanos += gapNanos;
+    }
+    return faults;
+  }
+
+  /** The cluster with the servers that {@link #plan} has used. */
+  Cluster cluster() {
+    int valueBytes = Math.max(LEAST_VALUE_BYTES, usual.limits().maxValueBytes());
+    return usual
+        .withServers(nodes, nodes - founders)
+        .with(usual.limits().but().maxValueBytes(valueBytes).build());
+  }
+
+  private void begin() {
+    join();
+    switch (beginning) {
+      case GROWTH -> join();
+      case EXODUS, SLEEP -> {
+        leave(1);
+        join();
+        leave(2);
+        join();
+        if (beginning == Beginning.EXODUS) {
+          leave(3);
+        }
+      }
+      case RETURN -> {
+        if (hasLosses || prng.chance(1, 2)) {
+          wish(FaultKind.WEIGHT, nodes, 600);
+          leave(nodes);
+        } else {
+          setCopies(1);
+          setCopies(3);
+        }
+      }
+      case LOSS -> lose();
+      case NEWCOMER -> {}
+    }
+  }
+
+  private void changeAtRandom() {
+    switch (below(6)) {
+      case 0 -> join();
+      case 1 -> leave(member());
+      case 2 -> lose();
+      case 3 -> setCopies(hasLosses ? 3 + below(3) : 1 + below(5));
+      case 4 -> wish(FaultKind.WEIGHT, member(), 50 + below(400));
+      default -> {
+        if (hasZones) {
+          wish(FaultKind.ZONE, member(), 1 + below(ZONES));
+        } else {
+          leave(member());
+        }
+      }
+    }
+  }
+
+  private void join() {
+    if (nodes < MOST_NODES) {
+      members.add(++nodes);
+      wish(FaultKind.JOIN, nodes, hasZones ? 1 + below(ZONES) : 0);
+    }
+  }
+
+  /** The cluster refuses it if too few servers would stay, so there are fewer copies first. */
+  private void leave(int node) {
+    int staying = members.size() - 1;
+    if (staying >= (hasLosses ? 3 : 1)) {
+      if (copies > staying) {
+        setCopies(staying);
+      }
+      members.remove(Integer.valueOf(node));
+      wish(FaultKind.LEAVE, node, 0);
+    }
+  }
+
+  private void lose() {
+    if (!hasLosses || members.size() < 3 || nodes == MOST_NODES) {
+      return;
+    }
+    int node = members.remove(below(members.size()));
+    FaultKind kind = List.of(FaultKind.DESTROY, FaultKind.REPLACE, FaultKind.WIPE).get(below(3));
+    wish(kind, node, 0);
+    if (kind == FaultKind.WIPE) {
+      members.add(++nodes);
+    } else if (members.size() < copies) {
+      join();
+    }
+  }
+
+  private void setCopies(int newCopies) {
+    copies = newCopies;
+    wish(FaultKind.COPIES, 0, copies);
+  }
+
+  /**
+   * @param node 0 if it is about the whole cluster
+   */
+  private void wish(FaultKind kind, int node, int magnitude) {
+    wishes.add(new Wish(kind, node, magnitude));
+  }
+
+  private int member() {
+    return members.get(below(members.size()));
+  }
+
+  private int below(int bound) {
+    return (int) prng.below(bound);
+  }
+}

@@ -1,0 +1,255 @@
+package io.apexkv.sim.world;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.plan.FaultKind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Changes the cluster as a person would: through a client's connection, one change after another.
+ * It formats and starts the servers that join. Changes that are late go on in the liveness phase.
+ *
+ * <p>It never destroys a majority. A server dies for good only while each group has three voters or
+ * more, and no other dead server is in the map. Until that server is gone, the administrator leaves
+ * out changes that would lead to fewer voters.
+ */
+public final class Administrator {
+  private static final long MILLI = 1_000_000L;
+  private static final long LOOK_NANOS = 50 * MILLI;
+
+  /** How long it waits until the cluster can spare a server. */
+  private static final long PATIENCE_NANOS = 2_000 * MILLI;
+
+  private static final int SAFE_VOTERS = 3;
+
+  /** What is to be done; the node is 0 if it is about the whole cluster. */
+  private record Order(FaultKind kind, int node, int magnitude) {}
+
+  private final World world;
+  private final Agenda agenda;
+  private final MapClient client;
+  private final ArrayDeque<Order> orders = new ArrayDeque<>();
+  private final List<Integer> destroyed = new ArrayList<>();
+
+  /** By node: the zone and the points that were asked for last. */
+  private final int[] zones;
+
+  private final int[] weights;
+  private ClusterMap.Policy policy;
+  private int highestServer;
+  private boolean isBusy;
+  private String refusal = "";
+
+  Administrator(World world, Agenda agenda) {
+    this.world = world;
+    this.agenda = agenda;
+    client = new MapClient(world, agenda);
+    zones = new int[world.size() + 1];
+    weights = new int[zones.length];
+    Arrays.fill(weights, ServerRow.DEFAULT_VIRTUAL_NODES);
+    policy = world.newestMap().policy();
+    highestServer = world.plan().cluster().founders();
+  }
+
+  /** Whether every change so far was granted, refused or left out. */
+  public boolean isIdle() {
+    return !isBusy;
+  }
+
+  /** Why the last change did not happen; empty if it did. */
+  public String refusal() {
+    return refusal;
+  }
+
+  void order(FaultKind kind, int node, int magnitude) {
+    orders.addLast(new Order(kind, node, magnitude));
+    if (!isBusy) {
+      next("");
+    }
+  }
+
+  /** The cluster is told of all servers that will not come back. */
+  void endSafety() {
+    destroyed.forEach(node -> order(FaultKind.REPLACE, node, 0));
+  }
+
+  private void next(String refusalOfLast) {
+    refusal = refusalOfLast;
+    Order order = orders.pollFirst();
+    isBusy = order != null;
+    if (order != null) {
+      begin(order);
+    }
+  }
+
+  private void begin(Order order) {
+    int node = order.node;
+    if (order.kind != FaultKind.JOIN && node > highestServer) {
+      next("node " + node + " has not joined");
+      return;
+    }
+    switch (order.kind) {
+      case JOIN -> joinUpTo(node, order.magnitude);
+      case LEAVE -> changeIfSafe(new MapChange.Leave(node), livingMembersBut(node));
+      case DESTROY, REPLACE, WIPE -> destroy(order, world.nowNanos() + PATIENCE_NANOS);
+      case ZONE -> {
+        zones[node] = order.magnitude;
+        relabel(node);
+      }
+      case WEIGHT -> {
+        weights[node] = order.magnitude;
+        relabel(node);
+      }
+      case COPIES -> setPolicy(order.magnitude, policy.deadAfterMillis());
+      case DEAD_AFTER -> setPolicy(policy.copies(), order.magnitude);
+      default -> throw new IllegalArgumentException(order.kind + " is no change of a cluster");
+    }
+  }
+
+  private void relabel(int node) {
+    client.change(new MapChange.Relabel(node, zone(zones[node]), weights[node]), this::next);
+  }
+
+  private void setPolicy(int copies, long deadAfterMillis) {
+    policy = new ClusterMap.Policy(copies, deadAfterMillis);
+    changeIfSafe(new MapChange.SetPolicy(policy), copies);
+  }
+
+  private void changeIfSafe(MapChange change, int votersThen) {
+    if (votersThen < SAFE_VOTERS && hasDeadServer()) {
+      next("a dead server may be needed for a majority then");
+    } else {
+      client.change(change, this::next);
+    }
+  }
+
+  private static String zone(int number) {
+    return number == 0 ? "" : "z" + number;
+  }
+
+  private void joinUpTo(int node, int zone) {
+    if (highestServer < node) {
+      join(World.address(highestServer + 1), zone, () -> joinUpTo(node, zone));
+    } else {
+      next("");
+    }
+  }
+
+  private void join(String address, int zone, Runnable then) {
+    long token = world.luck().draw(Purpose.MEMBERSHIP, 2, highestServer, 0) | 1;
+    int id = highestServer + 1;
+    client.change(
+        new MapChange.Join(address, zone(zone), ServerRow.DEFAULT_VIRTUAL_NODES, token),
+        refused -> {
+          if (!refused.isEmpty()) {
+            throw new Violation("client-protocol", "node " + id + " could not join: " + refused);
+          }
+          client.awaitMap(
+              map -> map.highestServer() >= id,
+              map -> {
+                start(map, id, token);
+                zones[id] = zone;
+                then.run();
+              });
+        });
+  }
+
+  private void start(ClusterMap map, int id, long token) {
+    ServerRow row = map.server(id);
+    if (row == null || row.token() != token || map.highestServer() != id) {
+      throw new Violation(
+          "client-protocol",
+          "one join must add server " + id + " alone, but the map has " + map.servers());
+    }
+    highestServer = id;
+    world
+        .node(id)
+        .format(map.servers().stream().map(each -> new Member(each.id(), each.address())).toList());
+    world.node(id).boot();
+  }
+
+  private void destroy(Order order, long latestNanos) {
+    SimNode node = world.node(order.node);
+    if (!destroyed.contains(order.node)) {
+      if (agenda.isSafetyOver() || world.nowNanos() >= latestNanos) {
+        next("the cluster cannot spare node " + order.node);
+        return;
+      }
+      if (!canSpareOne()) {
+        agenda.at(world.nowNanos() + LOOK_NANOS, () -> destroy(order, latestNanos));
+        return;
+      }
+      destroyed.add(order.node);
+      node.retire();
+      node.losePower();
+    }
+    if (order.kind == FaultKind.DESTROY) {
+      next("");
+    } else {
+      replace(order);
+    }
+  }
+
+  /** The cluster refuses it as long as the server seems alive. */
+  private void replace(Order order) {
+    ServerRow row = world.newestMap().server(order.node);
+    if (row == null || row.state() == ServerRow.State.LOST) {
+      if (order.kind == FaultKind.WIPE && highestServer < world.size()) {
+        join(addressOf(order.node), zones[order.node], () -> next(""));
+      } else {
+        next("");
+      }
+    } else {
+      client.change(new MapChange.Replace(order.node), answer -> replace(order));
+    }
+  }
+
+  private String addressOf(int node) {
+    return world.node(node).members().stream()
+        .filter(member -> member.node() == node)
+        .findFirst()
+        .orElseThrow()
+        .address();
+  }
+
+  private boolean canSpareOne() {
+    ClusterMap map = world.newestMap();
+    boolean can =
+        !world.plan().cluster().isUnsafe()
+            && !hasDeadServer()
+            && map.policy().copies() >= SAFE_VOTERS
+            && livingMembersBut(0) >= SAFE_VOTERS;
+    for (Assignment group : map.assignments()) {
+      List<Row> reported = group.reported().rows();
+      can &=
+          hasEnough(group.target(), Row::votes)
+              && hasEnough(reported, Row::votes)
+              && (!group.reported().isJoint() || hasEnough(reported, Row::votedBefore));
+    }
+    return can;
+  }
+
+  private static boolean hasEnough(List<Row> rows, Predicate<Row> votes) {
+    return rows.stream().filter(votes).count() >= SAFE_VOTERS;
+  }
+
+  private boolean hasDeadServer() {
+    return destroyed.stream().anyMatch(node -> !world.newestMap().isGone(node));
+  }
+
+  private int livingMembersBut(int node) {
+    return (int)
+        world.newestMap().servers().stream()
+            .filter(row -> row.isMember() && row.id() != node && !destroyed.contains(row.id()))
+            .count();
+  }
+}

@@ -1,0 +1,137 @@
+package io.apexkv.sim.world;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.network.ClientConnection;
+import io.apexkv.sim.network.ClientPort;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The administrator's connection to the cluster. It asks one node after another, at random, until
+ * an answer is good enough. No cut affects it, and no check judges its requests.
+ */
+final class MapClient implements ClientPort {
+  private static final long MILLI = 1_000_000L;
+  private static final long PAUSE_NANOS = 10 * MILLI;
+  private static final long PATIENCE_NANOS = 500 * MILLI;
+
+  private final World world;
+  private final Agenda agenda;
+  private byte[] request = {};
+  private Predicate<ByteBuffer> ends = answer -> true;
+  private @Nullable ClientConnection connection;
+  private long attempts;
+
+  MapClient(World world, Agenda agenda) {
+    this.world = world;
+    this.agenda = agenda;
+  }
+
+  /**
+   * Asks for a change until the cluster grants or refuses it.
+   *
+   * @param then gets the words of the refusal; empty if the change is committed
+   */
+  void change(MapChange change, Consumer<String> then) {
+    ask(
+        ClientCommand.CHANGE_MAP,
+        MapCodec.encode(change),
+        answer -> {
+          boolean isGranted = ClientFrame.command(answer, 0) == ClientAnswer.OK;
+          String error = ClientFrame.command(answer, 0) == ClientAnswer.ERROR ? text(answer) : "";
+          if (isGranted || ErrorWord.of(error) == ErrorWord.REFUSED) {
+            later(() -> then.accept(error));
+            return true;
+          }
+          return false;
+        });
+  }
+
+  /** Asks for the map until a node has one that is wanted. */
+  void awaitMap(Predicate<ClusterMap> isWanted, Consumer<ClusterMap> then) {
+    ask(
+        ClientCommand.GET_MAP,
+        ByteBuffer.allocate(0),
+        answer -> {
+          if (ClientFrame.command(answer, 0) != ClientAnswer.MAP) {
+            return false;
+          }
+          MapReport report =
+              MapCodec.decodeReport(
+                  answer, ClientFrame.HEADER_BYTES, answer.capacity() - ClientFrame.HEADER_BYTES);
+          if (report == null) {
+            throw new Violation("client-protocol", "the answer to GET_MAP is no map");
+          }
+          boolean wanted = isWanted.test(report.map());
+          if (wanted) {
+            later(() -> then.accept(report.map()));
+          }
+          return wanted;
+        });
+  }
+
+  private void ask(int command, ByteBuffer payload, Predicate<ByteBuffer> isLast) {
+    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
+    ClientFrame.header(frame, 0, command, 0, 0, payload.remaining(), 1);
+    request = frame.position(ClientFrame.HEADER_BYTES).put(payload).array();
+    ends = isLast;
+    attempt();
+  }
+
+  private void attempt() {
+    int node = 1 + (int) world.luck().below(world.size(), Purpose.MEMBERSHIP, 1, ++attempts, 0);
+    ClientConnection made =
+        world.clients().connect(world.plan().workload().clients() + 1, node, this);
+    connection = made;
+    agenda.at(world.nowNanos() + PATIENCE_NANOS, () -> disconnected(made));
+  }
+
+  @Override
+  public void connected(ClientConnection made) {
+    world.clients().request(made, request);
+  }
+
+  @Override
+  public void received(ClientConnection from, byte[] frame) {
+    if (closes(from) && !ends.test(ByteBuffer.wrap(frame))) {
+      later(this::attempt);
+    }
+  }
+
+  @Override
+  public void disconnected(ClientConnection lost) {
+    if (closes(lost)) {
+      later(this::attempt);
+    }
+  }
+
+  /** Closes the connection of the present attempt; false if this is an older one. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean closes(ClientConnection which) {
+    if (which != connection) {
+      return false;
+    }
+    connection = null;
+    world.clients().closeFromClient(which);
+    return true;
+  }
+
+  private void later(Runnable action) {
+    agenda.at(world.nowNanos() + PAUSE_NANOS, action);
+  }
+
+  private static String text(ByteBuffer answer) {
+    int at = ClientFrame.HEADER_BYTES;
+    return new String(answer.array(), at + 4, answer.getInt(at), StandardCharsets.UTF_8);
+  }
+}
