@@ -50,6 +50,11 @@ public final class Hello {
     return (int) PeerFrame.sender(buffer, offset);
   }
 
+  /** The node that the sender wants to greet. */
+  public static long receiver(ByteBuffer buffer, int offset) {
+    return PeerFrame.receiver(buffer, offset);
+  }
+
   /** The sender's {@link BootId}. */
   public static long bootId(ByteBuffer buffer, int offset) {
     return buffer.getLong(offset + BOOT_ID);
@@ -93,7 +98,7 @@ public final class Hello {
           Refusal.RECEIVER, "this is node " + node + ", but was greeted as node " + receiver);
     }
     long sender = PeerFrame.sender(buffer, offset);
-    if (sender == node || !layout.isMember(sender)) {
+    if (sender == node || !layout.admits(sender, buffer, offset + LAYOUT)) {
       return new Refusal(
           Refusal.SENDER,
           "node " + sender + " is not another member of the cluster of node " + node);
@@ -101,6 +106,6 @@ public final class Hello {
     if (BootId.counter(bootId(buffer, offset)) == 0) {
       return new Refusal(Refusal.SENDER, "node " + sender + " greeted before it had booted");
     }
-    return layout.check(buffer, offset + LAYOUT);
+    return layout.check(sender, buffer, offset + LAYOUT);
   }
 }

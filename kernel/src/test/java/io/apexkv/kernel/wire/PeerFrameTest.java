@@ -170,6 +170,43 @@ class PeerFrameTest {
     assertNotNull(answerOf(4, 1, 2, 3, 4));
   }
 
+  /** The code with which a node refuses a sender that joined; 0 if it accepts it. */
+  private int answerToJoined(int sender, int node, Layout layout) {
+    Layout joined = Layout.joined(4, new int[] {1, sender});
+    Hello.put(buffer, AT, CLUSTER, sender, node, 6L << 40, joined, crc);
+    assertEquals(0, buffer.getLong(AT + 80), "voters");
+    Refusal refusal = Hello.check(buffer, AT, CLUSTER, node, layout);
+    return refusal == null ? 0 : refusal.code();
+  }
+
+  @Test
+  void aServerThatJoinedLaterIsAcceptedThoughItIsUnknown() {
+    Layout fifth = Layout.joined(4, new int[] {1, 4, 5});
+    assertEquals(0, answerToJoined(9, 1, LAYOUT));
+    assertEquals(0, answerToJoined(9, 5, fifth));
+    assertEquals(0, answerToJoined(4, 5, fifth), "the answer of a member");
+    assertEquals(Refusal.SENDER, answerToJoined(3, 5, fifth), "it left before node 5 joined");
+    assertEquals(Refusal.SENDER, answerToJoined(0x10000, 1, LAYOUT));
+    assertEquals(Refusal.LAYOUT, answerToJoined(3, 1, LAYOUT), "a founder has not joined");
+    assertEquals(Refusal.LAYOUT, answerToJoined(9, 1, new Layout(2, new int[] {1})));
+  }
+
+  @Test
+  void aServerThatJoinedDoesNotCompareFounders() {
+    hello(CLUSTER, 2, 5);
+    assertNull(Hello.check(buffer, AT, CLUSTER, 5, Layout.joined(4, new int[] {2, 5})));
+  }
+
+  @Test
+  void ofTwoFoundersTheLowerDialsAndOtherwiseTheNewer() {
+    assertTrue(LAYOUT.dials(2, 3));
+    assertFalse(LAYOUT.dials(2, 1));
+    assertFalse(LAYOUT.dials(2, 5));
+    Layout fifth = Layout.joined(4, new int[] {2, 4, 5});
+    assertTrue(fifth.dials(5, 2) && fifth.dials(5, 4));
+    assertFalse(fifth.dials(5, 1) || fifth.dials(5, 5) || fifth.dials(5, 6));
+  }
+
   @Test
   void aHelloIsOnlyWhatIsIntactAndSaysSo() {
     int length = vote();

@@ -1,5 +1,7 @@
 package io.apexkv.server.net;
 
+import io.apexkv.kernel.map.ClusterMap;
+
 /**
  * The bounds of a node's connections: sizes in bytes, times in nanoseconds.
  *
@@ -37,6 +39,9 @@ public record NetBounds(
     long dialMostNanos) {
 
   private static final long SECOND = 1_000_000_000L;
+
+  /** Most other servers at a time: those of a full map, and a few that have not heard they left. */
+  public static final int MOST_PEERS = ClusterMap.MAX_SERVERS + 8;
 
   /** A server's bounds. */
   public static final NetBounds DEFAULT =

@@ -1,16 +1,13 @@
 package io.apexkv.server.net;
 
-import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 
 /** Another server of the cluster, and the one connection to it, if there is one. */
 final class Peer {
-
   final int node;
-  final PeerAddress address;
 
-  /** We connect to it, since our id is lower; else it connects to us. */
-  final boolean dialled;
+  /** Where we dial it. Null if it connects to us, or is gone; then it is kept only with a link. */
+  @Nullable PeerAddress address;
 
   /** The connection under way or up, or null. */
   @Nullable PeerLink link;
@@ -21,9 +18,11 @@ final class Peer {
   /** When to connect next; meaningless while there is a link. */
   long dialAtNanos;
 
-  Peer(Member member, int self) {
-    this.node = member.node();
-    this.address = new PeerAddress(member.address());
-    this.dialled = self < member.node();
+  /** Whether it has left the cluster, so that the end of its connection is no failure. */
+  boolean isGone;
+
+  Peer(int node, @Nullable PeerAddress address) {
+    this.node = node;
+    this.address = address;
   }
 }

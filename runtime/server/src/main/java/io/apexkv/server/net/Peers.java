@@ -11,14 +11,18 @@ import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * The other servers. This node connects to those with a higher id, again and again; the others
- * connect to it. It greets nobody before it has recovered, since a HELLO has its boot id.
+ * The other servers. This node connects to those that it {@linkplain Layout#dials dials}, again and
+ * again, until they are gone; the others connect to it. It greets nobody before it has recovered,
+ * since a HELLO has its boot id.
  */
 final class Peers {
 
@@ -29,7 +33,13 @@ final class Peers {
   private final ClusterId cluster;
   private final int self;
   private final Layout layout;
+
+  /** Those that are dialled or connected: at most {@link NetBounds#MOST_PEERS}. */
   private final List<Peer> others = new ArrayList<>();
+
+  /** Lost servers whose address this node has taken. */
+  private final Set<Long> predecessors = new HashSet<>();
+
   private final SplittableRandom random = new SplittableRandom();
   private final Crc crc = new Crc();
   private final ByteBuffer frame = ByteBuffer.allocate(Refusal.MAX_FRAME_BYTES);
@@ -50,8 +60,25 @@ final class Peers {
     this.self = self;
     this.layout = layout;
     for (Member member : members) {
-      if (member.node() != self) {
-        others.add(new Peer(member, self));
+      if (!layout.dials(self, member.node())) {
+        continue;
+      }
+      if (member.node() < self && members.contains(new Member(self, member.address()))) {
+        predecessors.add((long) member.node());
+      } else {
+        others.add(new Peer(member.node(), new PeerAddress(member.address())));
+      }
+    }
+  }
+
+  /** A server has left for good. A connection that is up stays, so that the server hears of it. */
+  void gone(int node) {
+    Peer peer = byNode(node);
+    if (peer != null) {
+      peer.isGone = true;
+      peer.address = null;
+      if (peer.link == null) {
+        others.remove(peer);
       }
     }
   }
@@ -103,17 +130,11 @@ final class Peers {
       refusal = checkSide(dialled, Hello.node(bytes, offset));
     }
     if (refusal != null) {
+      logRefusal(link, refusal, bytes, offset);
       refuse(role, link, dialled, refusal, Hello.node(bytes, offset), kernel, nowNanos);
       return;
     }
-    Peer other = byNode(Hello.node(bytes, offset));
-    if (other == null) {
-      throw new IllegalStateException("a checked HELLO comes from a member");
-    }
-    PeerLink previous = other.link;
-    if (previous != null && previous != role) {
-      drop(previous, other, "it connected again", kernel, nowNanos);
-    }
+    Peer other = dialled != null ? dialled : accept(Hello.node(bytes, offset), kernel, nowNanos);
     other.link = role;
     other.failures = 0;
     long itsBootId = Hello.bootId(bytes, offset);
@@ -125,25 +146,49 @@ final class Peers {
     role.up(other, transport.peerBuffers(), kernel, itsBootId, nowNanos);
   }
 
-  /** One connection a pair: opened by the lower id, and to the server that was meant. */
+  /** A server has connected to us. That ends its older connection. */
+  private Peer accept(int node, Inputs kernel, long nowNanos) {
+    Peer known = byNode(node);
+    if (known != null && known.link != null) {
+      drop(known.link, known, "it connected again", kernel, nowNanos);
+    }
+    Peer peer = new Peer(node, null);
+    others.add(peer);
+    return peer;
+  }
+
+  /** One connection a pair: opened by the right side, to the server that was meant. */
   private @Nullable Refusal checkSide(@Nullable Peer dialled, int sender) {
     if (dialled != null && dialled.node != sender) {
       return new Refusal(
           Refusal.SENDER,
-          "node "
-              + dialled.node
-              + " was expected at "
-              + dialled.address
-              + ", but node "
-              + sender
-              + " answered");
+          "node " + dialled.node + " was dialled, but node " + sender + " answered");
     }
-    if (dialled == null && sender > self) {
+    if (dialled == null && layout.dials(self, sender)) {
+      return new Refusal(
+          Refusal.SENDER, "node " + self + " connects to node " + sender + ", not the other way");
+    }
+    if (byNode(sender) == null && others.size() >= NetBounds.MOST_PEERS) {
       return new Refusal(
           Refusal.SENDER,
-          "node " + self + " connects to node " + sender + ", not the other way: its id is lower");
+          "node "
+              + self
+              + " has no room for more than "
+              + NetBounds.MOST_PEERS
+              + " other servers; stop those that have left");
     }
     return null;
+  }
+
+  /** If we replace a lost server at its address, the others dial it here until it is gone. */
+  private void logRefusal(Link link, Refusal refusal, ByteBuffer hello, int offset) {
+    boolean isForPredecessor =
+        refusal.code() == Refusal.RECEIVER && predecessors.contains(Hello.receiver(hello, offset));
+    LOG.atLevel(isForPredecessor ? Level.DEBUG : Level.WARN)
+        .addKeyValue("remote", link.remote())
+        .addKeyValue("sender", Hello.node(hello, offset))
+        .addKeyValue("code", refusal.code())
+        .log("refused a peer: {}", refusal.sentence());
   }
 
   private void refuse(
@@ -154,15 +199,12 @@ final class Peers {
       int sender,
       Inputs kernel,
       long nowNanos) {
-    LOG.atWarn()
-        .addKeyValue("remote", link.remote())
-        .addKeyValue("sender", sender)
-        .addKeyValue("code", refusal.code())
-        .log("refused a peer: {}", refusal.sentence());
     int length = refusal.put(frame, 0, cluster, self, sender, crc);
     link.send(frame, 0, length);
     Lingering.begin(link, bounds, nowNanos);
-    forget(role, dialled, "we refused it: " + refusal.sentence(), kernel, nowNanos);
+    if (dialled != null) {
+      forget(role, dialled, "we refused it: " + refusal.sentence(), kernel, nowNanos);
+    }
   }
 
   /** A connection failed or was ended by the other side. */
@@ -190,8 +232,10 @@ final class Peers {
     if (role.isUp()) {
       kernel.peerDown(nowNanos, peer.node);
     }
-    if (peer.dialled) {
-      retry(peer, nowNanos);
+    if (peer.address == null) {
+      others.remove(peer);
+    } else {
+      retry(peer, peer.address, nowNanos);
     }
     logFailure(peer, reason);
   }
@@ -203,17 +247,18 @@ final class Peers {
         .log("a connection began like another server's, and was closed: {}", reason);
   }
 
-  private void retry(Peer peer, long nowNanos) {
+  private void retry(Peer peer, PeerAddress address, long nowNanos) {
     peer.dialAtNanos = nowNanos + DialBackoff.nanos(bounds, peer.failures, random);
     peer.failures++;
-    peer.address.refresh();
+    address.refresh();
   }
 
   private static void logFailure(Peer peer, String reason) {
-    LOG.atWarn()
-        .addKeyValue("peer", peer.node)
-        .addKeyValue("address", peer.address.toString())
-        .log("no connection with peer: {}", reason);
+    var line = LOG.atLevel(peer.isGone ? Level.INFO : Level.WARN).addKeyValue("peer", peer.node);
+    if (peer.address != null) {
+      line = line.addKeyValue("address", peer.address.toString());
+    }
+    line.log("no connection with peer: {}", reason);
   }
 
   /** Dials who is due; after each flush. */
@@ -224,16 +269,16 @@ final class Peers {
     }
     for (int i = 0; i < others.size(); i++) {
       Peer peer = others.get(i);
-      if (peer.dialled && peer.link == null && nowNanos - peer.dialAtNanos >= 0) {
-        dial(peer, nowNanos);
+      if (peer.address != null && peer.link == null && nowNanos - peer.dialAtNanos >= 0) {
+        dial(peer, peer.address, nowNanos);
       }
     }
   }
 
-  private void dial(Peer peer, long nowNanos) {
-    Link link = transport.connect(peer.address);
+  private void dial(Peer peer, PeerAddress address, long nowNanos) {
+    Link link = transport.connect(address);
     if (link == null) {
-      retry(peer, nowNanos);
+      retry(peer, address, nowNanos);
       logFailure(peer, "its address is not known or not reachable");
       return;
     }
@@ -248,7 +293,7 @@ final class Peers {
     if (bootId != 0) {
       for (int i = 0; i < others.size(); i++) {
         Peer peer = others.get(i);
-        if (peer.dialled && peer.link == null) {
+        if (peer.address != null && peer.link == null) {
           next = Math.min(next, Math.max(peer.dialAtNanos - nowNanos, 0));
         }
       }

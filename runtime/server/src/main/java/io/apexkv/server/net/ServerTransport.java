@@ -87,10 +87,13 @@ public final class ServerTransport implements AutoCloseable {
     this.places = new Places(bounds);
     this.clientBuffers = new BufferPool(bounds.clientBufferBytes());
     // Each peer may have a full credit and its greeting queued, and a largest frame coming in;
-    // twice, since a second connection may come before the first one's end was noticed.
+    // twice, since a second connection may come before the first one's end was noticed. A buffer
+    // is allocated only when it is needed.
     this.peerBuffers =
         new BufferPool(
-            2L * members.size() * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
+            2L
+                * NetBounds.MOST_PEERS
+                * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
     this.clients = new Clients(this, bounds, protocols, node);
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
     listener.configureBlocking(false);
@@ -175,6 +178,11 @@ public final class ServerTransport implements AutoCloseable {
   /** Effect: frames for a peer. */
   public void send(int peer, ByteBuffer frames, int offset, int length) {
     peers.send(peer, frames, offset, length, nowNanos);
+  }
+
+  /** A server has left the cluster for good: it is dialled no more. */
+  public void serverGone(int server) {
+    peers.gone(server);
   }
 
   /** Effect: an answer for a client; lost if its connection is gone. */

@@ -19,9 +19,6 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   /** For the selector, jars that are opened late, and whatever a JVM opens for a moment. */
   private static final int SPARE_FILES = 12;
 
-  /** A server may connect again before the end of its last connection was noticed. */
-  private static final int FILES_A_PEER = 2;
-
   /** What an idle client costs, with a margin: measured 2.5 KiB. */
   private static final int HEAP_BYTES_A_CLIENT = 8 << 10;
 
@@ -45,11 +42,12 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   /**
    * Bounds with as many clients as fit, and at most as many as before.
    *
-   * @param peers other servers of the cluster
+   * @param peers other servers that are known. Each gets a second descriptor, because it may
+   *     connect again before the end of its last connection was noticed
    * @throws StartRefused if there is room for none
    */
   NetBounds applyTo(NetBounds bounds, int peers) throws StartRefused {
-    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + (long) FILES_A_PEER * peers;
+    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + NetBounds.MOST_PEERS + peers;
     long left = mostFiles - needed;
     int standing = Math.clamp(left / 8, 2, bounds.standing());
     long clients = Math.min(left - standing, heapBytes / HEAP_SHARE / HEAP_BYTES_A_CLIENT);

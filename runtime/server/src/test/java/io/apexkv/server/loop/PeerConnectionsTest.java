@@ -169,6 +169,39 @@ class PeerConnectionsTest {
     }
   }
 
+  private RawPeer greetAsJoined(int id) throws IOException {
+    RawPeer peer = RawPeer.dial(node.port);
+    peer.sayHelloWith(Layout.joined(1, new int[] {2, id}), id, 2);
+    return peer;
+  }
+
+  @Test
+  void serversThatJoinedAreAcceptedWithinABound() throws Exception {
+    List<RawPeer> joined = new ArrayList<>();
+    try {
+      for (int id = 10; joined.size() < NetBounds.MOST_PEERS - 1; id++) { // node 3 is expected
+        joined.add(greetAsJoined(id));
+        joined.getLast().readHello();
+      }
+      try (RawPeer tooMany = greetAsJoined(99)) {
+        assertTrue(tooMany.readRefusal().sentence().contains("no room"));
+      }
+      try (RawPeer again = greetAsJoined(10)) {
+        again.readHello();
+      }
+      joined.getLast().close();
+      node.kernel.await("down " + (9 + joined.size()));
+      try (RawPeer next = greetAsJoined(99)) {
+        next.readHello();
+        node.kernel.await("up 99 boot 1");
+      }
+    } finally {
+      for (RawPeer peer : joined) {
+        peer.close();
+      }
+    }
+  }
+
   @Test
   void anotherClusterIsRefusedByName() throws Exception {
     try (RawPeer first = RawPeer.dial(node.port)) {
