@@ -33,6 +33,10 @@ public record ClusterMap(
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
     public static final long DEFAULT_DEAD_AFTER_MILLIS = 300_000;
+    public static final long MIN_DEAD_AFTER_MILLIS = 100;
+
+    /** A year. */
+    public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
   }
 
   /** The group that holds the map. */
@@ -68,7 +72,8 @@ public record ClusterMap(
     for (int group = 0; group <= groups; group++) {
       List<Row> target = new ArrayList<>();
       for (int i = 0; i < founders.size(); i++) {
-        target.add(first.rows().get((group + i) % founders.size())); // as the first election prefers
+        target.add(
+            first.rows().get((group + i) % founders.size())); // as the first election prefers
       }
       assignments.add(new Assignment(group, target, first, Assignment.Reason.FOUNDED));
     }
@@ -106,12 +111,22 @@ public record ClusterMap(
   }
 
   /**
-   * Whether a server must drop its replica of a group. This map must be newer than the replica,
-   * and neither want it nor show it. A leader reports each configuration before it appends the next
+   * Whether a server must drop its replica of a group. This map must be newer than the replica, and
+   * neither want it nor show it. A leader reports each configuration before it appends the next
    * one, so such a replica has no vote.
    */
   public boolean hasEnded(long group, long replica) {
     return replica <= highestReplica && !assignment(group).hasReplica(replica);
+  }
+
+  /** Whether any partition has a replica on a server, or shall get one there. */
+  public boolean hasPartitionOn(int server) {
+    for (Assignment partition : partitions()) {
+      if (partition.hasServer(server)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether every group has what its target asks for. */

@@ -16,6 +16,9 @@ public sealed interface MapChange {
   /** Moves all replicas away from a server, and then removes it. */
   record Leave(int server) implements MapChange {}
 
+  /** Calls off a {@link Leave} that has not ended yet. */
+  record Stay(int server) implements MapChange {}
+
   /** Declares that a dead server will not come back. A new server may take its address. */
   record Replace(int server) implements MapChange {}
 

@@ -27,5 +27,8 @@ public final class ClientAnswer {
   /** Bytes of a snapshot. */
   public static final int PIECE = 0x34;
 
+  /** The cluster's map, and what the node sees. */
+  public static final int MAP = 0x35;
+
   private ClientAnswer() {}
 }

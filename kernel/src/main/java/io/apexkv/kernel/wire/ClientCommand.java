@@ -34,5 +34,11 @@ public final class ClientCommand {
   /** Asks a group's leader to hand over to another node. */
   public static final int TRANSFER_LEADER = 0x29;
 
+  /** Asks a node for the newest map of the cluster that it has. */
+  public static final int GET_MAP = 0x2A;
+
+  /** Asks the leader of group 0 to change the cluster's map. */
+  public static final int CHANGE_MAP = 0x2B;
+
   private ClientCommand() {}
 }

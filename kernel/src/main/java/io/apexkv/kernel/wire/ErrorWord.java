@@ -27,6 +27,8 @@ public enum ErrorWord {
   STOPPING(true),
   /** The key is not in the group that the request names. */
   WRONG_GROUP(true),
+  /** The rules of the cluster's map do not allow this change. */
+  REFUSED(true),
   /** The group knows no such session: what was in flight under it is UNKNOWN. */
   SESSION_EXPIRED(false),
   /** The number is below the session's lowest unanswered one. */

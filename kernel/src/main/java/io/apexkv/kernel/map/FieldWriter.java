@@ -1,0 +1,52 @@
+package io.apexkv.kernel.map;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Writes the numbers, texts and rows of {@code docs/map-format.md}. */
+final class FieldWriter {
+
+  private byte[] bytes = new byte[32];
+  private int length;
+
+  /** Writes 64 bits without a sign: seven in each byte, the lowest first. */
+  FieldWriter number(long value) {
+    makeRoom(10);
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
+      bytes[length++] = (byte) (rest | 0x80);
+      rest >>>= 7;
+    }
+    bytes[length++] = (byte) rest;
+    return this;
+  }
+
+  FieldWriter text(String text) {
+    byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+    return withLength(encoded, encoded.length);
+  }
+
+  /** Writes the fields of another writer as one field. */
+  FieldWriter row(FieldWriter fields) {
+    return withLength(fields.bytes, fields.length);
+  }
+
+  ByteBuffer toBuffer() {
+    return ByteBuffer.wrap(Arrays.copyOf(bytes, length));
+  }
+
+  private FieldWriter withLength(byte[] source, int count) {
+    number(count);
+    makeRoom(count);
+    System.arraycopy(source, 0, bytes, length, count);
+    length += count;
+    return this;
+  }
+
+  private void makeRoom(int count) {
+    if (length + count > bytes.length) {
+      bytes = Arrays.copyOf(bytes, 2 * (length + count));
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package io.apexkv.kernel.map;
+
+import static io.apexkv.kernel.map.FieldReader.require;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The bytes of a map, of a change and of a report: see {@code docs/map-format.md}.
+ *
+ * <p>Each {@code encode} returns a heap buffer that holds exactly the bytes. Each {@code decode}
+ * returns null for bytes that are malformed, and never throws. It skips fields at the end of a row
+ * that it does not know. Whether a change makes sense is for {@link MapRules} to say.
+ */
+public final class MapCodec {
+
+  private static final int FORMAT = 1;
+  private static final int MAX_SERVER_ID = 0xFFFF;
+
+  private static final int JOIN = 1;
+  private static final int LEAVE = 2;
+  private static final int REPLACE = 3;
+  private static final int RELABEL = 4;
+  private static final int SET_POLICY = 5;
+  private static final int STAY = 6;
+
+  /** By their codes. */
+  private static final ServerRow.State[] STATES = ServerRow.State.values();
+
+  private static final Assignment.Reason[] REASONS = Assignment.Reason.values();
+
+  private MapCodec() {}
+
+  public static ByteBuffer encode(ClusterMap map) {
+    return fieldsOf(map).toBuffer();
+  }
+
+  public static ByteBuffer encode(MapChange change) {
+    FieldWriter out = new FieldWriter();
+    FieldWriter fields =
+        switch (change) {
+          case MapChange.Join join ->
+              out.number(JOIN)
+                  .text(join.address())
+                  .text(join.zone())
+                  .number(join.virtualNodes())
+                  .number(join.token());
+          case MapChange.Leave leave -> out.number(LEAVE).number(leave.server());
+          case MapChange.Stay stay -> out.number(STAY).number(stay.server());
+          case MapChange.Replace replace -> out.number(REPLACE).number(replace.server());
+          case MapChange.Relabel relabel ->
+              out.number(RELABEL)
+                  .number(relabel.server())
+                  .text(relabel.zone())
+                  .number(relabel.virtualNodes());
+          case MapChange.SetPolicy set -> out.number(SET_POLICY).row(fieldsOf(set.policy()));
+        };
+    return fields.toBuffer();
+  }
+
+  public static ByteBuffer encode(MapReport report) {
+    FieldWriter connected = new FieldWriter();
+    for (int server : report.connected()) {
+      connected.number(server);
+    }
+    return new FieldWriter()
+        .number(report.version())
+        .number(report.mapLeader())
+        .row(connected)
+        .row(fieldsOf(report.map()))
+        .toBuffer();
+  }
+
+  public static @Nullable ClusterMap decodeMap(ByteBuffer buffer, int offset, int length) {
+    try {
+      return map(new FieldReader(buffer, offset, length));
+    } catch (FieldReader.Malformed e) {
+      return null;
+    }
+  }
+
+  public static @Nullable MapChange decodeChange(ByteBuffer buffer, int offset, int length) {
+    try {
+      FieldReader in = new FieldReader(buffer, offset, length);
+      MapChange change = change(in);
+      require(!in.hasMore()); // to skip a field would grant something else than was asked for
+      return change;
+    } catch (FieldReader.Malformed e) {
+      return null;
+    }
+  }
+
+  public static @Nullable MapReport decodeReport(ByteBuffer buffer, int offset, int length) {
+    try {
+      FieldReader in = new FieldReader(buffer, offset, length);
+      long version = in.longUpTo(Long.MAX_VALUE);
+      int mapLeader = in.intUpTo(MAX_SERVER_ID);
+      List<Integer> connected = new ArrayList<>();
+      for (FieldReader servers = in.row(); servers.hasMore(); ) {
+        connected.add(servers.intUpTo(MAX_SERVER_ID));
+      }
+      return new MapReport(version, mapLeader, connected, map(in.row()));
+    } catch (FieldReader.Malformed e) {
+      return null;
+    }
+  }
+
+  // Writing.
+
+  private static FieldWriter fieldsOf(ClusterMap map) {
+    FieldWriter servers = new FieldWriter();
+    for (ServerRow server : map.servers()) {
+      servers.row(fieldsOf(server));
+    }
+    FieldWriter assignments = new FieldWriter();
+    for (Assignment assignment : map.assignments()) {
+      assignments.row(fieldsOf(assignment));
+    }
+    return new FieldWriter()
+        .number(FORMAT)
+        .number(map.highestServer())
+        .number(map.highestReplica())
+        .row(fieldsOf(map.policy()))
+        .row(servers)
+        .row(assignments);
+  }
+
+  private static FieldWriter fieldsOf(Policy policy) {
+    return new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
+  }
+
+  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
+  private static FieldWriter fieldsOf(ServerRow server) {
+    return new FieldWriter()
+        .number(server.id())
+        .text(server.address())
+        .text(server.zone())
+        .number(server.virtualNodes())
+        .number(server.state().ordinal())
+        .number(server.token());
+  }
+
+  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
+  private static FieldWriter fieldsOf(Assignment assignment) {
+    return new FieldWriter()
+        .number(assignment.reason().ordinal())
+        .row(fieldsOf(assignment.target()))
+        .number(assignment.reported().index())
+        .row(fieldsOf(assignment.reported().rows()));
+  }
+
+  private static FieldWriter fieldsOf(List<Row> replicas) {
+    FieldWriter out = new FieldWriter();
+    for (Row row : replicas) {
+      int votes = (row.votes() ? 1 : 0) | (row.votedBefore() ? 2 : 0);
+      out.number((long) row.server() << 2 | votes).number(row.replica());
+    }
+    return out;
+  }
+
+  // Reading.
+
+  private static MapChange change(FieldReader in) {
+    int any = Integer.MAX_VALUE;
+    return switch (in.intUpTo(any)) {
+      case JOIN -> new MapChange.Join(in.text(), in.text(), in.intUpTo(any), in.bits());
+      case LEAVE -> new MapChange.Leave(in.intUpTo(any));
+      case STAY -> new MapChange.Stay(in.intUpTo(any));
+      case REPLACE -> new MapChange.Replace(in.intUpTo(any));
+      case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));
+      case SET_POLICY -> new MapChange.SetPolicy(policy(in.row()));
+      default -> throw new FieldReader.Malformed();
+    };
+  }
+
+  private static ClusterMap map(FieldReader in) {
+    require(in.bits() == FORMAT);
+    int highestServer = in.intUpTo(MAX_SERVER_ID);
+    long highestReplica = in.longUpTo(Long.MAX_VALUE);
+    Policy policy = policy(in.row());
+    List<ServerRow> servers = new ArrayList<>();
+    int lastId = 0;
+    for (FieldReader table = in.row(); table.hasMore(); ) {
+      ServerRow server = server(table.row());
+      require(server.id() > lastId && server.id() <= highestServer);
+      require(servers.size() < ClusterMap.MAX_SERVERS);
+      lastId = server.id();
+      servers.add(server);
+    }
+    List<Assignment> assignments = new ArrayList<>();
+    for (FieldReader table = in.row(); table.hasMore(); ) {
+      require(assignments.size() <= Config.MAX_GROUPS);
+      assignments.add(assignment(assignments.size(), table.row()));
+    }
+    return new ClusterMap(highestServer, highestReplica, policy, servers, assignments);
+  }
+
+  private static Policy policy(FieldReader in) {
+    return new Policy(in.intUpTo(Integer.MAX_VALUE), in.longUpTo(Long.MAX_VALUE));
+  }
+
+  private static ServerRow server(FieldReader in) {
+    int id = in.intUpTo(MAX_SERVER_ID);
+    String address = in.text();
+    String zone = in.text();
+    int virtualNodes = in.intUpTo(ServerRow.MAX_VIRTUAL_NODES);
+    require(virtualNodes > 0);
+    ServerRow.State state = STATES[in.intUpTo(STATES.length - 1)];
+    return new ServerRow(id, address, zone, virtualNodes, state, in.bits());
+  }
+
+  private static Assignment assignment(long group, FieldReader in) {
+    Assignment.Reason reason = REASONS[in.intUpTo(REASONS.length - 1)];
+    List<Row> target = replicas(in.row());
+    Configuration reported = new Configuration(in.longUpTo(Long.MAX_VALUE), replicas(in.row()));
+    require(!target.isEmpty());
+    return new Assignment(group, target, reported, reason);
+  }
+
+  private static List<Row> replicas(FieldReader in) {
+    List<Row> rows = new ArrayList<>();
+    while (in.hasMore()) {
+      int serverAndVotes = in.intUpTo(MAX_SERVER_ID << 2 | 3);
+      int server = serverAndVotes >> 2;
+      long replica = in.bits();
+      require(server > 0 && Configuration.isIdOn(server, replica));
+      require(rows.size() < Configuration.MAX_ROWS && Configuration.onServer(rows, server) == null);
+      rows.add(new Row(server, replica, (serverAndVotes & 1) != 0, (serverAndVotes & 2) != 0));
+    }
+    return rows;
+  }
+}
