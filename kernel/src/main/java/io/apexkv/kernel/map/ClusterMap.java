@@ -33,6 +33,10 @@ public record ClusterMap(
     public static final int DEFAULT_COPIES = 3;
     public static final int MAX_COPIES = 9;
     public static final long DEFAULT_DEAD_AFTER_MILLIS = 300_000;
+    public static final long MIN_DEAD_AFTER_MILLIS = 100;
+
+    /** A year. */
+    public static final long MAX_DEAD_AFTER_MILLIS = 365L * 24 * 3_600_000;
   }
 
   /** The group that holds the map. */
@@ -113,6 +117,16 @@ public record ClusterMap(
    */
   public boolean hasEnded(long group, long replica) {
     return replica <= highestReplica && !assignment(group).hasReplica(replica);
+  }
+
+  /** Whether any partition has a replica on a server, or shall get one there. */
+  public boolean hasPartitionOn(int server) {
+    for (Assignment partition : partitions()) {
+      if (partition.hasServer(server)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether every group has what its target asks for. */
