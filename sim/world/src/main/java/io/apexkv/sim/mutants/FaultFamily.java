@@ -14,6 +14,7 @@ public enum FaultFamily {
       FaultKind.DEPOSE,
       FaultKind.SWIZZLE,
       FaultKind.RING),
+  /** Changes of the cluster belong here too, because leaders hand over in them. */
   CRASH(
       "C",
       FaultKind.CRASH,
@@ -23,7 +24,16 @@ public enum FaultFamily {
       FaultKind.STOP,
       FaultKind.TRANSFER,
       FaultKind.OLD_DISK,
-      FaultKind.DISK_ERROR),
+      FaultKind.DISK_ERROR,
+      FaultKind.JOIN,
+      FaultKind.LEAVE,
+      FaultKind.DESTROY,
+      FaultKind.REPLACE,
+      FaultKind.WIPE,
+      FaultKind.ZONE,
+      FaultKind.WEIGHT,
+      FaultKind.COPIES,
+      FaultKind.DEAD_AFTER),
   /** When a process crashes in the simulator, by luck its machine loses power too. */
   POWER_LOSS(
       "L",

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.EventQueue;
@@ -16,6 +17,7 @@ import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -28,6 +30,8 @@ class DurabilityTest {
   private static final FileId SEGMENT = new FileId(FileId.Kind.WAL, 1);
   private static final FileId SUPERBLOCK = new FileId(FileId.Kind.SUPERBLOCK, 0);
   private static final FileId SNAPSHOT = new FileId(FileId.Kind.SNAPSHOT, 1 << 8);
+
+  private static final Configuration FOUNDERS = ConfigurationChainTest.of(0, "123", "");
 
   private final SimDisk[] disks = new SimDisk[3];
   private final CanonicalHistory canonical = new CanonicalHistory(1);
@@ -89,7 +93,7 @@ class DurabilityTest {
     ByteBuffer payload = ByteBuffer.allocate(400);
     payload.position(64);
     int records = 1;
-    payload.putInt(2 << 24).putInt(16).putLong(1).putLong(term).putLong(0);
+    payload.putInt(2 << 24).putInt(24).putLong(1).putLong(term).putLong(0).putLong(0);
     if (truncateFrom != 0) {
       payload.putInt(3 << 24).putInt(16).putLong(1).putLong(truncateFrom).putLong(term);
       records++;
@@ -148,6 +152,10 @@ class DurabilityTest {
     return stamped(node, 0, batch(101, 0, 0, 1, 3, 5), 101);
   }
 
+  private void committedBy(Configuration configuration) {
+    oracle.committed(1, 1, DurabilityMode.DURABLE, List.of(configuration));
+  }
+
   private void fails(Executable act) {
     assertEquals(oracle.name(), assertThrows(Violation.class, act).check());
   }
@@ -167,14 +175,36 @@ class DurabilityTest {
     write(1, first(1));
     write(2, first(2));
     canonical.commits(1, 1, log(5, 3), 3, 5);
-    assertDoesNotThrow(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    assertDoesNotThrow(() -> committedBy(FOUNDERS));
   }
 
   @Test
   void whatIsDurableOnFewerThanAQuorumIsFound() {
     write(1, first(1));
     canonical.commits(1, 1, log(5, 3), 3, 5);
-    fails(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    fails(() -> committedBy(FOUNDERS));
+  }
+
+  @Test
+  void aJointConfigurationNeedsAMajorityOfEachSet() {
+    write(1, first(1));
+    write(2, first(2));
+    canonical.commits(1, 1, log(5, 3), 3, 5);
+    assertDoesNotThrow(() -> committedBy(ConfigurationChainTest.of(1, "2", "123")));
+    fails(() -> committedBy(ConfigurationChainTest.of(1, "3", "123")));
+    fails(() -> committedBy(ConfigurationChainTest.of(1, "123", "3")));
+  }
+
+  @Test
+  void theEntriesOfADroppedReplicaDontCount() {
+    ByteBuffer drop = batch(102, 101, 0, 0, 0, 5).putLong(96, 2 << 1 | 1);
+    write(1, first(1));
+    write(2, first(2));
+    canonical.commits(1, 1, log(5, 3), 3, 5);
+    write(2, first(2), stamped(2, 1, drop, 102));
+    assertEquals(0, oracle.of(2, 1).last());
+    assertEquals(2, oracle.ended(2, 1));
+    fails(() -> committedBy(FOUNDERS));
   }
 
   @Test
@@ -182,7 +212,7 @@ class DurabilityTest {
     write(1, first(1));
     write(2, stamped(2, 0, batch(101, 0, 0, 1, 3, 4), 101));
     canonical.commits(1, 1, log(5, 3), 3, 5);
-    fails(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    fails(() -> committedBy(FOUNDERS));
   }
 
   @Test
@@ -191,7 +221,7 @@ class DurabilityTest {
     write(2, first(1));
     write(3, new byte[PAGE], first(3));
     canonical.commits(1, 1, log(5, 3), 3, 5);
-    fails(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    fails(() -> committedBy(FOUNDERS));
   }
 
   @Test
@@ -201,7 +231,7 @@ class DurabilityTest {
     torn[3 * 512 + 7] ^= 1;
     write(2, torn);
     canonical.commits(1, 1, log(5, 3), 3, 5);
-    fails(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    fails(() -> committedBy(FOUNDERS));
   }
 
   @Test
@@ -280,7 +310,7 @@ class DurabilityTest {
     write(1, first(1));
     canonical.commits(1, 1, log(5, 3), 3, 5);
     cover(3, 3, 5);
-    assertDoesNotThrow(() -> oracle.committed(1, 1, DurabilityMode.DURABLE));
+    assertDoesNotThrow(() -> committedBy(FOUNDERS));
   }
 
   @Test

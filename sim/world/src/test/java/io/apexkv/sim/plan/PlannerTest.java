@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.sim.event.DelayShape;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class PlannerTest {
 
   private static final int SEEDS = 400;
+  private static final List<FaultKind> KINDS =
+      Arrays.stream(FaultKind.values()).filter(kind -> !kind.isChange()).toList();
 
   @Test
   void aSeedAlwaysExpandsToTheSamePlan() {
@@ -24,10 +27,10 @@ class PlannerTest {
 
   @Test
   void eachKindOfFaultIsOnInAboutHalfOfTheSeeds() {
-    for (FaultKind kind : FaultKind.values()) {
+    for (FaultKind kind : KINDS) {
       int on = 0;
       for (long seed = 0; seed < SEEDS; seed++) {
-        on += Planner.plan(seed).enabled().contains(kind) ? 1 : 0;
+        on += Planner.plan(seed, false).enabled().contains(kind) ? 1 : 0;
       }
       int count = on;
       // Memory is uneven only where it can run full: clusters of their own, one in twelve.
@@ -41,7 +44,7 @@ class PlannerTest {
   @Test
   void faultsAreOfEnabledKindsInOrderOfTimeAndWithinTheSafetyPhase() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       long last = 0;
       for (Fault fault : plan.faults()) {
         assertTrue(plan.enabled().contains(fault.kind()));
@@ -56,7 +59,7 @@ class PlannerTest {
   void theCoreIsAQuorumAndSometimesNotEveryone() {
     int notEveryone = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       int size = Integer.bitCount(plan.core());
       assertTrue(size >= plan.cluster().quorum() && size <= plan.cluster().nodes());
       notEveryone += size < plan.cluster().nodes() ? 1 : 0;
@@ -69,8 +72,8 @@ class PlannerTest {
     TreeSet<Integer> nodes = new TreeSet<>();
     TreeSet<Integer> groups = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
-      nodes.add(Planner.plan(seed).cluster().nodes());
-      groups.add(Planner.plan(seed).cluster().groups());
+      nodes.add(Planner.plan(seed, false).cluster().nodes());
+      groups.add(Planner.plan(seed, false).cluster().groups());
     }
     assertEquals(new TreeSet<>(List.of(1, 3, 5)), nodes);
     assertEquals(new TreeSet<>(List.of(1, 2, 3, 4, 5, 6, 7, 8)), groups);
@@ -79,7 +82,7 @@ class PlannerTest {
   @Test
   void takingAKindOutLeavesAllOtherFaultsAsTheyWere() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       Plan without = plan.without(List.of(FaultKind.CRASH));
       List<Fault> others =
           plan.faults().stream().filter(fault -> fault.kind() != FaultKind.CRASH).toList();
@@ -100,7 +103,7 @@ class PlannerTest {
   private static <T> TreeSet<String> drawn(Function<Plan, T> what) {
     TreeSet<String> drawn = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
-      drawn.add(String.valueOf(what.apply(Planner.plan(seed))));
+      drawn.add(String.valueOf(what.apply(Planner.plan(seed, false))));
     }
     return drawn;
   }
@@ -140,7 +143,7 @@ class PlannerTest {
     int partitions = 0;
     int divided = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       for (Fault fault : plan.faults()) {
         if (fault.kind() == FaultKind.PARTITION) {
           partitions++;
@@ -156,7 +159,7 @@ class PlannerTest {
   void aThirdOfTheSeedsHasItsFaultsOneAfterAnother() {
     int inTurn = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       long recoveryNanos = 2 * plan.cluster().timing().electionTimeoutNanos();
       long quietFromNanos = 0;
       boolean apart = true;
@@ -177,9 +180,9 @@ class PlannerTest {
     int few = 0;
     int most = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      int on = Planner.plan(seed).enabled().size();
-      few += on < FaultKind.values().length / 3 ? 1 : 0;
-      most += on > FaultKind.values().length * 2 / 3 ? 1 : 0;
+      int on = Planner.plan(seed, false).enabled().size();
+      few += on < KINDS.size() / 3 ? 1 : 0;
+      most += on > KINDS.size() * 2 / 3 ? 1 : 0;
     }
     assertTrue(few > SEEDS / 4 && most > SEEDS / 10, few + " and " + most);
   }
@@ -188,7 +191,7 @@ class PlannerTest {
   void inHalfOfTheSeedsSomeClientsOnlyRead() {
     int reading = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       int readers = plan.workload().readers();
       reading += readers > 0 ? 1 : 0;
       assertTrue(readers < plan.workload().clients(), "somebody writes");
@@ -201,7 +204,7 @@ class PlannerTest {
     int pauses = 0;
     int moved = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Fault fault : Planner.plan(seed).faults()) {
+      for (Fault fault : Planner.plan(seed, false).faults()) {
         if (fault.kind() == FaultKind.PAUSE) {
           pauses++;
           moved += fault.clients() == 0 ? 0 : 1;
@@ -215,7 +218,7 @@ class PlannerTest {
   void fewSeedsFillTheirMemory() {
     int few = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Planner.plan(seed, false);
       Cluster cluster = plan.cluster();
       int least =
           MemoryPools.leastChunks(
@@ -237,7 +240,7 @@ class PlannerTest {
     int crashes = 0;
     int whileWriting = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Fault fault : Planner.plan(seed).faults()) {
+      for (Fault fault : Planner.plan(seed, false).faults()) {
         if (fault.kind() == FaultKind.CRASH) {
           Moment moment = Moment.of(fault.magnitude());
           moments.add(moment.name());

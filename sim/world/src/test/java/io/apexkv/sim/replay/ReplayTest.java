@@ -10,6 +10,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Kernel;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.record.EffectHash;
 import io.apexkv.kernel.record.InputEncoder;
 import io.apexkv.kernel.record.Recorder;
@@ -92,6 +93,21 @@ final class ReplayTest {
         @Override
         public ReplicaView replica(int group) {
           return plain.replica(group);
+        }
+
+        @Override
+        public int firstGroup() {
+          return plain.firstGroup();
+        }
+
+        @Override
+        public ClusterMap map() {
+          return plain.map();
+        }
+
+        @Override
+        public long mapVersion() {
+          return plain.mapVersion();
         }
       };
     }
