@@ -1,6 +1,8 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Placement;
 import java.util.List;
 
@@ -9,13 +11,15 @@ import java.util.List;
  *
  * @param cluster the cluster's identity, equal to the data directory's
  * @param node this server's id, one of the members' and equal to the data directory's
- * @param members every server, in ascending order of id; all vote in all groups
+ * @param members the founders of the cluster, in ascending order of id; at first all of them vote
+ *     in all groups. If this server has joined: all servers at that time, including this one
  * @param groups Raft groups, numbered from 1, each with one partition of the keys
  * @param timing Raft's clocks
  * @param limits the bounds of everything
  * @param memory see {@link MemoryPools}; a chunk holds the largest log batch
  * @param durability when this node counts an entry as stored
  * @param diskMode how the host makes writes durable, in words for a person; shown by DESCRIBE
+ * @param joined whether this server came after the cluster was founded
  */
 public record Config(
     ClusterId cluster,
@@ -26,10 +30,28 @@ public record Config(
     Limits limits,
     Memory memory,
     DurabilityMode durability,
-    String diskMode) {
+    String diskMode,
+    boolean joined) {
 
   /** Most groups of a cluster, a bound on tables that have a row for each. */
   public static final int MAX_GROUPS = 1024;
+
+  /** Most founders of a cluster. */
+  public static final int MAX_FOUNDERS = 9;
+
+  /** The config of a founder. */
+  public Config(
+      ClusterId cluster,
+      int node,
+      List<Member> members,
+      int groups,
+      Timing timing,
+      Limits limits,
+      Memory memory,
+      DurabilityMode durability,
+      String diskMode) {
+    this(cluster, node, members, groups, timing, limits, memory, durability, diskMode, false);
+  }
 
   public Config {
     members = List.copyOf(members);
@@ -44,8 +66,9 @@ public record Config(
     if (!listed) {
       throw new IllegalArgumentException("node " + node + " is not one of the members " + members);
     }
-    if (members.size() > 9) {
-      throw new IllegalArgumentException("at most 9 members, but got " + members.size());
+    int most = joined ? ClusterMap.MAX_SERVERS : MAX_FOUNDERS;
+    if (members.size() > most) {
+      throw new IllegalArgumentException("at most " + most + " members, but got " + members.size());
     }
     if (groups < 1 || groups > MAX_GROUPS) {
       throw new IllegalArgumentException("1 to " + MAX_GROUPS + " groups, but got " + groups);
@@ -117,6 +140,16 @@ public record Config(
    */
   public int largestAppendWindowBytes() {
     return Math.max(limits.appendWindowBytes(), memory.chunkBytes());
+  }
+
+  /** The configuration that each group begins with, as far as this server knows it. */
+  public Configuration firstConfiguration() {
+    return joined ? Configuration.FIRST : Configuration.ofFounders(members);
+  }
+
+  /** The id of the replica of a group that this server begins with; 0 if it has none. */
+  public long firstReplica(long group) {
+    return joined && group != ClusterMap.GROUP ? 0 : node;
   }
 
   /** Which group has which key. */

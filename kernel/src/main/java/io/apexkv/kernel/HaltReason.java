@@ -11,5 +11,8 @@ public enum HaltReason {
   /** A write, sync, creation or read failed; nobody retries an fsync. */
   DISK_FAILURE,
   /** The host's memory budget does not cover what the configuration promises. */
-  OUT_OF_MEMORY
+  OUT_OF_MEMORY,
+
+  /** This server has left the cluster, and another one has told it so. */
+  REMOVED
 }

@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
@@ -354,7 +355,7 @@ public final class Kernel implements Inputs, RaftListener {
     traces.add(event, group, first, second);
   }
 
-  private final class LogNews implements Wal.Listener {
+  private final class LogNews implements WalListener {
     @Override
     public void batchDurable() {
       outbox.logReached(wal.notes().logPosition());

@@ -2,7 +2,7 @@ package io.apexkv.kernel;
 
 /**
  * Events that a kernel reports about itself. The comment of each gives the meaning of {@code first}
- * and {@code second}; {@code group} is 0 for events of the whole node.
+ * and {@code second}; {@code group} is 0 for events of the whole node, and of the map's group.
  */
 public enum Trace {
   /** Recovery ended: boot counter, entries found in the log. */
@@ -82,5 +82,20 @@ public enum Trace {
   /** The target did not take over in time: term, its node. */
   HAND_OVER_FAILED,
   /** The connection to the leader closed: term, its node. */
-  LEADER_DISCONNECTED
+  LEADER_DISCONNECTED,
+
+  /** A leader appends a configuration: index of its entry, replicas that vote from now on. */
+  CONFIGURATION,
+
+  /** This node has a new replica of the group, which is empty: its id, 0. */
+  REPLICA_CREATED,
+
+  /** This node has dropped its replica of the group: its id, 0. */
+  REPLICA_DROPPED,
+
+  /** This node has a newer map of the cluster: its version, servers in it. */
+  MAP_CHANGED,
+
+  /** A server has left for good, so hosts need not connect to it: server, version of the map. */
+  SERVER_GONE
 }

@@ -16,7 +16,8 @@ import java.util.List;
  * The form of a recording: a head, then inputs, and after every flush the hash of its effects.
  *
  * <pre>
- *   magic u32 "APXR" · version u16 = 2 · durability u16 · seed u64 · chunkBytes u32 · chunks u32
+ *   magic u32 "APXR" · version u16 = 2 · joined u8 · durability u8 · seed u64
+ *   chunkBytes u32 · chunks u32
  *   cluster u128 · node u32 · members u32: rows of node u32, address string
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string
@@ -36,9 +37,10 @@ public final class Recording {
 
   /** A recording's head, for a kernel of this config and seed. */
   public static ByteBuffer head(Config config, long seed) {
-    ByteBuffer head = ByteBuffer.allocate(4096);
+    ByteBuffer head = ByteBuffer.allocate(16_384);
     head.putInt(MAGIC).putShort((short) VERSION);
-    head.putShort((short) config.durability().ordinal()).putLong(seed);
+    head.put((byte) (config.joined() ? 1 : 0));
+    head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
     head.putLong(config.cluster().high()).putLong(config.cluster().low()).putInt(config.node());
     head.putInt(config.members().size());
@@ -91,7 +93,8 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    DurabilityMode durability = durability(versionAndMode & 0xFFFF);
+    DurabilityMode durability = durability(versionAndMode & 0xFEFF);
+    boolean joined = (versionAndMode & 0x100) != 0;
     long seed = source.u64();
     Memory chunks = memory.make(source.u32(), source.u32());
     ClusterId cluster = new ClusterId(source.u64(), source.u64());
@@ -121,7 +124,8 @@ public final class Recording {
             .build();
     String diskMode = string(source);
     return new Head(
-        new Config(cluster, node, list, groups, timing, limits, chunks, durability, diskMode),
+        new Config(
+            cluster, node, list, groups, timing, limits, chunks, durability, diskMode, joined),
         seed);
   }
 

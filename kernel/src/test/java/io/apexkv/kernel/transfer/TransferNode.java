@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
@@ -33,8 +34,8 @@ final class TransferNode implements TransferOwner {
   static final int GROUPS = 2;
   private static final int CREDIT = 1 << 17;
 
-  private static final Wal.Listener NO_LOG =
-      new Wal.Listener() {
+  private static final WalListener NO_LOG =
+      new WalListener() {
         @Override
         public void batchDurable() {}
 

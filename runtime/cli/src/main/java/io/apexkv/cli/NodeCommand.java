@@ -215,6 +215,7 @@ final class NodeCommand implements Callable<Integer> {
       case DAMAGE -> DAMAGE;
       case DISK_FAILURE -> DISK_FAILURE;
       case OUT_OF_MEMORY -> OUT_OF_MEMORY;
+      case REMOVED -> 0;
     };
   }
 

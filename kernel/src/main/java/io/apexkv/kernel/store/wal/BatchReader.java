@@ -167,6 +167,11 @@ final class BatchReader {
     return buffer.getLong(record + RECORD_HEADER_BYTES + 8 * n);
   }
 
+  /** The {@link Life} in a HARD_STATE or GROUP_HEAD. */
+  long life() {
+    return number(type() == GROUP_HEAD ? 4 : 2);
+  }
+
   long firstIndex() {
     return number(0);
   }
@@ -196,10 +201,14 @@ final class BatchReader {
         case ENTRIES ->
             visitor.entries(
                 group(), firstIndex(), count(), buffer, entriesOffset(), entriesBytes());
-        case HARD_STATE -> visitor.hardState(group(), number(0), number(1));
+        case HARD_STATE -> {
+          visitor.life(group(), life());
+          visitor.hardState(group(), number(0), number(1));
+        }
         case TRUNCATE -> visitor.truncate(group(), number(0), number(1));
         case LOG_START -> visitor.start(group(), number(0), number(1));
         default -> {
+          visitor.life(group(), life());
           visitor.hardState(group(), number(0), number(1));
           visitor.head(group(), number(2), number(3));
         }
@@ -223,7 +232,7 @@ final class BatchReader {
       long bodyBytes = at + RECORD_HEADER_BYTES > end ? -1 : bodyBytes();
       if (bodyBytes < 0
           || at + RECORD_HEADER_BYTES + bodyBytes > end
-          || group() <= 0
+          || group() < 0
           || !isBodyWellFormed()) {
         return false;
       }

@@ -26,10 +26,11 @@ final class BatchWriter {
   /** What stands before the entries of the ENTRIES record that is {@link #openEntries}. */
   private final ByteBuffer entriesHead = ByteBuffer.allocate(ENTRIES_HEAD_BYTES);
 
-  /** Bytes of records that a batch holds; an entry that fits alone fits into every empty batch. */
-  private final int capacity;
+  /** Bytes of payload in the largest batch. */
+  private final int payloadBytes;
 
-  private final int groups;
+  /** How many groups have a head at the start of a segment. */
+  private int groups;
 
   /** What this batch may hold: the capacity, or less at the end of a log that can't grow. */
   private int room;
@@ -56,16 +57,29 @@ final class BatchWriter {
   BatchWriter(ByteBuffer batch, int maxBatchBytes, int groups) {
     this.batch = batch;
     this.groups = groups;
-    int headBytes = groups * (RECORD_HEADER_BYTES + GROUP_HEAD_BYTES);
-    int prefixBytes = HEADER_BYTES + Directory.MAX_ROWS * Directory.ROW_BYTES + headBytes;
-    this.prefix = ByteBuffer.allocate(prefixBytes);
-    this.capacity = Sectors.payloadCapacity(maxBatchBytes) - prefixBytes;
-    this.room = capacity;
+    this.prefix = ByteBuffer.allocate(mostPrefixBytes(groups + 1));
+    this.payloadBytes = Sectors.payloadCapacity(maxBatchBytes);
+    this.room = capacity();
+  }
+
+  private static int mostPrefixBytes(int heads) {
+    int headBytes = heads * (RECORD_HEADER_BYTES + GROUP_HEAD_BYTES);
+    return HEADER_BYTES + Directory.MAX_ROWS * Directory.ROW_BYTES + headBytes;
+  }
+
+  /** Bytes of records that a batch holds; an entry that fits alone fits into every empty batch. */
+  private int capacity() {
+    return payloadBytes - mostPrefixBytes(groups);
+  }
+
+  /** So many groups have a head from now on; to be told before the next batch is bounded. */
+  void heads(int count) {
+    groups = count;
   }
 
   /** The batch to be staged may be as large as any. */
   void unbound() {
-    room = capacity;
+    room = capacity();
   }
 
   /**
@@ -75,7 +89,7 @@ final class BatchWriter {
    */
   void bound(int bytes) {
     int left = Sectors.payloadCapacity(bytes) - prefixBytes(false);
-    room = Math.min(capacity, left);
+    room = Math.min(capacity(), left);
   }
 
   /** Whether the batch, as long as it is empty, can hold so many hard states. */
@@ -116,10 +130,10 @@ final class BatchWriter {
     openEntries = -1;
   }
 
-  boolean hardState(long group, long term, long votedFor) {
+  boolean hardState(long group, long term, long votedFor, long life) {
     record.putLong(RECORD_HEADER_BYTES, term);
     record.putLong(RECORD_HEADER_BYTES + 8, votedFor);
-    record.putLong(RECORD_HEADER_BYTES + 16, 0);
+    record.putLong(RECORD_HEADER_BYTES + 16, life);
     boolean fits = record(HARD_STATE, HARD_STATE_BYTES, group);
     hasHardState |= fits;
     return fits;
@@ -218,8 +232,10 @@ final class BatchWriter {
       Sectors.move(batch, recordsAt, recordsBytes, prefixBytes - recordsAt);
       int at = HEADER_BYTES + previousDirectory.rows() * Directory.ROW_BYTES;
       for (GroupLog head : heads) {
-        putHead(at, head);
-        at += RECORD_HEADER_BYTES + GROUP_HEAD_BYTES;
+        if (head.hasHead()) {
+          putHead(at, head);
+          at += RECORD_HEADER_BYTES + GROUP_HEAD_BYTES;
+        }
       }
     }
     int bytes = Sectors.sectoredBytes(contentBytes);
@@ -242,6 +258,7 @@ final class BatchWriter {
     prefix.putLong(body + 8, head.votedFor);
     prefix.putLong(body + 16, head.lastIndex);
     prefix.putLong(body + 24, head.lastTerm);
+    prefix.putLong(body + 32, head.life);
   }
 
   private boolean continues(long group, long firstIndex) {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.map.ClusterMap;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,7 @@ final class GroupLog {
   long term;
 
   long votedFor;
+  long life;
   long lastIndex;
   long lastTerm;
 
@@ -25,6 +27,7 @@ final class GroupLog {
   long stagedTerm;
 
   long stagedVotedFor;
+  long stagedLife;
   long stagedLastIndex;
 
   /** A durable snapshot holds the effect of all entries up to this one. */
@@ -32,6 +35,19 @@ final class GroupLog {
 
   GroupLog(long group) {
     this.group = group;
+  }
+
+  /** Whether segments begin with a head of this group. Group 0 has none before its first term. */
+  boolean hasHead() {
+    return group != ClusterMap.GROUP || term > 0;
+  }
+
+  /** Stages a later {@link Life}, in which the log is empty. */
+  void beginLife(long laterLife) {
+    stagedLife = laterLife;
+    stagedLastIndex = 0;
+    index = new LogIndex(1, 0);
+    coveredIndex = 0;
   }
 
   /** A snapshot of this entry is durable. */
@@ -71,6 +87,7 @@ final class GroupLog {
   void becameDurable() {
     term = stagedTerm;
     votedFor = stagedVotedFor;
+    life = stagedLife;
     lastIndex = index.lastIndex();
     lastTerm = index.lastTerm();
   }
@@ -79,6 +96,7 @@ final class GroupLog {
   void unstage() {
     stagedTerm = term;
     stagedVotedFor = votedFor;
+    stagedLife = life;
     lastIndex = index.lastIndex();
     lastTerm = index.lastTerm();
     stagedLastIndex = lastIndex;
@@ -88,7 +106,11 @@ final class GroupLog {
   static List<Superblock.HardState> hardStates(GroupLog[] groups) {
     List<Superblock.HardState> rows = new ArrayList<>(groups.length);
     for (GroupLog group : groups) {
-      rows.add(new Superblock.HardState(group.group, group.stagedTerm, group.stagedVotedFor));
+      if (group.hasHead() || group.stagedTerm > 0) {
+        rows.add(
+            new Superblock.HardState(
+                group.group, group.stagedTerm, group.stagedVotedFor, group.stagedLife));
+      }
     }
     return rows;
   }

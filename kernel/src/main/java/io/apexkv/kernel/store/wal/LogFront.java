@@ -14,16 +14,12 @@ final class LogFront {
   private final Segments segments;
   private final int segmentBytes;
   private final Limits limits;
-  private final Wal.Listener listener;
+  private final WalListener listener;
 
   private long dataBytes;
 
   LogFront(
-      GroupLog[] groups,
-      Segments segments,
-      int segmentBytes,
-      Limits limits,
-      Wal.Listener listener) {
+      GroupLog[] groups, Segments segments, int segmentBytes, Limits limits, WalListener listener) {
     this.groups = groups;
     this.segments = segments;
     this.segmentBytes = segmentBytes;

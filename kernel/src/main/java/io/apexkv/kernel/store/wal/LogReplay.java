@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 
 /**
@@ -18,14 +19,18 @@ final class LogReplay {
   private final Directory directory;
   private final boolean[] headSeen;
 
+  /** By group: the {@link Life} to which the entries so far belong. */
+  private final long[] lives;
+
   LogReplay(int groupCount, RecoverySink sink) {
-    this.groups = new GroupLog[groupCount];
-    for (int i = 0; i < groupCount; i++) {
-      groups[i] = new GroupLog(i + 1);
+    this.groups = new GroupLog[groupCount + 1];
+    for (int i = 0; i < groups.length; i++) {
+      groups[i] = new GroupLog(i);
     }
     this.sink = sink;
     this.directory = new Directory();
-    this.headSeen = new boolean[groupCount];
+    this.headSeen = new boolean[groups.length];
+    this.lives = new long[groups.length];
   }
 
   /** Asks what snapshots there are among the files, and then goes on. */
@@ -41,7 +46,7 @@ final class LogReplay {
         });
   }
 
-  /** All groups, group 1 first. */
+  /** All groups, group 0 first. */
   GroupLog[] groups() {
     return groups;
   }
@@ -58,13 +63,20 @@ final class LogReplay {
 
   /** Shows the heads of a log without a batch, then the hard states, and ends the replay. */
   void end() {
-    for (int i = 0; i < groups.length; i++) {
-      if (!headSeen[i]) {
-        sink.start(i + 1, 1, 0);
+    for (GroupLog group : groups) {
+      int place = (int) group.group;
+      // The superblock may have a life that did not reach the log.
+      if (group.hasHead() && (!headSeen[place] || group.life > lives[place])) {
+        begin(group, 1, 0);
       }
     }
     for (GroupLog group : groups) {
-      sink.hardState(group.group, group.term, group.votedFor);
+      if (group.hasHead()) {
+        sink.hardState(group.group, group.term, group.votedFor);
+      }
+      if (group.life != Life.FIRST) {
+        sink.life(group.group, group.life);
+      }
       group.unstage();
     }
   }
@@ -84,16 +96,22 @@ final class LogReplay {
     int heads = 0;
     batch.rewind();
     while (batch.next()) {
-      if (batch.group() > groups.length) {
-        return "a record of group " + batch.group() + " of " + groups.length;
+      int partitions = groups.length - 1;
+      if (batch.group() > partitions) {
+        return "a record of group " + batch.group() + " of " + partitions;
       }
-      GroupLog group = groups[(int) batch.group() - 1];
+      GroupLog group = groups[(int) batch.group()];
       boolean isHead = batch.type() == GROUP_HEAD;
-      if (isHead && (!batch.startsSegment() || group.group != ++heads)) {
+      boolean isOfMap = group.group == ClusterMap.GROUP;
+      if (isHead && (!batch.startsSegment() || group.group != (isOfMap ? heads : ++heads))) {
         return "the head of group " + group.group + " where none belongs";
       }
-      if (!isHead && batch.startsSegment() && heads < groups.length) {
+      if (!isHead && batch.startsSegment() && heads < partitions) {
         return "a segment's first batch without the heads of all groups";
+      }
+      if (!isHead && isOfMap && !headSeen[0]) {
+        headSeen[0] = true; // it began within this segment
+        begin(group, 1, 0);
       }
       String problem =
           switch (batch.type()) {
@@ -114,9 +132,10 @@ final class LogReplay {
   private @Nullable String head(GroupLog group, BatchReader batch) {
     long lastIndex = batch.number(2);
     long lastTerm = batch.number(3);
-    int place = (int) group.group - 1;
-    if (!headSeen[place]) {
+    int place = (int) group.group;
+    if (!headSeen[place] || batch.life() > lives[place]) {
       headSeen[place] = true;
+      lives[place] = batch.life();
       if (batch.segment() == 1 && lastIndex != 0) {
         return "a head that counts entries before the first segment";
       }
@@ -132,7 +151,12 @@ final class LogReplay {
     return hardState(group, batch);
   }
 
-  private static @Nullable String hardState(GroupLog group, BatchReader batch) {
+  private @Nullable String hardState(GroupLog group, BatchReader batch) {
+    if (batch.life() > lives[(int) group.group]) {
+      lives[(int) group.group] = batch.life();
+      begin(group, 1, 0);
+    }
+    group.life = Math.max(group.life, batch.life());
     boolean merges = group.mergeHardState(batch.number(0), batch.number(1));
     return merges ? null : "two votes of group " + group.group + " in term " + group.term;
   }

@@ -149,7 +149,9 @@ final class Recovery {
         damage("the superblock has a row of group " + row.group() + " of " + config.groups());
         return;
       }
-      replay.groups()[(int) row.group() - 1].mergeHardState(row.term(), row.votedFor());
+      GroupLog group = replay.groups()[(int) row.group()];
+      group.mergeHardState(row.term(), row.votedFor());
+      group.life = row.life();
     }
     if (log.isEmpty()) {
       readNextFile(found, 0, false);
@@ -246,7 +248,12 @@ final class Recovery {
         && matches("node", found.node(), (long) config.node())
         && matches("groups", found.groups(), config.groups())
         && matches("partitions", found.partitions(), config.groups())
+        && matches("origin", origin(found.has(Superblock.JOINED)), origin(config.joined()))
         && (found.voters().isEmpty() || matches("voters", nodes(found.voters()), nodes(members())));
+  }
+
+  private static String origin(boolean hasJoined) {
+    return hasJoined ? "'joined later'" : "'founder'";
   }
 
   private boolean matches(String what, Object found, Object expected) {
@@ -278,7 +285,9 @@ final class Recovery {
   private static List<Long> nodes(List<Superblock.Voter> voters) {
     List<Long> nodes = new ArrayList<>();
     for (Superblock.Voter voter : voters) {
-      nodes.add(voter.node());
+      if (!voter.cameLater()) {
+        nodes.add(voter.node());
+      }
     }
     return nodes;
   }

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * Gets what recovery finds, after it has told what snapshots there are: for each group a {@link
  * #start} before anything else of the group, then truncations and entries in the order of the log,
- * at the end one {@link #hardState} each, and then {@link #recovered}.
+ * at the end one {@link #hardState} each, and then {@link #recovered}. Group 0 is among them only
+ * if it has had a term.
  */
 public interface RecoverySink {
 
@@ -47,6 +48,9 @@ public interface RecoverySink {
 
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */
   void hardState(long group, long term, long votedFor);
+
+  /** The {@link Life} of a group, if it is not the first; after its hard state. */
+  default void life(long group, long life) {}
 
   /** What a crash left of a batch that was never acknowledged begins here; it is not used. */
   void tornTailCut(long file, long offset);

@@ -5,6 +5,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,12 @@ import java.util.List;
  *
  * @param sequence of this copy, from 1; it is in slot {@code sequence mod 2}
  * @param bootCounter how often a kernel has recovered from this directory
- * @param flags {@link #RUNS_UNSAFE}, {@link #IN_DOUBT} and {@link #REFUSED}
+ * @param flags {@link #RUNS_UNSAFE}, {@link #IN_DOUBT}, {@link #REFUSED} and {@link #JOINED}
  * @param log its segments and their files
  * @param durableSequence the last batch of the log known durable when this was written, 0 if none
- * @param voters the members, ascending; empty before the first boot
+ * @param mapCommitIndex the log of group 0 is durable and committed up to here
+ * @param voters the servers that this one began with, ascending, and behind them those that came
+ *     later; empty before the first boot
  * @param hardStates ascending by group; a group without a row has term 0 and no vote
  */
 public record Superblock(
@@ -32,6 +35,7 @@ public record Superblock(
     int groups,
     LogFiles log,
     long durableSequence,
+    long mapCommitIndex,
     List<Voter> voters,
     List<HardState> hardStates) {
 
@@ -40,11 +44,24 @@ public record Superblock(
    *
    * @param heardBootId which start of it this node has heard last ({@link BootId}), 0 if none
    * @param heardPosition how far its log was durable then: see {@link SuperblockNotes#logPosition}
+   * @param cameLater whether it is not one of {@link io.apexkv.kernel.Config#members}
    */
-  public record Voter(long node, long heardBootId, long heardPosition) {}
+  public record Voter(long node, long heardBootId, long heardPosition, boolean cameLater) {
 
-  /** Term and vote of one group; {@code votedFor} is 0 for none. */
-  public record HardState(long group, long term, long votedFor) {}
+    /** One of the servers that this one began with. */
+    public Voter(long node, long heardBootId, long heardPosition) {
+      this(node, heardBootId, heardPosition, false);
+    }
+  }
+
+  /** Term, vote and {@link Life} of one group; {@code votedFor} is 0 for none. */
+  public record HardState(long group, long term, long votedFor, long life) {
+
+    /** Of the replica that the server began with. */
+    public HardState(long group, long term, long votedFor) {
+      this(group, term, votedFor, Life.FIRST);
+    }
+  }
 
   /** The one superblock of a data directory. */
   public static final FileId FILE = new FileId(FileId.Kind.SUPERBLOCK, 0);
@@ -64,10 +81,16 @@ public record Superblock(
   /** A flag: another node has refused this directory as an older copy. No node starts with it. */
   public static final int REFUSED = 4;
 
+  /** A flag: this server came after the cluster was founded. */
+  public static final int JOINED = 8;
+
   static final int MAGIC = 0x41505853; // "APXS"
 
-  /** The version of the disk format that this program writes and reads. */
+  /** The version of the disk format in a cluster that was never changed. */
   public static final int VERSION = 2;
+
+  /** The version from the first change of the cluster on. This program reads both. */
+  public static final int VERSION_WITH_MAP = 3;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -76,6 +99,7 @@ public record Superblock(
   private static final int VOTER_BYTES = 24;
   private static final int ROW_BYTES = 32;
   private static final int FILE_ID_BYTES = 4;
+  private static final long CAME_LATER = 1L << 32;
 
   public Superblock {
     voters = List.copyOf(voters);
@@ -88,7 +112,24 @@ public record Superblock(
    */
   public static Superblock formatted(ClusterId cluster, int node, int groups) {
     return new Superblock(
-        1, cluster, node, 0, 0, groups, groups, LogFiles.NONE, 0, List.of(), List.of());
+        1, cluster, node, 0, 0, groups, groups, LogFiles.NONE, 0, 0, List.of(), List.of());
+  }
+
+  /** The same for a server that joins a cluster. */
+  public static Superblock joined(ClusterId cluster, int node, int groups) {
+    return formatted(cluster, node, groups).with(JOINED);
+  }
+
+  /** The lowest version of the format that has all of this content. */
+  public int version() {
+    boolean hasMap = has(JOINED);
+    for (HardState row : hardStates) {
+      hasMap |= row.group() == ClusterMap.GROUP || row.life() != Life.FIRST;
+    }
+    for (Voter voter : voters) {
+      hasMap |= voter.cameLater();
+    }
+    return hasMap ? VERSION_WITH_MAP : VERSION;
   }
 
   /** The same content in the copy with another sequence. */
@@ -103,6 +144,7 @@ public record Superblock(
         groups,
         log,
         durableSequence,
+        mapCommitIndex,
         voters,
         hardStates);
   }
@@ -119,6 +161,7 @@ public record Superblock(
         groups,
         log,
         durableSequence,
+        mapCommitIndex,
         voters,
         otherHardStates);
   }
@@ -135,6 +178,7 @@ public record Superblock(
         groups,
         otherLog,
         durableSequence,
+        mapCommitIndex,
         voters,
         hardStates);
   }
@@ -151,6 +195,24 @@ public record Superblock(
         groups,
         log,
         otherDurableSequence,
+        mapCommitIndex,
+        voters,
+        hardStates);
+  }
+
+  /** The same, knowing that the log of group 0 is committed up to an entry. */
+  Superblock withMapCommitIndex(long index) {
+    return new Superblock(
+        sequence,
+        cluster,
+        node,
+        bootCounter,
+        flags,
+        partitions,
+        groups,
+        log,
+        durableSequence,
+        index,
         voters,
         hardStates);
   }
@@ -167,6 +229,7 @@ public record Superblock(
         groups,
         log,
         durableSequence,
+        mapCommitIndex,
         otherVoters,
         hardStates);
   }
@@ -174,7 +237,8 @@ public record Superblock(
   /** The same, booted once more. */
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
-    return with(newBootCounter, doubt | (durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0));
+    int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
+    return with(newBootCounter, doubt | unsafe | (flags & JOINED));
   }
 
   /** Whether a flag is set. */
@@ -203,6 +267,7 @@ public record Superblock(
         groups,
         log,
         durableSequence,
+        mapCommitIndex,
         voters,
         hardStates);
   }
@@ -224,17 +289,18 @@ public record Superblock(
       throw new IllegalArgumentException("a superblock is at most a slot, but got " + bytes);
     }
     ByteBuffer payload = ByteBuffer.allocate(contentBytes);
-    payload.putInt(MAGIC).putShort((short) VERSION).putShort((short) flags).putInt(contentBytes);
+    payload.putInt(MAGIC).putShort((short) version()).putShort((short) flags).putInt(contentBytes);
     payload.putInt(hardStates.size()).putLong(sequence);
     payload.putLong(cluster.high()).putLong(cluster.low()).putLong(node).putLong(bootCounter);
     payload.putInt(partitions).putInt(groups);
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
-    payload.putLong(durableSequence).putInt(voters.size()).putInt(0).putLong(0);
+    payload.putLong(durableSequence).putInt(voters.size()).putInt(0).putLong(mapCommitIndex);
     for (Voter voter : voters) {
-      payload.putLong(voter.node()).putLong(voter.heardBootId()).putLong(voter.heardPosition());
+      payload.putLong(voter.node() | (voter.cameLater() ? CAME_LATER : 0));
+      payload.putLong(voter.heardBootId()).putLong(voter.heardPosition());
     }
     for (HardState row : hardStates) {
-      payload.putLong(row.group()).putLong(row.term()).putLong(row.votedFor()).putLong(0);
+      payload.putLong(row.group()).putLong(row.term()).putLong(row.votedFor()).putLong(row.life());
     }
     for (FileId file : log.files()) {
       payload.putInt((int) file.id());
@@ -265,18 +331,21 @@ public record Superblock(
     List<Voter> voters = new ArrayList<>();
     int at = offset + HEADER_BYTES;
     for (int i = 0; i < voterCount; i++) {
-      voters.add(new Voter(buffer.getLong(at), buffer.getLong(at + 8), buffer.getLong(at + 16)));
+      long node = buffer.getLong(at) & ~CAME_LATER;
+      boolean cameLater = node != buffer.getLong(at);
+      voters.add(new Voter(node, buffer.getLong(at + 8), buffer.getLong(at + 16), cameLater));
       at += VOTER_BYTES;
     }
     List<HardState> hardStates = new ArrayList<>();
-    long previousGroup = 0;
+    long previousGroup = -1;
     for (int i = 0; i < rows; i++) {
       long group = buffer.getLong(at);
       if (group <= previousGroup) {
         return null;
       }
       previousGroup = group;
-      hardStates.add(new HardState(group, buffer.getLong(at + 8), buffer.getLong(at + 16)));
+      long life = buffer.getLong(at + 24);
+      hardStates.add(new HardState(group, buffer.getLong(at + 8), buffer.getLong(at + 16), life));
       at += ROW_BYTES;
     }
     List<FileId> files = new ArrayList<>();
@@ -294,6 +363,7 @@ public record Superblock(
         buffer.getInt(offset + 60),
         new LogFiles(buffer.getLong(offset + 64), segments, files),
         buffer.getLong(offset + 80),
+        buffer.getLong(offset + 96),
         voters,
         hardStates);
   }

@@ -40,6 +40,18 @@ public final class SuperblockNotes {
     }
   }
 
+  /** The log of group 0 was known to be committed up to this entry. */
+  public long mapCommitIndex() {
+    return store.current().mapCommitIndex();
+  }
+
+  /** Saves that, so that this node has the map after a boot, even if group 0 has no leader. */
+  public void mapCommitted(long index) {
+    if (index > mapCommitIndex()) {
+      store.write(store.current().withMapCommitIndex(index));
+    }
+  }
+
   /** Another node has refused this directory as an older copy. */
   public void refused() {
     if (!store.current().has(Superblock.REFUSED)) {

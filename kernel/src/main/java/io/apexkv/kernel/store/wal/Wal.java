@@ -8,6 +8,7 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,8 +17,8 @@ import java.nio.ByteBuffer;
  *
  * <p>Life: {@link #recover} at boot; then, in a flush in which the log is {@link #idle}, every
  * group stages what it has (hard state, truncation, entries) and {@link #submit} makes it one batch
- * on disk. {@link Listener#batchDurable} says that all of it is durable: only then may a vote or an
- * acknowledgement that depends on it exist. Entries that left memory come back by {@link #read}.
+ * on disk. {@link WalListener#batchDurable} says that all of it is durable: only then may a vote or
+ * an acknowledgement that depends on it exist. Entries that left memory come back by {@link #read}.
  *
  * <p>Every effect goes through the {@link Disk} queue. A failed write halts the node; the log stays
  * busy for good then. On a full disk it goes on to the end of its last segment ({@link #isFull}).
@@ -25,27 +26,9 @@ import java.nio.ByteBuffer;
  */
 public final class Wal implements LogGauge {
 
-  /** Learns what became of the log. */
-  public interface Listener {
-    /** Everything staged up to the last submit is durable, in the log and in the superblock. */
-    void batchDurable();
-
-    /**
-     * The log has the entries of a group up to this one no more; snapshots cover them.
-     *
-     * @param term the entry's
-     */
-    void forgotten(long group, long index, long term);
-
-    /** The last entry of a group that no follower needs from this log; all if it does not lead. */
-    default long replicatedIndex(long group) {
-      return Long.MAX_VALUE;
-    }
-  }
-
   private final Config config;
   private final Disk disk;
-  private final Listener listener;
+  private final WalListener listener;
   private final Halt halt;
   private final Disk.Handler written = this::written;
   private final int segmentBytes;
@@ -89,7 +72,7 @@ public final class Wal implements LogGauge {
   private boolean serving;
 
   /** A log that knows nothing yet. Takes three chunks of memory for good. */
-  public Wal(Config config, Disk disk, Listener listener, Halt halt) {
+  public Wal(Config config, Disk disk, WalListener listener, Halt halt) {
     this.config = config;
     this.disk = disk;
     this.listener = listener;
@@ -128,6 +111,7 @@ public final class Wal implements LogGauge {
 
   /** How large the next batch may be; to be asked when the log has moved or has got a segment. */
   private void boundNextBatch() {
+    writer.heads(heads());
     if (holdsAnyBatch()) {
       writer.unbound();
     } else {
@@ -180,11 +164,33 @@ public final class Wal implements LogGauge {
     Check.that(term >= log.stagedTerm, "a term never goes back", term);
     boolean changesVote = term == log.stagedTerm && log.stagedVotedFor != 0;
     Check.that(!changesVote || votedFor == log.stagedVotedFor, "one vote a term", votedFor);
-    if (!writer.hardState(group, term, votedFor)) {
+    if (!writer.hardState(group, term, votedFor, log.stagedLife)) {
       return false;
     }
     log.stagedTerm = term;
     log.stagedVotedFor = votedFor;
+    return true;
+  }
+
+  /** The {@link Life} of a group that is durable. */
+  public long life(long group) {
+    return group(group).life;
+  }
+
+  /**
+   * Stages a later {@link Life} of a group: from now on its log is empty.
+   *
+   * @return false if the batch is full, or holds entries of this group already
+   */
+  public boolean beginLife(long group, long life) {
+    GroupLog log = staging(group);
+    Check.that(life > log.stagedLife, "no replica lives twice", life);
+    if (writer.directory().holds(group)
+        || !writer.hardState(group, log.stagedTerm, log.stagedVotedFor, life)) {
+      return false;
+    }
+    log.beginLife(life);
+    coversMore = true;
     return true;
   }
 
@@ -370,12 +376,12 @@ public final class Wal implements LogGauge {
    * one has no room for that.
    */
   private void restoreHardStates() {
-    if (serving || !isIdle() || !writer.holdsHardStates(groups().length)) {
+    if (serving || !isIdle() || !writer.holdsHardStates(heads())) {
       return;
     }
     for (GroupLog log : groups()) {
-      if (log.term > 0) {
-        boolean fits = writer.hardState(log.group, log.term, log.votedFor);
+      if (log.term > 0 || log.life != Life.FIRST) {
+        boolean fits = writer.hardState(log.group, log.term, log.votedFor, log.life);
         Check.that(fits, "a batch holds the hard states of all groups", log.group);
       }
     }
@@ -454,6 +460,10 @@ public final class Wal implements LogGauge {
     segments().logReached(last.segment, last.end());
   }
 
+  private int heads() {
+    return config.groups() + (group(ClusterMap.GROUP).hasHead() ? 1 : 0);
+  }
+
   private GroupLog staging(long group) {
     Check.that(serving && !underWay, "batches are staged one after the other", group);
     return group(group);
@@ -461,8 +471,8 @@ public final class Wal implements LogGauge {
 
   private GroupLog group(long group) {
     GroupLog[] known = groups();
-    Check.that(group >= 1 && group <= known.length, "the group exists", group);
-    return known[(int) group - 1];
+    Check.that(group >= 0 && group < known.length, "the group exists", group);
+    return known[(int) group];
   }
 
   private GroupLog[] groups() {

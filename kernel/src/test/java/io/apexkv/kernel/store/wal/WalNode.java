@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A log on a model disk, with a model of what it must hold: one life of a node. */
-final class WalNode implements Wal.Listener {
+final class WalNode implements WalListener {
 
   static final ClusterId CLUSTER = ClusterId.parse("a9ec0000000000000000000000000001");
   static final int SEGMENT_BYTES = 256 << 10;

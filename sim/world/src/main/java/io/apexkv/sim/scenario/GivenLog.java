@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.sim.disk.DiskListener;
 import io.apexkv.sim.disk.SimDisk;
@@ -21,7 +22,7 @@ import java.util.List;
  * Puts a log on the disk of a node that has not run yet. It uses the kernel's own write-ahead log,
  * as if an earlier process had written it and died.
  */
-final class GivenLog implements DiskListener, Host, RecoverySink, Wal.Listener {
+final class GivenLog implements DiskListener, Host, RecoverySink, WalListener {
 
   private static final int GROUP = 1;
 

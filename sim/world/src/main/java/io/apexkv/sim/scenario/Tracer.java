@@ -139,6 +139,11 @@ final class Tracer implements WorldObserver {
       case HANDS_OVER -> "begins to hand over to node " + second;
       case HAND_OVER_FAILED -> "ends its hand-over to node " + second + " without success";
       case LEADER_DISCONNECTED -> "has lost the connection to its leader, node " + second;
+      case CONFIGURATION -> "appends a configuration at index " + first + ", voters: " + second;
+      case REPLICA_CREATED -> "makes replica " + first;
+      case REPLICA_DROPPED -> "drops replica " + first;
+      case MAP_CHANGED -> "";
+      case SERVER_GONE -> "knows that node " + first + " is gone";
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";
