@@ -127,6 +127,11 @@ public enum RarePath implements Mark {
       Needs.PEERS.and(Needs.DEATH)),
   DRAINED("a server that was told to stop has finished its work", Needs.any(FaultKind.STOP)),
 
+  CONFIGURATION("a leader appended a configuration", Needs.MOVES),
+  REPLICA_CREATED("a server made a new replica, with an empty log", Needs.MOVES),
+  REPLICA_DROPPED("a server dropped a replica that no configuration needs any more", Needs.MOVES),
+  MAP_CHANGED("a node got a newer map of the cluster", Needs.MOVES),
+  SERVER_GONE("a node learned that a server has left for good", Needs.LEAVERS),
   CRASH_WITH_WRITE_PENDING(
       "a process died during a disk write: each sector was written or not", Needs.DEATH),
   POWER_LOST_WITH_WRITES_PENDING(
