@@ -36,7 +36,7 @@ public final class Administrator {
 
   private final World world;
   private final Agenda agenda;
-  private final MapClient client;
+  private final AdministratorLink client;
   private final ArrayDeque<Order> orders = new ArrayDeque<>();
   private final List<Integer> destroyed = new ArrayList<>();
 
@@ -52,7 +52,7 @@ public final class Administrator {
   Administrator(World world, Agenda agenda) {
     this.world = world;
     this.agenda = agenda;
-    client = new MapClient(world, agenda);
+    client = new AdministratorLink(world, agenda);
     zones = new int[world.size() + 1];
     weights = new int[zones.length];
     Arrays.fill(weights, ServerRow.DEFAULT_VIRTUAL_NODES);

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * The administrator's connection to the cluster. It asks one node after another, at random, until
  * an answer is good enough. No cut affects it, and no check judges its requests.
  */
-final class MapClient implements ClientPort {
+final class AdministratorLink implements ClientPort {
   private static final long MILLI = 1_000_000L;
   private static final long PAUSE_NANOS = 10 * MILLI;
   private static final long PATIENCE_NANOS = 500 * MILLI;
@@ -32,7 +32,7 @@ final class MapClient implements ClientPort {
   private @Nullable ClientConnection connection;
   private long attempts;
 
-  MapClient(World world, Agenda agenda) {
+  AdministratorLink(World world, Agenda agenda) {
     this.world = world;
     this.agenda = agenda;
   }
