@@ -152,6 +152,12 @@ public record Config(
     return joined && group != ClusterMap.GROUP ? 0 : node;
   }
 
+  /** When an entry of a group counts as stored. The cluster's map is never unsafe. */
+  public DurabilityMode durability(long group) {
+    boolean isUnsafeMap = group == ClusterMap.GROUP && durability == DurabilityMode.UNSAFE;
+    return isUnsafeMap ? DurabilityMode.DURABLE : durability;
+  }
+
   /** Which group has which key. */
   public Placement placement() {
     return Placement.dealt(groups);

@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 final class HeardPeer {
 
   private final int node;
+  private final boolean cameLater;
   private long heardBootId;
   private long heardPosition;
 
@@ -26,12 +27,18 @@ final class HeardPeer {
 
   HeardPeer(Superblock.Voter saved) {
     node = (int) saved.node();
+    cameLater = saved.cameLater();
     heardBootId = saved.heardBootId();
     heardPosition = saved.heardPosition();
   }
 
   int node() {
     return node;
+  }
+
+  /** Whether it is not one of the servers that this node began with. */
+  boolean cameLater() {
+    return cameLater;
   }
 
   /** Which start of the peer is connected. */
@@ -77,6 +84,6 @@ final class HeardPeer {
 
   /** What the superblock keeps. */
   Superblock.Voter row() {
-    return new Superblock.Voter(node, heardBootId, heardPosition);
+    return new Superblock.Voter(node, heardBootId, heardPosition, cameLater);
   }
 }

@@ -2,22 +2,25 @@ package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerGate;
 import io.apexkv.kernel.peer.PeerRouter;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
+import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.service.Service;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
@@ -31,7 +34,7 @@ import java.nio.ByteBuffer;
  *   message -> PeerRouter -> Groups, Service
  *   request -> Service -> Group.propose / registerRead
  *   diskDone -> Disk -> Wal -> Groups.batchDurable
- *   flush: timers, apply and answer, one log batch, snapshots, messages; then all effects
+ *   flush: timers, apply and answer, follow the map, one log batch, snapshots, messages; then all effects
  * </pre>
  *
  * The contract, which every host and this class keep, is in {@code docs/contract.md}.
@@ -57,6 +60,8 @@ public final class Kernel implements Inputs, RaftListener {
   private final RollbackGuard rollbackGuard;
   private final PeerRouter router;
   private final DiskWatch diskWatch;
+  private final MemoryPools pools;
+  private final Membership membership;
 
   private long nowNanos;
   private long wallMillis;
@@ -70,6 +75,8 @@ public final class Kernel implements Inputs, RaftListener {
 
   /** Why it ends; empty if it was told to stop. */
   private String reasonToEnd = "";
+
+  private HaltReason haltAtEnd = HaltReason.DAMAGE;
 
   private @Nullable HaltReason haltReason;
   private String haltMessage = "";
@@ -86,10 +93,10 @@ public final class Kernel implements Inputs, RaftListener {
     this.seed = seed;
     this.host = host;
     this.engines = engines;
-    MemoryPools pools = MemoryPools.of(config);
+    pools = MemoryPools.of(config);
     slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     outbox = new Outbox(config);
-    wal = new Wal(config, disk, new LogNews(), this::halt);
+    wal = new Wal(config, disk, new LogNews(this, outbox), this::halt);
     diskWatch = new DiskWatch(this, wal);
     snapshots = new Snapshots(config, disk, wal, traces, this::halt);
     SnapshotFiles files = snapshots.files();
@@ -97,31 +104,46 @@ public final class Kernel implements Inputs, RaftListener {
     transfers = new Transfers(config, disk, wal, files, outbox, traces, this::halt, exchange);
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
-    service = new Service(config, pools, groups, slabs, traces, outbox, log, snapshots, transfers);
+    membership = new Membership(this, wal, outbox, transfers);
+    service =
+        new Service(
+            config, pools, groups, slabs, traces, outbox, log, snapshots, transfers, membership);
     for (int group = 1; group <= config.groups(); group++) {
-      create(group);
+      group(group);
     }
     rollbackGuard = new RollbackGuard(this, wal, outbox);
-    router = new PeerRouter(config, groups, service, transfers, rollbackGuard, rollbackGuard);
+    PeerGate gate =
+        (peer, position) -> membership.admits(peer) && rollbackGuard.admits(peer, position);
+    router =
+        new PeerRouter(
+            config, groups, service, transfers, rollbackGuard, membership.reports(), gate);
   }
 
-  /**
-   * Makes this node's replica of a group, which is empty. Ids are never used again.
-   *
-   * @param id 1 or more
-   */
-  void create(long id) {
-    long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
-    Group group = groups.create(nowNanos, id);
-    service.create(group, engines.create(id, slabs, config.limits().maxValueBytes(), hashSeed));
+  /** A group, which is made if this is its first use. */
+  Group group(long id) {
+    Group group = groups.find(id);
+    return group == null ? serve(groups.create(nowNanos, id)) : group;
   }
 
   /** Drops this node's replica of a group, with all that it holds; who waits for it is answered. */
-  void drop(long id) {
-    Group group = groups.group(id);
+  void vacate(Group group) {
     group.drain(nowNanos);
     service.drop(group);
-    groups.drop(group);
+    serve(groups.vacate(nowNanos, group));
+    hasMore = true;
+  }
+
+  /** Gives a group empty contents. The map is read at any moment, so it is always in memory. */
+  private Group serve(Group group) {
+    long id = group.view().group();
+    long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
+    int maxValueBytes = config.limits().maxValueBytes();
+    service.create(
+        group,
+        id == ClusterMap.GROUP
+            ? new MemoryEngine(slabs, maxValueBytes, hashSeed)
+            : engines.create(id, slabs, maxValueBytes, hashSeed));
+    return group;
   }
 
   @Override
@@ -142,6 +164,9 @@ public final class Kernel implements Inputs, RaftListener {
   public void peerUp(long nowNanos, int peer, long bootId) {
     rollbackGuard.peerUp(peer, bootId);
     outbox.peerUp(peer);
+    if (pools.connect(outbox.connected().size())) {
+      slabs.resize(pools.valueChunks(), pools.reservedBytes());
+    }
     groups.peerUp(peer, bootId);
     service.peerUp(peer, BootId.counter(bootId));
   }
@@ -246,7 +271,10 @@ public final class Kernel implements Inputs, RaftListener {
     if (service.drained() && !ending && !groups.isAnyHandingOver()) {
       prepareEnd();
     }
-    if (groups.wantsStage() && wal.idle()) {
+    if (!ending) {
+      membership.flush(nowNanos);
+    }
+    if (wal.idle()) {
       groups.stage(log);
       wal.submit();
     }
@@ -277,14 +305,15 @@ public final class Kernel implements Inputs, RaftListener {
       if (reasonToEnd.isEmpty()) {
         traces.add(Trace.DRAINED, 0, 0, 0);
       } else {
-        halt(HaltReason.DAMAGE, reasonToEnd);
+        halt(haltAtEnd, reasonToEnd);
       }
     }
   }
 
-  /** This node's disk is an older copy: the node halts as soon as its disk says so. */
-  void endAsRefused(String reason) {
+  /** Another node has refused this one, which halts as soon as its log has ended. */
+  void endAs(HaltReason kind, String reason) {
     if (!ending) {
+      haltAtEnd = kind;
       reasonToEnd = reason;
       prepareEnd();
     }
@@ -305,6 +334,7 @@ public final class Kernel implements Inputs, RaftListener {
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
+    deadline = Math.min(deadline, ending ? Long.MAX_VALUE : membership.nextDeadlineNanos());
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
 
@@ -313,7 +343,22 @@ public final class Kernel implements Inputs, RaftListener {
     return bootCounter == 0 ? 0 : BootId.of(bootCounter, seed);
   }
 
-  /** What can be seen of a group, 1 to the number of groups. */
+  /** Whether group 0 has begun on this node. */
+  public boolean hasMapGroup() {
+    return groups.find(ClusterMap.GROUP) != null;
+  }
+
+  /** The newest map of the cluster that this node has. */
+  public ClusterMap map() {
+    return service.maps().map();
+  }
+
+  /** The index of the entry of group 0 that wrote that map; 0 if none did. */
+  public long mapVersion() {
+    return service.maps().version();
+  }
+
+  /** What can be seen of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
   public GroupView view(long group) {
     return groups.group(group).view();
   }
@@ -351,26 +396,26 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   @Override
+  public void mapGroupBegan() {
+    group(ClusterMap.GROUP);
+  }
+
+  @Override
   public void trace(Trace event, long group, long first, long second) {
     traces.add(event, group, first, second);
   }
 
-  private final class LogNews implements WalListener {
-    @Override
-    public void batchDurable() {
-      outbox.logReached(wal.notes().logPosition());
-      groups.batchDurable(nowNanos);
-    }
+  /** Whether this node has enough memory and disk space. */
+  boolean hasRoom() {
+    return !slabs.isShort() && diskWatch.level() == RoomLevel.ENOUGH;
+  }
 
-    @Override
-    public void forgotten(long group, long index, long term) {
-      groups.forgetTo(group, index, term);
-    }
+  Wal wal() {
+    return wal;
+  }
 
-    @Override
-    public long replicatedIndex(long group) {
-      return groups.replicatedIndex(nowNanos, group);
-    }
+  long wallMillis() {
+    return wallMillis;
   }
 
   Groups groups() {
@@ -408,6 +453,9 @@ public final class Kernel implements Inputs, RaftListener {
     rollbackGuard.recovered();
     if (wal.notes().isInDoubt()) {
       groups.recoverInDoubt();
+    }
+    if (hasMapGroup()) {
+      groups.group(ClusterMap.GROUP).recovery().committed(wal.notes().mapCommitIndex());
     }
     snapshots.recovered(bootCounter);
     groups.recovered(nowNanos, wallMillis);

@@ -49,10 +49,10 @@ final class LogAccess implements LogSink, LogReads, Service.LogView {
 
   @Override
   public boolean read(long group, long index, int maxBytes, int peer) {
+    Group reader = kernel.groups().group(group);
     ReadHandler handler =
         (first, count, buffer, offset, length) -> {
-          Group reader = kernel.groups().find(group);
-          if (reader != null) {
+          if (!isDropped(reader)) {
             reader.onLogRead(kernel.nowNanos(), peer, first, count, buffer, offset);
           }
         };
@@ -62,14 +62,22 @@ final class LogAccess implements LogSink, LogReads, Service.LogView {
 
   @Override
   public void readForApply(long group, long index) {
+    Group reader = kernel.groups().group(group);
     ReadHandler handler =
         (first, count, buffer, offset, length) -> {
+          if (isDropped(reader)) {
+            return;
+          }
           kernel.traces().add(Trace.LOG_READ_BACK, group, first, length);
           wal.keepRead();
           kernel.service().onReadBack(group, first, count, buffer, offset);
         };
     int maxBytes = Math.min(APPLY_READ_BYTES, kernel.config().memory().chunkBytes() / 2);
     wal.read(group, index, maxBytes, handler);
+  }
+
+  private boolean isDropped(Group group) {
+    return kernel.groups().at(group.place()) != group;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogStart;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import java.nio.ByteBuffer;
 
@@ -19,7 +20,7 @@ final class LogRecovery implements RecoverySink {
   }
 
   private int place(long group) {
-    return groups.group(group).place();
+    return kernel.group(group).place();
   }
 
   @Override
@@ -51,9 +52,14 @@ final class LogRecovery implements RecoverySink {
   }
 
   @Override
+  public void life(long group, long life) {
+    groups.group(group).become(Life.replica(life, kernel.config().firstReplica(group)));
+  }
+
+  @Override
   public void start(long group, long firstIndex, long termBefore) {
-    groups.recoverStart(group, firstIndex, termBefore);
     kernel.service().replayOrder().begins(place(group), firstIndex);
+    groups.recoverStart(group, firstIndex, termBefore);
   }
 
   @Override
@@ -78,10 +84,16 @@ final class LogRecovery implements RecoverySink {
 
   @Override
   public void recovered(long bootCounter, long entries) {
+    for (int group = 1; group <= kernel.config().groups(); group++) {
+      if (groups.group(group).view().replica() == 0) {
+        kernel.snapshots().forget(group); // a crash came before the files were deleted
+        kernel.service().replayOrder().remove(place(group));
+      }
+    }
     for (SnapshotHeader newest : kernel.snapshots().found()) {
       recovered(newest);
     }
-    for (int group = 1; group <= kernel.config().groups(); group++) {
+    for (int group = kernel.hasMapGroup() ? 0 : 1; group <= kernel.config().groups(); group++) {
       long firstIndex = groups.group(group).view().firstIndex();
       if (firstIndex > 1 && kernel.snapshots().newest(group) == null) {
         lostBeginning(group, firstIndex);
@@ -94,9 +106,11 @@ final class LogRecovery implements RecoverySink {
     long group = newest.group();
     long index = newest.index();
     long term = newest.term();
-    LogStart start = groups.recoverSnapshot(group, index, term, newest.logTimeMillis());
+    LogStart start =
+        groups.recoverSnapshot(group, index, term, newest.logTimeMillis(), newest.configuration());
     if (start == LogStart.VOID && newest.isFetched()) {
-      groups.snapshotArrived(kernel.nowNanos(), group, index, term, newest.logTimeMillis());
+      groups.snapshotArrived(
+          kernel.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
       kernel.service().replayOrder().begins(place(group), index + 1);
     } else if (start == LogStart.GAP) {
       lostBeginning(group, groups.group(group).view().firstIndex());

@@ -4,7 +4,7 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Slabs;
 
 /**
- * How a node's memory is divided: into three pools, whose sizes are fixed when the kernel is made.
+ * How a node's memory is divided: into three pools, whose sizes change only when the cluster grows.
  *
  * <ul>
  *   <li>The <b>log</b> has {@link Limits#tailBytes} for its newest entries, and {@value
@@ -40,12 +40,13 @@ public final class MemoryPools {
   /** The reserve has one part in so many of the values' pool besides. */
   private static final int RESERVE_PARTS = 128;
 
-  private final int others;
+  private int others;
   private final Limits limits;
   private final int chunkBytes;
   private final int tailChunks;
   private final int keptChunks;
-  private final int valueChunks;
+  private int valueChunks;
+  private long acceptedBytes;
 
   private MemoryPools(int groups, int members, Limits limits, int chunkBytes, int chunks) {
     this.others = members - 1;
@@ -57,6 +58,23 @@ public final class MemoryPools {
     int keptLimit = Math.ceilDiv(limits.pendingBytes(), chunkBytes);
     keptChunks = Math.clamp(keptLimit, LEAST_KEPT, LEAST_KEPT + spare / 16);
     valueChunks = chunks - LOG_BUFFERS - tailChunks - messageChunks(others) - keptChunks;
+    acceptedBytes = acceptedBytes(others, limits);
+  }
+
+  /**
+   * So many other servers are connected at once. If that is more than ever, the values' pool gives
+   * up the chunks for their messages.
+   *
+   * @return whether the pools have changed
+   */
+  boolean connect(int servers) {
+    if (servers <= others) {
+      return false;
+    }
+    valueChunks = Math.max(LEAST_VALUES, valueChunks - CHUNKS_OF_SERVER * (servers - others));
+    others = servers;
+    acceptedBytes = acceptedBytes(others, limits);
+    return true;
   }
 
   /** Divides the memory that a node has; to be asked before it takes any. */
@@ -134,6 +152,6 @@ public final class MemoryPools {
    * of every other node's reserve. A node without others needs no bound.
    */
   public long acceptedBytes() {
-    return acceptedBytes(others, limits);
+    return acceptedBytes;
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerGate;
 import io.apexkv.kernel.peer.PeerReceiver;
@@ -25,6 +26,9 @@ import java.util.List;
  */
 final class RollbackGuard implements PeerGate, PeerReceiver {
 
+  /** Most peers that are remembered besides those that this node began with. */
+  private static final int MOST_LATER = ClusterMap.MAX_SERVERS + 8;
+
   /** How often all peers are told the log position, if it has changed. */
   private static final long ANNOUNCE_NANOS = 1_000_000_000L;
 
@@ -37,7 +41,7 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   private final int node;
   private final Crc crc = new Crc();
 
-  /** All voters, this node too; none before recovery. */
+  /** All servers that it has known, this node too; none before recovery. */
   private HeardPeer[] voters = new HeardPeer[0];
 
   /** The log position that all peers get: followers would not hear each other otherwise. */
@@ -64,6 +68,18 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
 
   /** A connection to a peer came up. */
   void peerUp(int peer, long bootId) {
+    if (find(peer) == null) {
+      List<HeardPeer> known = new ArrayList<>(List.of(voters));
+      boolean isFull = known.size() >= kernel.config().members().size() + MOST_LATER;
+      known.removeIf(
+          each ->
+              each.cameLater()
+                  && !outbox.isUp(each.node())
+                  && (kernel.map().isGone(each.node())
+                      || (isFull && kernel.map().server(each.node()) == null)));
+      known.add(new HeardPeer(new Superblock.Voter(peer, 0, 0, true)));
+      voters = known.toArray(new HeardPeer[0]);
+    }
     voter(peer).connected(bootId);
   }
 
@@ -90,17 +106,14 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   }
 
   private void refuse(int peer, String loss) {
-    int body = outbox.begin(peer, PeerFrame.REFUSED, 0, node, peer, 0, Refusal.MAX_BODY_BYTES);
-    if (body >= 0) {
-      String sentence =
-          "node "
-              + peer
-              + " runs on an older copy of its data directory: node "
-              + node
-              + " has heard "
-              + loss;
-      outbox.end(new Refusal(Refusal.OLDER_DISK, sentence).putBody(outbox.buffer(), body));
-    }
+    String sentence =
+        "node "
+            + peer
+            + " runs on an older copy of its data directory: node "
+            + node
+            + " has heard "
+            + loss;
+    outbox.refuse(node, peer, new Refusal(Refusal.OLDER_DISK, sentence));
   }
 
   /** Tells the log position on each new connection, and to everybody from time to time. */
@@ -137,20 +150,32 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   public @Nullable FrameError accept(
       long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     Refusal refusal = Refusal.read(buffer, offset, length, crc);
+    if (refusal != null && refusal.code() == Refusal.REMOVED) {
+      kernel.endAs(HaltReason.REMOVED, refusal.sentence());
+      return null;
+    }
     if (refusal == null || refusal.code() != Refusal.OLDER_DISK) {
       return FrameError.BODY;
     }
     wal.notes().refused(); // later boots have higher numbers, and might be let in
-    kernel.endAsRefused(refusal.sentence() + ". " + Damage.ADVICE);
+    kernel.endAs(HaltReason.DAMAGE, refusal.sentence() + ". " + Damage.ADVICE);
     return null;
   }
 
   private HeardPeer voter(int id) {
+    HeardPeer voter = find(id);
+    if (voter == null) {
+      throw new InvariantViolation("frames come from connected peers only: " + id);
+    }
+    return voter;
+  }
+
+  private @Nullable HeardPeer find(int id) {
     for (HeardPeer voter : voters) {
       if (voter.node() == id) {
         return voter;
       }
     }
-    throw new InvariantViolation("frames come from members only: " + id);
+    return null;
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.transfer.TransferOwner;
 
@@ -14,7 +15,8 @@ final class SnapshotExchange implements TransferOwner {
 
   @Override
   public boolean has(long group) {
-    return kernel.groups().find(group) != null;
+    Group found = kernel.groups().find(group);
+    return found != null && found.view().replica() != 0;
   }
 
   @Override
@@ -56,7 +58,8 @@ final class SnapshotExchange implements TransferOwner {
                 header.group(),
                 header.index(),
                 header.term(),
-                header.logTimeMillis());
+                header.logTimeMillis(),
+                header.configuration());
     kernel.snapshots().arrived(header, sequence, isState);
   }
 }

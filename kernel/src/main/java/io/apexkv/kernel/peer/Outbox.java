@@ -3,14 +3,18 @@ package io.apexkv.kernel.peer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.Refusal;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * Frames on their way to the other servers: one chunk of memory for each, filled during a batch of
@@ -41,22 +45,40 @@ public final class Outbox {
   private final Memory memory;
   private final Crc crc = new Crc();
 
-  /** The other servers, ascending; the arrays below go with it. */
-  private final int[] peers;
+  /** The way to one other server. */
+  private static final class Slot {
+    final int peer;
 
-  private final boolean[] up;
-  private final long[] creditBytes;
+    /** Whether it stays while the peer is not connected. */
+    final boolean isKept;
 
-  /** Filled from 0 to {@code used}, never beyond the credit. */
-  private final @Nullable ByteBuffer[] chunks;
+    boolean isUp;
+    long creditBytes;
 
-  private final int[] used;
+    /** Filled from 0 to {@code used}, never beyond the credit. */
+    @Nullable ByteBuffer chunk;
 
-  /** Bytes of entries that found no room when appends were last written; 0 if all did. */
-  private final int[] wantedBytes;
+    int used;
 
-  /** The slot of the frame between begin and end, or -1. */
-  private int open = -1;
+    /** Bytes of entries that found no room when appends were last written; 0 if all did. */
+    int wantedBytes;
+
+    Slot(int peer, boolean isKept) {
+      this.peer = peer;
+      this.isKept = isKept;
+    }
+  }
+
+  /** Those that this server began with, and the later ones that are connected; ascending. */
+  private final List<Slot> slots = new ArrayList<>();
+
+  private int[] peers = {};
+
+  /** Stands for every other server: it is never up. */
+  private final Slot unknown = new Slot(0, true);
+
+  /** The slot of the frame between begin and end, or null. */
+  private @Nullable Slot open;
 
   private long logPosition;
 
@@ -64,34 +86,65 @@ public final class Outbox {
   public Outbox(Config config) {
     cluster = config.cluster();
     memory = config.memory();
-    peers = new int[config.members().size() - 1];
-    int count = 0;
-    for (int i = 0; i < config.members().size(); i++) {
-      int node = config.members().get(i).node();
-      if (node != config.node()) {
-        peers[count++] = node;
+    for (Member member : config.members()) {
+      if (member.node() != config.node()) {
+        slots.add(new Slot(member.node(), true));
       }
     }
-    up = new boolean[count];
-    creditBytes = new long[count];
-    chunks = new @Nullable ByteBuffer[count];
-    used = new int[count];
-    wantedBytes = new int[count];
+    list();
+  }
+
+  private void list() {
+    slots.sort(Comparator.comparingInt(slot -> slot.peer));
+    peers = new int[slots.size()];
+    for (int i = 0; i < peers.length; i++) {
+      peers[i] = slots.get(i).peer;
+    }
+  }
+
+  /** The other servers that may be connected, ascending; not to be changed. */
+  public int[] peers() {
+    return peers;
+  }
+
+  /** The other servers that are connected, ascending. */
+  public List<Integer> connected() {
+    List<Integer> connected = new ArrayList<>();
+    for (Slot slot : slots) {
+      if (slot.isUp) {
+        connected.add(slot.peer);
+      }
+    }
+    return connected;
   }
 
   /** A connection to the peer exists, without credit; what was left for an earlier one is void. */
   public void peerUp(int peer) {
+    if (slotOf(peer) == unknown) {
+      slots.add(new Slot(peer, false));
+      list();
+    }
     reset(slotOf(peer), true);
   }
 
   /** The connection is gone; what was not emitted is void. */
   public void peerDown(int peer) {
-    reset(slotOf(peer), false);
+    Slot slot = slotOf(peer);
+    reset(slot, false);
+    ByteBuffer chunk = slot.chunk;
+    if (chunk != null) {
+      memory.give(chunk);
+      slot.chunk = null;
+    }
+    if (!slot.isKept) {
+      slots.remove(slot);
+      list();
+    }
   }
 
   /** The host takes {@code bytes} more. */
   public void sendSpace(int peer, int bytes) {
-    creditBytes[slotOf(peer)] += bytes;
+    slotOf(peer).creditBytes += bytes;
   }
 
   /** This node's log is durable so far; each frame says so from now on. */
@@ -101,33 +154,35 @@ public final class Outbox {
 
   /** Whether there is a connection to a peer. */
   public boolean isUp(int peer) {
-    return up[slotOf(peer)];
+    return slotOf(peer).isUp;
   }
 
   /** Bytes of body that one frame to this peer may have now; negative if not even a header fits. */
   public int room(int peer) {
-    int slot = slotOf(peer);
-    if (!up[slot]) {
+    Slot slot = slotOf(peer);
+    if (!slot.isUp) {
       return NO_ROOM;
     }
-    long room = Math.min(creditBytes[slot], memory.chunkBytes()) - used[slot];
+    long room = Math.min(slot.creditBytes, memory.chunkBytes()) - slot.used;
     return (int) Math.min(room, PeerFrame.MAX_BYTES) - PeerFrame.HEADER_BYTES;
   }
 
   /** Appends are written from now on: they tell anew what they {@link #want}. */
   public void beginAppends() {
-    Arrays.fill(wantedBytes, 0);
+    for (int i = 0; i < peers.length; i++) {
+      slots.get(i).wantedBytes = 0;
+    }
   }
 
   /** An append with so many bytes of entries found no room: others have to leave it some. */
   public void want(int peer, int bytes) {
-    int slot = slotOf(peer);
-    wantedBytes[slot] = Math.max(wantedBytes[slot], bytes);
+    Slot slot = slotOf(peer);
+    slot.wantedBytes = Math.max(slot.wantedBytes, bytes);
   }
 
   /** The most that an append to this peer {@linkplain #want wants}. */
   public int wantedBytes(int peer) {
-    return wantedBytes[slotOf(peer)];
+    return slotOf(peer).wantedBytes;
   }
 
   /**
@@ -138,70 +193,85 @@ public final class Outbox {
    */
   public int begin(
       int peer, int kind, long group, long sender, long receiver, long term, int bodyBytes) {
-    Check.that(open < 0, "one frame is written at a time");
+    Check.that(open == null, "one frame is written at a time");
     if (bodyBytes > room(peer)) {
       return NO_ROOM;
     }
-    int slot = slotOf(peer);
-    ByteBuffer chunk = chunks[slot];
+    Slot slot = slotOf(peer);
+    ByteBuffer chunk = slot.chunk;
     if (chunk == null) {
       chunk = memory.take();
       if (chunk == null) {
         return NO_ROOM;
       }
-      chunks[slot] = chunk;
+      slot.chunk = chunk;
     }
     open = slot;
-    PeerFrame.putHeader(chunk, used[slot], kind, cluster, group, sender, receiver, term);
-    PeerFrame.putLogPosition(chunk, used[slot], logPosition);
-    return used[slot] + PeerFrame.HEADER_BYTES;
+    PeerFrame.putHeader(chunk, slot.used, kind, cluster, group, sender, receiver, term);
+    PeerFrame.putLogPosition(chunk, slot.used, logPosition);
+    return slot.used + PeerFrame.HEADER_BYTES;
   }
 
   /** The buffer of the frame that was begun. */
   public ByteBuffer buffer() {
-    return chunk(open);
+    return chunk(begun());
   }
 
   /** Ends the frame that was begun, with as many bytes of body as were written. */
   public void end(int bodyBytes) {
+    Slot slot = begun();
     int length = PeerFrame.HEADER_BYTES + bodyBytes;
-    PeerFrame.seal(chunk(open), used[open], length, crc);
-    used[open] += length;
-    open = -1;
+    PeerFrame.seal(chunk(slot), slot.used, length, crc);
+    slot.used += length;
+    open = null;
+  }
+
+  /** Writes REFUSED; false if there is no room. */
+  public boolean refuse(int node, int peer, Refusal refusal) {
+    int body = begin(peer, PeerFrame.REFUSED, 0, node, peer, 0, Refusal.MAX_BODY_BYTES);
+    if (body >= 0) {
+      end(refusal.putBody(buffer(), body));
+    }
+    return body >= 0;
   }
 
   /** Gives everything to the host: at most one call for each peer, in ascending order. */
   public void emit(Host host) {
-    Check.that(open < 0, "no frame is half written");
-    for (int slot = 0; slot < peers.length; slot++) {
-      if (used[slot] > 0) {
-        host.send(peers[slot], chunk(slot), 0, used[slot]);
-        creditBytes[slot] -= used[slot];
-        used[slot] = 0;
+    Check.that(open == null, "no frame is half written");
+    for (int i = 0; i < peers.length; i++) {
+      Slot slot = slots.get(i);
+      if (slot.used > 0) {
+        host.send(slot.peer, chunk(slot), 0, slot.used);
+        slot.creditBytes -= slot.used;
+        slot.used = 0;
       }
     }
   }
 
-  private void reset(int slot, boolean isUp) {
-    up[slot] = isUp;
-    creditBytes[slot] = 0;
-    used[slot] = 0;
+  private static void reset(Slot slot, boolean isUp) {
+    slot.isUp = isUp;
+    slot.creditBytes = 0;
+    slot.used = 0;
   }
 
-  private ByteBuffer chunk(int slot) {
-    ByteBuffer chunk = slot < 0 ? null : chunks[slot];
+  private Slot begun() {
+    return open == null ? unknown : open;
+  }
+
+  private static ByteBuffer chunk(Slot slot) {
+    ByteBuffer chunk = slot.chunk;
     if (chunk == null) {
       throw new InvariantViolation("a frame was begun");
     }
     return chunk;
   }
 
-  private int slotOf(int peer) {
-    for (int slot = 0; slot < peers.length; slot++) {
-      if (peers[slot] == peer) {
-        return slot;
+  private Slot slotOf(int peer) {
+    for (int i = 0; i < peers.length; i++) {
+      if (peers[i] == peer) {
+        return slots.get(i);
       }
     }
-    throw new InvariantViolation("frames go to members only: " + peer);
+    return unknown;
   }
 }

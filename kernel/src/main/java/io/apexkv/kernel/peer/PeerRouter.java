@@ -17,6 +17,7 @@ public final class PeerRouter {
   private final PeerReceiver forwards;
   private final PeerReceiver transfers;
   private final PeerReceiver refusals;
+  private final PeerReceiver reports;
   private final PeerGate gate;
   private final Crc crc = new Crc();
 
@@ -25,6 +26,7 @@ public final class PeerRouter {
    * @param forwards takes clients' requests that others forward, and the answers to forwarded ones
    * @param transfers takes pieces of snapshots, and requests for them
    * @param refusals takes what a peer says that refuses this node
+   * @param reports takes what leaders report to the map
    * @param gate sees each intact frame first
    */
   public PeerRouter(
@@ -33,6 +35,7 @@ public final class PeerRouter {
       PeerReceiver forwards,
       PeerReceiver transfers,
       PeerReceiver refusals,
+      PeerReceiver reports,
       PeerGate gate) {
     cluster = config.cluster();
     node = config.node();
@@ -40,6 +43,7 @@ public final class PeerRouter {
     this.forwards = forwards;
     this.transfers = transfers;
     this.refusals = refusals;
+    this.reports = reports;
     this.gate = gate;
   }
 
@@ -70,6 +74,7 @@ public final class PeerRouter {
       case PeerFrame.FETCH, PeerFrame.PIECE ->
           acceptForNode(transfers, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);
       case PeerFrame.POSITION -> null; // it has nothing but what the gate has seen
       default -> FrameError.KIND;
     };

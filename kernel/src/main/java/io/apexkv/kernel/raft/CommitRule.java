@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.wire.Configuration;
 
 /** When a leader may call an entry committed (Raft, 5.3 and 5.4.2). */
 final class CommitRule {
@@ -27,12 +28,28 @@ final class CommitRule {
    *
    * <p>Even where memory counts, the first entry of a term must be on disk. It commits entries of
    * older terms. If a crash took it and left those, they could be overwritten (figure 8 again),
-   * though a replica has applied them.
+   * though a replica has applied them. So must a configuration, because the next one relies on it.
    */
   static long heldIndex(DurabilityMode durability, RaftLog log) {
     boolean memoryCounts =
-        durability == DurabilityMode.UNSAFE && log.termAt(log.durableIndex()) == log.lastTerm();
+        durability == DurabilityMode.UNSAFE
+            && log.termAt(log.durableIndex()) == log.lastTerm()
+            && log.configurations().newest().index() <= log.durableIndex();
     return memoryCounts ? log.lastIndex() : log.durableIndex();
+  }
+
+  /**
+   * The commit index that a leader tells a follower. Where memory counts, all voters together may
+   * lose a committed entry, and elect a leader without it. A learner is not asked in that election,
+   * so it must not apply what is only in memory.
+   */
+  static long toldTo(Replica follower, RaftLog log) {
+    Configuration committed = log.configurations().at(log.commitIndex());
+    boolean votes =
+        committed.index() == 0
+            ? follower.id() == follower.node()
+            : committed.hasVote(follower.id());
+    return votes ? log.commitIndex() : Math.min(log.commitIndex(), log.durableIndex());
   }
 
   /** The largest index that enough replicas hold. */

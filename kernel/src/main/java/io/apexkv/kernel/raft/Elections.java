@@ -63,8 +63,12 @@ final class Elections {
 
   // The candidate's side.
 
-  /** Begins a campaign: asks everybody whether it could be won. */
+  /** Begins a campaign, if this replica votes: asks everybody whether it could be won. */
   void campaign(long nowNanos) {
+    if (!standing.mayCampaign()) {
+      standing.giveUpLeader(nowNanos);
+      return;
+    }
     standing.becomePreCandidate(nowNanos, log.lastIndex());
     count.begin();
     grantItself();

@@ -78,7 +78,7 @@ final class FollowerAnswers {
       stepped.run();
       return false;
     }
-    if (!standing.isLeader() || term != hardState.term()) {
+    if (!standing.isLeader() || term != hardState.term() || !from.isMember) {
       return false;
     }
     replication.heard(nowNanos, from);

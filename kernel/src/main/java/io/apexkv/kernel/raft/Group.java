@@ -2,8 +2,8 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -11,7 +11,7 @@ import java.util.List;
  * One replica of one Raft group: the dispatcher that lets the parts of this package meet.
  *
  * <pre>
- * FOLLOWER       silence for an election timeout                     -> PRE_CANDIDATE
+ * FOLLOWER       silence for an election timeout, if it votes        -> PRE_CANDIDATE
  *                the leader's connection closed (QuickFailover)      -> PRE_CANDIDATE
  *                the leader hands over, a majority agrees (Takeover) -> CANDIDATE, in the next term
  * PRE_CANDIDATE  a majority would vote for it                        -> CANDIDATE, in the next term
@@ -27,6 +27,9 @@ import java.util.List;
  * to others: a promise to a peer is made from stored state alone, so no order of effects matters.
  *
  * <p>What is known of other replicas, and owed to them, is in a row for each: {@link Replica}.
+ *
+ * <p>On a node without a replica the group is <em>vacant</em>: a follower without a log, which only
+ * knows who leads.
  */
 public final class Group {
 
@@ -60,18 +63,21 @@ public final class Group {
   private final Takeover takeover;
   private final GroupVotes votes;
   private final FollowerAnswers answers;
+  private final LeaderMessages fromLeader;
+  private final Reconfiguration reconfiguration;
   private final Invariants invariants = new Invariants();
   private final Activity activity;
 
-  Group(long group, int place, RaftNode node) {
+  Group(long group, long replica, int place, RaftNode node) {
     Config config = node.config();
     this.group = group;
     activity = new Activity(place, node);
-    replicas = new Replicas(config);
+    replicas = new Replicas(config, replica);
     electionTimeoutNanos = config.timing().electionTimeoutNanos();
     uncommittedLimitBytes = config.limits().tailBytes() / 2;
     listener = node.listener();
-    log = new RaftLog(group, node.tail(), config.durability());
+    log = new RaftLog(group, node.tail(), config.durability(group));
+    log.configurations().begin(config.firstConfiguration(), this::reconfigured);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
     view = new LiveGroupView(group, replicas, hardState, standing, log);
     room = node.room();
@@ -92,6 +98,9 @@ public final class Group {
     answers =
         new FollowerAnswers(
             hardState, log, standing, replication, leadership, readIndex, this::stepped);
+    fromLeader =
+        new LeaderMessages(hardState, log, clock, standing, receiver, activity, this::stepped);
+    reconfiguration = new Reconfiguration(this, node, leadership, successors);
   }
 
   /** Where the {@link GroupRegistry} has it, and sets, timers and arrays too. */
@@ -150,6 +159,10 @@ public final class Group {
     long logTimeMillis = clock.stamp(nowNanos, wallMillis);
     if (!log.append(hardState.term(), logTimeMillis, proposal)) {
       return NO_ROOM;
+    }
+    if (proposal.kind() == EntryCodec.CONFIGURATION) {
+      replication.lead(nowNanos, hardState.term());
+      readIndex.confirm();
     }
     leadership.appended();
     stepped();
@@ -251,6 +264,11 @@ public final class Group {
     return transfer;
   }
 
+  /** How this replica changes the group's configuration. */
+  public Reconfiguration reconfiguration() {
+    return reconfiguration;
+  }
+
   /** See {@link Takeover#oldLeaderAnswersUntilNanos}. */
   public long oldLeaderAnswersUntilNanos() {
     return takeover.oldLeaderAnswersUntilNanos();
@@ -302,10 +320,10 @@ public final class Group {
 
   /** A connection to a replica's server came up or went: what is under way may be lost. */
   void onConnection(Replica other) {
-    if (standing.isLeader()) {
-      other.progress.restart();
-    } else {
+    if (!standing.isLeader()) {
       elections.askAgain(other);
+    } else if (other.isMember) {
+      other.progress.restart();
     }
     activity.happened();
   }
@@ -323,43 +341,6 @@ public final class Group {
 
   // Replication.
 
-  /** Entries, or a probe, of the leader of {@code term}; whole and valid. */
-  void onAppend(
-      long nowNanos,
-      Replica from,
-      long term,
-      long previousIndex,
-      long previousTerm,
-      long commit,
-      long readRound,
-      int count,
-      ByteBuffer buffer,
-      int offset) {
-    activity.happened(); // so that a full disk counts each entry before it takes the next one
-    if (term < hardState.term()) {
-      receiver.refuseStale(from);
-      return;
-    }
-    standing.follow(nowNanos, from, term);
-    standing.doubt().heard(commit);
-    if (readRound > receiver.readRound()) {
-      from.heartbeatOwed = true; // reads need not wait for this follower's disk
-    }
-    if (receiver.append(previousIndex, previousTerm, commit, readRound, count, buffer, offset)) {
-      clock.follow(nowNanos, log.lastLogTimeMillis());
-    }
-    stepped();
-  }
-
-  void onHeartbeat(long nowNanos, Replica from, long term, long commit, long readRound) {
-    from.heartbeatOwed = true;
-    if (term >= hardState.term()) {
-      standing.follow(nowNanos, from, term);
-      receiver.heartbeat(commit, readRound);
-    }
-    stepped();
-  }
-
   /**
    * The answer of {@link LogReads}: whole entries from an index on, in this replica's own log as it
    * was; none if the read failed. Valid during the call, in which they are copied.
@@ -368,7 +349,7 @@ public final class Group {
       long nowNanos, int peer, long firstIndex, int count, ByteBuffer buffer, int offset) {
     Replica follower = replicas.onNode(peer);
     if (follower == null) {
-      throw new InvariantViolation("entries were read for a peer: " + peer);
+      return; // it has left meanwhile
     }
     long leaderTerm = standing.isLeader() ? hardState.term() : 0;
     replication.onLogRead(
@@ -437,6 +418,10 @@ public final class Group {
     return votes;
   }
 
+  LeaderMessages fromLeader() {
+    return fromLeader;
+  }
+
   FollowerAnswers answers() {
     return answers;
   }
@@ -451,7 +436,17 @@ public final class Group {
     return snapshots;
   }
 
-  // Changes of role.
+  // Changes of role and of configuration.
+
+  /** The group was vacant here, and has a replica now; or recovery has found which one it has. */
+  public void become(long replica) {
+    replicas.become(replica);
+    reconfigured();
+  }
+
+  private void reconfigured() {
+    replicas.configure(log.configurations().newest(), standing.leader());
+  }
 
   private void roleChanged(Role from, Role to, @Nullable Replica leader) {
     receiver.follow(to == Role.FOLLOWER ? leader : null);

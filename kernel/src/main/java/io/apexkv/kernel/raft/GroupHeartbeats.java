@@ -42,7 +42,7 @@ final class GroupHeartbeats {
 
   /** The commit index that a heartbeat carries: nothing that the follower does not have. */
   long commit(Replica follower) {
-    return Math.min(log.commitIndex(), follower.progress.matchIndex());
+    return Math.min(CommitRule.toldTo(follower, log), follower.progress.matchIndex());
   }
 
   /** Whether a round of reads has begun that no message to this follower has carried. */
@@ -61,7 +61,7 @@ final class GroupHeartbeats {
   /** What answers say has changed: the leader is told without being asked. */
   void oweLeaderAnAnswer() {
     Replica leader = standing.leader();
-    if (leader != null && leader != replicas.self()) {
+    if (leader != null && leader != replicas.self() && !replicas.isVacant()) {
       leader.heartbeatOwed = true;
     }
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -43,10 +44,16 @@ public final class GroupRecovery {
    * A snapshot holds the state after an entry of the log, which is therefore committed. While that
    * is loaded, others should lead.
    */
-  void snapshot(long index, long logTimeMillis) {
+  void snapshot(long index, long logTimeMillis, Configuration configuration) {
+    log.configurations().covered(configuration);
     log.commitTo(index);
     log.covers(logTimeMillis);
     standing.reluctance().setLoading(true);
+  }
+
+  /** The log was known to be committed up to an index. */
+  public void committed(long index) {
+    log.commitTo(Math.max(log.commitIndex(), Math.min(index, log.lastIndex())));
   }
 
   /** The state of the snapshot is there: the entries behind it are applied from now on. */

@@ -7,10 +7,10 @@ import io.apexkv.kernel.base.Nullable;
 import java.util.Arrays;
 
 /**
- * The groups of which a node has a replica, by id and by place.
+ * The groups of a node, by id and by place.
  *
  * <p>An id means one group for ever. A <em>place</em> is a small number from 0, which sets, timers
- * and arrays know a group by. It is free again when the group is dropped.
+ * and arrays know a group by.
  */
 final class GroupRegistry {
 
@@ -44,7 +44,7 @@ final class GroupRegistry {
     all.remove(group.place());
   }
 
-  /** The group with an id, or null if this node has no replica of it. */
+  /** The group with an id, or null if there is none. */
   @Nullable
   Group find(long id) {
     return byId.get(id);

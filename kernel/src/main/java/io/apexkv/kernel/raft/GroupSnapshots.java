@@ -2,6 +2,7 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 
@@ -42,7 +43,7 @@ final class GroupSnapshots {
   }
 
   /** The leader of {@code term} has the next entries no more, and offers its snapshot instead. */
-  void onOffer(long nowNanos, Replica from, long term, ByteBuffer buffer, int body) {
+  void onOffer(long nowNanos, Replica from, long term, ByteBuffer buffer, int body, int bodyBytes) {
     activity.happened();
     if (term < hardState.term()) {
       receiver.refuseStale(from);
@@ -52,7 +53,7 @@ final class GroupSnapshots {
     standing.doubt().heard(SnapshotOffer.commit(buffer, body));
     long index = SnapshotOffer.index(buffer, body);
     if (lacks(index, SnapshotOffer.term(buffer, body))) {
-      transfer.offered(nowNanos, group, from.node(), buffer, body);
+      transfer.offered(nowNanos, group, from.node(), buffer, body, bodyBytes);
     } else {
       log.commitTo(Math.max(log.commitIndex(), index));
       receiver.matchesTo(index);
@@ -70,12 +71,15 @@ final class GroupSnapshots {
    * entry, and says so.
    *
    * @param logTimeMillis of that entry
+   * @param configuration that holds there
    * @return whether its state has to take the place of the present one
    */
-  boolean arrived(long nowNanos, long index, long term, long logTimeMillis) {
+  boolean arrived(
+      long nowNanos, long index, long term, long logTimeMillis, Configuration configuration) {
     if (lacks(index, term)) {
       listener.trace(Trace.LOG_GIVEN_UP, group, index, log.lastIndex());
       log.beginBehind(index, term, logTimeMillis);
+      log.configurations().covered(configuration);
       clock.follow(nowNanos, logTimeMillis);
     } else {
       log.commitTo(Math.max(log.commitIndex(), index));

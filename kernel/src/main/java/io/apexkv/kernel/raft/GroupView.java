@@ -1,13 +1,24 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.wire.Configuration;
+
 /** What may be seen of a group from outside: by a status page, and by a simulator's checks. */
 public interface GroupView {
 
-  /** The group's number, from 1. */
+  /** The group's number: from 1, or 0 for that of the cluster's map. */
   long group();
 
-  /** This replica's id. */
+  /** This replica's id; 0 if this node has no replica of the group. */
   long replica();
+
+  /** The newest configuration in the log, committed or not. */
+  Configuration configuration();
+
+  /** The one that holds at an index, which must not be before the newest snapshot. */
+  Configuration configurationAt(long index);
+
+  /** Whether this replica votes from now on, by the newest configuration. */
+  boolean isVoter();
 
   Role role();
 

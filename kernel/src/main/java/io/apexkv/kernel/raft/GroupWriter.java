@@ -81,13 +81,14 @@ final class GroupWriter {
 
   /** Offers this node's newest snapshot instead of entries that are gone. */
   boolean snapshot(Replica to, long commit) {
-    int body = begin(to, PeerFrame.SNAPSHOT, hardState.term(), SnapshotOffer.BYTES);
+    int bytes = transfer.offerBytes(group);
+    int body = begin(to, PeerFrame.SNAPSHOT, hardState.term(), bytes);
     if (body < 0) {
       return false;
     }
     transfer.putOffer(group, outbox.buffer(), body);
     SnapshotOffer.putCommit(outbox.buffer(), body, commit);
-    outbox.end(SnapshotOffer.BYTES);
+    outbox.end(bytes);
     return true;
   }
 

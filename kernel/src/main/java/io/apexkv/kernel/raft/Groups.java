@@ -5,8 +5,10 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
@@ -68,26 +70,30 @@ public final class Groups implements PeerReceiver {
     GroupSet led = new GroupSet();
     node = new RaftNode(config, seed, tail, outbox, reads, transfer, room, listener, active, led);
     tail.pins(this::lowestPinned);
-    int[] peers = new int[config.members().size() - 1];
-    int count = 0;
-    for (int i = 0; i < config.members().size(); i++) {
-      int member = config.members().get(i).node();
-      if (member != config.node()) {
-        peers[count++] = member;
-      }
-    }
     this.outbox = outbox;
-    heartbeats = new Heartbeats(groups, node, peers);
-    messages = new RaftMessages(groups);
+    heartbeats = new Heartbeats(groups, node);
+    messages = new RaftMessages(groups, node);
+  }
+
+  /** Makes a group with an empty log, and with the replica that this node begins with, if any. */
+  public Group create(long nowNanos, long id) {
+    return add(nowNanos, new Group(id, node.config().firstReplica(id), groups.freePlace(), node));
   }
 
   /**
-   * Makes this node's replica of a group, with an empty log.
+   * Drops this node's replica of a group, which has been {@linkplain Group#drain drained}. No batch
+   * of the log is under way.
    *
-   * @param id 1 or more, and no other group's, not even a dropped one's
+   * @return the vacant group that takes its place
    */
-  public Group create(long nowNanos, long id) {
-    Group group = new Group(id, groups.freePlace(), node);
+  public Group vacate(long nowNanos, Group group) {
+    groups.remove(group);
+    Group vacant = new Group(group.view().group(), Replicas.NONE, group.place(), node);
+    vacant.recovery().hardState(group.view().durableTerm(), group.view().durableVote());
+    return add(nowNanos, vacant);
+  }
+
+  private Group add(long nowNanos, Group group) {
     groups.add(group);
     if (recovered) {
       group.recovered(nowNanos);
@@ -95,31 +101,31 @@ public final class Groups implements PeerReceiver {
     return group;
   }
 
-  /** Forgets a group, which has been {@linkplain Group#drain drained}. */
-  public void drop(Group group) {
-    int place = group.place();
-    groups.remove(group);
-    active.remove(place);
-    staged.remove(place);
-    unpromised.set(place, 0);
-    timers.cancel(place);
+  /** The groups that this node leads; not to be changed. */
+  public GroupSet led() {
+    return node.led();
   }
 
-  /** The places of all groups of which this node has a replica; not to be changed. */
+  /** The group at a place, where there is one. */
+  public Group at(int place) {
+    return groups.at(place);
+  }
+
+  /** The places of all groups; not to be changed. */
   public GroupSet all() {
     return groups.all();
   }
 
-  /** The group with an id, or null if this node has no replica of it. */
+  /** The group with an id, or null if there is none. */
   public @Nullable Group find(long id) {
     return groups.find(id);
   }
 
-  /** The group with an id, of which this node has a replica. */
+  /** The group with an id, which exists. */
   public Group group(long id) {
     Group group = groups.find(id);
     if (group == null) {
-      throw new InvariantViolation("this node has a replica of group " + id);
+      throw new InvariantViolation("there is a group " + id);
     }
     return group;
   }
@@ -161,20 +167,24 @@ public final class Groups implements PeerReceiver {
    * The state after an entry of a group will be loaded. If the log lacks that entry, it is for the
    * caller to judge whether it may: then {@link #snapshotArrived} says so.
    */
-  public LogStart recoverSnapshot(long group, long index, long term, long logTimeMillis) {
+  public LogStart recoverSnapshot(
+      long group, long index, long term, long logTimeMillis, Configuration configuration) {
     GroupView view = group(group).view();
     LogStart start = LogStart.of(view.firstIndex(), view.termAt(index), index, term);
     if (start == LogStart.STAYS) {
-      group(group).recovery().snapshot(index, logTimeMillis);
+      group(group).recovery().snapshot(index, logTimeMillis, configuration);
     }
     return start;
   }
 
-  /** The logs of all groups may lack entries that this node had acknowledged. */
+  /** The logs of all partitions may lack entries that this node had acknowledged. */
   public void recoverInDoubt() {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
-      groups.at(place).recovery().inDoubt();
+      Group group = groups.at(place);
+      if (!group.replicas().isVacant() && group.view().group() != ClusterMap.GROUP) {
+        group.recovery().inDoubt();
+      }
     }
   }
 
@@ -208,10 +218,11 @@ public final class Groups implements PeerReceiver {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
-      Replica other = group.replicas().onNode(peer);
-      if (other != null) {
-        other.connected(bootId);
-        group.onConnection(other);
+      for (Replica other : group.replicas().others()) {
+        if (other.node() == peer) {
+          other.connected(bootId);
+          group.onConnection(other);
+        }
       }
     }
   }
@@ -221,9 +232,10 @@ public final class Groups implements PeerReceiver {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
-      Replica other = group.replicas().onNode(peer);
-      if (other != null) {
-        group.onDisconnected(nowNanos, other);
+      for (Replica other : group.replicas().others()) {
+        if (other.node() == peer) {
+          group.onDisconnected(nowNanos, other);
+        }
       }
     }
   }
@@ -317,7 +329,7 @@ public final class Groups implements PeerReceiver {
     long lowest = Long.MAX_VALUE;
     if (group != null && group.isLeader()) {
       long sinceNanos = nowNanos - SILENT_TIMEOUTS * node.config().timing().electionTimeoutNanos();
-      for (Replica follower : group.replicas().others()) {
+      for (Replica follower : group.replicas().followers()) {
         long index = follower.progress.assumedIndex();
         boolean answers = outbox.isUp(follower.node()) && follower.heardNanos > sinceNanos;
         if (answers && index + 1 >= group.log().firstIndex()) {
@@ -334,7 +346,7 @@ public final class Groups implements PeerReceiver {
    */
   public boolean lacks(long group, long index, long term) {
     Group found = groups.find(group);
-    return found != null && found.snapshots().lacks(index, term);
+    return found != null && !found.replicas().isVacant() && found.snapshots().lacks(index, term);
   }
 
   /**
@@ -343,11 +355,17 @@ public final class Groups implements PeerReceiver {
    * @param index of its last entry
    * @param term of that entry
    * @param logTimeMillis of that entry
+   * @param configuration that holds there
    * @return whether its state has to take the place of the present one
    */
   public boolean snapshotArrived(
-      long nowNanos, long group, long index, long term, long logTimeMillis) {
-    return group(group).snapshots().arrived(nowNanos, index, term, logTimeMillis);
+      long nowNanos,
+      long group,
+      long index,
+      long term,
+      long logTimeMillis,
+      Configuration configuration) {
+    return group(group).snapshots().arrived(nowNanos, index, term, logTimeMillis, configuration);
   }
 
   /** Whether something is true of a replica on this node. */

@@ -1,14 +1,16 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.HeartbeatRow;
 import io.apexkv.kernel.wire.PeerFrame;
-import java.util.Arrays;
 
 /**
  * Heartbeats of all groups that this node leads, one frame a peer, and the answers to those of
  * others, likewise: many idle groups cost one message an interval, not one each.
+ *
+ * <p>A server without a replica of a group gets its row too, so that it knows the leader.
  *
  * <p>A heartbeat also goes out between intervals, with the rows of those groups alone that have a
  * new round of reads to announce.
@@ -19,7 +21,7 @@ final class Heartbeats {
   private final GroupSet active;
   private final GroupSet led;
   private final int node;
-  private final int[] peers;
+
   private final long intervalNanos;
   private final Outbox outbox;
 
@@ -29,21 +31,19 @@ final class Heartbeats {
   /** Whether this node's memory for values is nearly used up, as its answers tell. */
   private boolean memoryIsShort;
 
-  /** By peer: the interval is over, and nothing was sent for want of room. */
-  private final boolean[] due;
+  /** How many intervals are over, and by peer the last one for which its frame had room. */
+  private long intervals;
 
-  /**
-   * @param peers the other nodes
-   */
-  Heartbeats(GroupRegistry groups, RaftNode node, int[] peers) {
+  private final LongLongMap sentIntervals = new LongLongMap(0);
+
+  Heartbeats(GroupRegistry groups, RaftNode node) {
     this.groups = groups;
     active = node.active();
     led = node.led();
     this.node = node.config().node();
-    this.peers = peers;
+
     intervalNanos = node.config().timing().heartbeatNanos();
     outbox = node.outbox();
-    due = new boolean[peers.length];
   }
 
   long nextDeadlineNanos() {
@@ -63,11 +63,11 @@ final class Heartbeats {
 
   /** Writes the answers that groups owe. */
   void sendAnswers() {
-    for (int peer : peers) {
+    for (int peer : outbox.peers()) {
       int rows = 0;
       for (int place = active.first(); place >= 0; place = active.next(place)) {
         Group group = groups.at(place);
-        Replica sender = group.replicas().onNode(peer);
+        Replica sender = group.replicas().newestOn(peer);
         rows += sender != null && group.heartbeats().owesAnswer(sender) ? 1 : 0;
       }
       int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT_ANSWER, rows);
@@ -76,7 +76,7 @@ final class Heartbeats {
       }
       for (int place = active.first(); place >= 0; place = active.next(place)) {
         Group group = groups.at(place);
-        Replica sender = group.replicas().onNode(peer);
+        Replica sender = group.replicas().newestOn(peer);
         if (sender != null && group.heartbeats().owesAnswer(sender)) {
           HeartbeatRow.putAnswer(
               outbox.buffer(),
@@ -107,18 +107,18 @@ final class Heartbeats {
       dueNanos = nowNanos + intervalNanos; // a new leader's first append is its heartbeat
     } else if (nowNanos >= dueNanos) {
       dueNanos = nowNanos + intervalNanos;
-      Arrays.fill(due, true);
+      intervals++;
     }
-    for (int i = 0; i < peers.length; i++) {
-      if (due[i]) {
-        due[i] = !send(peers[i], led, led.size(), false);
+    for (int peer : outbox.peers()) {
+      if (sentIntervals.get(peer) < intervals && send(peer, led, led.size(), false)) {
+        sentIntervals.put(peer, intervals);
       }
     }
   }
 
   /** Writes the rows of groups whose round of reads no append has carried. */
   void sendRounds() {
-    for (int peer : peers) {
+    for (int peer : outbox.peers()) {
       int rows = 0;
       for (int place = active.first(); place >= 0; place = active.next(place)) {
         Group group = groups.at(place);
@@ -139,7 +139,12 @@ final class Heartbeats {
     for (int place = among.first(); place >= 0; place = among.next(place)) {
       Group group = groups.at(place);
       Replica follower = group.replicas().onNode(peer);
-      if (follower != null && (!onlyRounds || group.heartbeats().wantsRound(follower))) {
+      if (follower == null && !onlyRounds) {
+        GroupView view = group.view();
+        HeartbeatRow.put(
+            outbox.buffer(), row, view.group(), view.replica(), Replicas.NONE, view.term(), 0, 0);
+        row += HeartbeatRow.BYTES;
+      } else if (follower != null && (!onlyRounds || group.heartbeats().wantsRound(follower))) {
         HeartbeatRow.put(
             outbox.buffer(),
             row,

@@ -41,7 +41,7 @@ final class Leadership {
 
   /** This replica was elected: it appends the first entry of its term (Raft, section 8). */
   void begin(long nowNanos, long wallMillis) {
-    replication.lead(nowNanos);
+    replication.lead(nowNanos, hardState.term());
     if (!log.beginTerm(hardState.term(), clock.stamp(nowNanos, wallMillis))) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
@@ -66,7 +66,7 @@ final class Leadership {
 
   /** An entry was appended. If memory counts, the only voter has nothing to wait for. */
   void appended() {
-    if (isAlone()) {
+    if (replicas.isAlone()) {
       advanceCommit();
     }
   }
@@ -78,13 +78,14 @@ final class Leadership {
 
   /** When this leader steps down, unless it hears a majority before (CheckQuorum; thesis, 6.2). */
   long quorumLostAtNanos(long nowNanos) {
-    return isAlone()
+    return replicas.isAlone()
         ? TimerQueue.NONE
         : replication.majorityHeardNanos(nowNanos) + electionTimeoutNanos;
   }
 
-  private boolean isAlone() {
-    return replicas.voters().size() == 1;
+  /** Whether an entry of this term is committed. */
+  boolean hasCommitted() {
+    return log.commitIndex() >= firstIndexOfTerm;
   }
 
   /**

@@ -5,8 +5,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 
 /**
- * A leader hands its group over to a follower (thesis, 3.10): because a client asks, because its
- * node stops, or because it is {@linkplain Reluctance reluctant}.
+ * A leader hands its group over to a follower (thesis, 3.10): because a client asks or the map
+ * wants it, because its node stops, or because it is {@linkplain Reluctance reluctant}.
  *
  * <ol>
  *   <li>New requests wait. The leader answers those that it has accepted, and the target gets the
@@ -37,7 +37,7 @@ public final class LeadershipTransfer {
   private final RaftListener listener;
   private final long timeoutNanos;
 
-  /** The target that a client has asked for in this batch. */
+  /** The target that a client or the map has asked for in this batch. */
   private @Nullable Replica asked;
 
   /** The target of the hand-over that is under way. */
@@ -95,6 +95,9 @@ public final class LeadershipTransfer {
     if (wanted == null && node != 0) {
       return "MALFORMED: node " + node + " has no replica of group " + view.group();
     }
+    if (wanted != null && !wanted.isVoter) {
+      return "BUSY: node " + node + " has no vote in group " + view.group() + " now";
+    }
     if (successors.isAnyDiskFull()) {
       return "LOG_FULL: a disk is full, and its last room is kept for necessary elections";
     }
@@ -118,6 +121,16 @@ public final class LeadershipTransfer {
     }
     asked = wanted;
     return null;
+  }
+
+  /**
+   * The cluster's map wants another leader. The hand-over begins at the end of the next flush that
+   * visits the group, unless one has just failed.
+   */
+  void prefer(long nowNanos, Replica wanted) {
+    if (target == null && nowNanos >= failedNanos + OWN_REST_TIMEOUTS * timeoutNanos) {
+      asked = wanted;
+    }
   }
 
   /** Begins a hand-over if this replica leads, and has a reason and a successor. */
@@ -154,7 +167,7 @@ public final class LeadershipTransfer {
   void giveUp(long nowNanos) {
     leave(nowNanos);
     stepsDownOnFailure = true;
-    if (target == null && replicas.others().length > 0) {
+    if (target == null && !replicas.isAlone()) {
       standing.becomeFollower(nowNanos, null);
     }
   }

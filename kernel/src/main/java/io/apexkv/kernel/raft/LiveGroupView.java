@@ -1,5 +1,7 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.wire.Configuration;
+
 /** One replica as others may see it: a window on the parts that hold its state. */
 record LiveGroupView(
     long group, Replicas replicas, HardState hardState, Standing standing, RaftLog log)
@@ -8,6 +10,21 @@ record LiveGroupView(
   @Override
   public long replica() {
     return replicas.self().id();
+  }
+
+  @Override
+  public Configuration configuration() {
+    return log.configurations().newest();
+  }
+
+  @Override
+  public Configuration configurationAt(long index) {
+    return log.configurations().at(index);
+  }
+
+  @Override
+  public boolean isVoter() {
+    return replicas.self().isVoter;
   }
 
   @Override

@@ -32,7 +32,7 @@ final class QuickFailover {
     term = leaderTerm;
     leaderPlace = replicas.voters().placeOf(leader);
     untilNanos = nowNanos + ROUNDS * roundNanos;
-    long turnNanos = roundNanos / replicas.others().length;
+    long turnNanos = roundNanos / turns();
     // Even the first one gives the others a moment to notice.
     return nowNanos + turnNanos / 4 + turn(replicas.self()) * turnNanos;
   }
@@ -57,6 +57,12 @@ final class QuickFailover {
 
   private long turn(Replica voter) {
     int place = replicas.voters().placeOf(voter);
-    return (group + (place > leaderPlace ? place - 1 : place)) % replicas.others().length;
+    return (group + (place > leaderPlace ? place - 1 : place)) % turns();
+  }
+
+  /** One for each voter but the leader. */
+  private int turns() {
+    int voters = replicas.voters().size();
+    return Math.max(1, leaderPlace < voters ? voters - 1 : voters);
   }
 }

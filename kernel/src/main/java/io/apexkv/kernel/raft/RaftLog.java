@@ -4,6 +4,8 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -31,6 +33,7 @@ final class RaftLog {
   private final TailIndex index;
   private final DurabilityMode durability;
   private final TermRuns terms = new TermRuns();
+  private final Configurations configurations = new Configurations();
   private final Crc crc = new Crc();
 
   private long firstIndex = 1;
@@ -54,6 +57,10 @@ final class RaftLog {
     this.group = group;
     this.tail = tail;
     index = new TailIndex(tail);
+  }
+
+  Configurations configurations() {
+    return configurations;
   }
 
   long firstIndex() {
@@ -196,6 +203,7 @@ final class RaftLog {
     lastIndex = fromIndex - 1;
     terms.truncateFrom(fromIndex);
     index.truncateFrom(fromIndex);
+    configurations.truncateFrom(fromIndex);
     // If the last entry has left memory, its time stays an upper bound.
     if (index.holds(lastIndex)) {
       long position = index.position(lastIndex);
@@ -216,6 +224,7 @@ final class RaftLog {
     Check.that(terms.termAt(toIndex) == term, "a snapshot ends with an entry of the log", term);
     terms.forgetTo(toIndex);
     index.forgetTo(toIndex);
+    configurations.forgetTo(toIndex);
     firstIndex = toIndex + 1;
   }
 
@@ -359,6 +368,7 @@ final class RaftLog {
     stagedIndex = lastIndex;
     durableIndex = lastIndex;
     commitIndex = lastIndex;
+    configurations.clear();
   }
 
   /** Everything up to the end came from the disk. */
@@ -381,5 +391,12 @@ final class RaftLog {
     terms.append(term);
     lastLogTimeMillis = Math.max(lastLogTimeMillis, logTimeMillis);
     index.append(position, bytes);
+    if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
+      Configuration configuration = EntryCodec.configuration(lastIndex, buffer, at);
+      if (configuration == null) {
+        throw new InvariantViolation("a configuration in the log is well formed: " + lastIndex);
+      }
+      configurations.appended(configuration);
+    }
   }
 }

@@ -1,8 +1,10 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.AppendAnswer;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.HeartbeatRow;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -24,9 +26,18 @@ final class RaftMessages {
   private static final long MOST_TERMS_AHEAD = 1L << 28;
 
   private final GroupRegistry groups;
+  private final RaftNode node;
 
-  RaftMessages(GroupRegistry groups) {
+  RaftMessages(GroupRegistry groups, RaftNode node) {
     this.groups = groups;
+    this.node = node;
+  }
+
+  private @Nullable Group find(long id) {
+    if (id == ClusterMap.GROUP && groups.find(id) == null) {
+      node.listener().mapGroupBegan();
+    }
+    return groups.find(id);
   }
 
   /** Takes a frame that {@code PeerRouter} has checked; null if it was taken. */
@@ -49,15 +60,15 @@ final class RaftMessages {
       int offset,
       int body,
       int bodyBytes) {
-    Group group = groups.find(PeerFrame.group(buffer, offset));
+    Group group = find(PeerFrame.group(buffer, offset));
     if (group == null) {
       return FrameError.GROUP;
     }
-    Replica sender = group.replicas().onNode(peer);
-    if (sender == null || sender.id() != PeerFrame.sender(buffer, offset)) {
+    Replica sender = group.replicas().sender(peer, PeerFrame.sender(buffer, offset));
+    if (sender == null) {
       return FrameError.SENDER;
     }
-    if (group.view().replica() != PeerFrame.receiver(buffer, offset)) {
+    if (!isFor(group, PeerFrame.receiver(buffer, offset))) {
       return FrameError.RECEIVER;
     }
     long term = PeerFrame.term(buffer, offset);
@@ -70,6 +81,10 @@ final class RaftMessages {
     }
     dispatch(nowNanos, wallMillis, group, sender, kind, term, buffer, body, bodyBytes);
     return null;
+  }
+
+  private static boolean isFor(Group group, long receiver) {
+    return receiver == group.view().replica() && receiver != Replicas.NONE;
   }
 
   private static boolean isPlausible(long term, Group group) {
@@ -141,18 +156,21 @@ final class RaftMessages {
                   VoteAnswer.asked(buffer, body));
       case PeerFrame.TRANSFER -> group.votes().onTransfer(nowNanos, sender, term);
       case PeerFrame.APPEND ->
-          group.onAppend(
-              nowNanos,
-              sender,
-              term,
-              Append.previousIndex(buffer, body),
-              Append.previousTerm(buffer, body),
-              Append.commit(buffer, body),
-              Append.readRound(buffer, body),
-              Append.count(buffer, body),
-              buffer,
-              body + Append.FIXED_BYTES);
-      case PeerFrame.SNAPSHOT -> group.snapshots().onOffer(nowNanos, sender, term, buffer, body);
+          group
+              .fromLeader()
+              .onAppend(
+                  nowNanos,
+                  sender,
+                  term,
+                  Append.previousIndex(buffer, body),
+                  Append.previousTerm(buffer, body),
+                  Append.commit(buffer, body),
+                  Append.readRound(buffer, body),
+                  Append.count(buffer, body),
+                  buffer,
+                  body + Append.FIXED_BYTES);
+      case PeerFrame.SNAPSHOT ->
+          group.snapshots().onOffer(nowNanos, sender, term, buffer, body, bodyBytes);
       default ->
           group
               .answers()
@@ -184,28 +202,35 @@ final class RaftMessages {
   /** Takes one row; a wrong one does not keep the others from being taken. */
   private @Nullable FrameError acceptRow(
       long nowNanos, int peer, int kind, ByteBuffer buffer, int row) {
-    Group group = groups.find(HeartbeatRow.group(buffer, row));
+    Group group = find(HeartbeatRow.group(buffer, row));
     if (group == null) {
       return FrameError.GROUP;
     }
-    Replica sender = group.replicas().onNode(peer);
-    if (sender == null || sender.id() != HeartbeatRow.sender(buffer, row)) {
+    Replica sender = group.replicas().sender(peer, HeartbeatRow.sender(buffer, row));
+    if (sender == null) {
       return FrameError.SENDER;
     }
-    if (group.view().replica() != HeartbeatRow.receiver(buffer, row)) {
+    long receiver = HeartbeatRow.receiver(buffer, row);
+    boolean isForNode =
+        receiver == Replicas.NONE || Configuration.isIdOn(node.config().node(), receiver);
+    if (!isFor(group, receiver) && !(kind == PeerFrame.HEARTBEAT && isForNode)) {
       return FrameError.RECEIVER;
     }
     long term = HeartbeatRow.term(buffer, row);
     if (!isPlausible(term, group)) {
       return FrameError.TERM;
     }
-    if (kind == PeerFrame.HEARTBEAT) {
-      group.onHeartbeat(
-          nowNanos,
-          sender,
-          term,
-          HeartbeatRow.commit(buffer, row),
-          HeartbeatRow.readRound(buffer, row));
+    if (!isFor(group, receiver)) {
+      group.fromLeader().onLeaderSeen(nowNanos, sender, term);
+    } else if (kind == PeerFrame.HEARTBEAT) {
+      group
+          .fromLeader()
+          .onHeartbeat(
+              nowNanos,
+              sender,
+              term,
+              HeartbeatRow.commit(buffer, row),
+              HeartbeatRow.readRound(buffer, row));
     } else {
       group
           .answers()

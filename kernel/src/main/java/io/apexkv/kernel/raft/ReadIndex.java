@@ -48,7 +48,7 @@ final class ReadIndex {
     waitingRounds.addLast(sentRound + 1);
     waitingIndexes.addLast(readIndex);
     waitingCookies.addLast(cookie);
-    if (replicas.voters().size() == 1) {
+    if (replicas.isAlone()) {
       // Nobody is asked, and a later write may be committed before the next flush.
       sentRound = waitingRounds.last();
       confirm();
@@ -104,7 +104,8 @@ final class ReadIndex {
     return waiting() > 0 || hasFates();
   }
 
-  private void confirm() {
+  /** Confirms the reads whose round a majority has answered; also after the voters have changed. */
+  void confirm() {
     replicas.self().answeredRound = sentRound;
     long confirmedRound = answeredByMajority();
     while (!waitingRounds.isEmpty() && waitingRounds.first() <= confirmedRound) {

@@ -12,7 +12,18 @@ final class Replica {
   private final long id;
   private final int node;
 
+  // By the newest configuration: Replicas.
+
+  /** Whether it is in the configuration. If not, it is a <em>stranger</em> that asked something. */
+  boolean isMember;
+
+  /** Whether it votes from now on. */
+  boolean isVoter;
+
   // While this replica leads: Replication and ReadIndex.
+
+  /** The term in which this replica last began to send it entries. */
+  long ledInTerm;
 
   /** What it has of the log, and what is under way to it. */
   final Progress progress;
@@ -37,6 +48,9 @@ final class Replica {
 
   /** Whether it said last, in this term, that the leader may hand over to it. */
   boolean canTakeOver;
+
+  /** When it was last found unfit to lead; see {@link Reconfiguration}. */
+  long unfitNanos;
 
   /** When a hand-over to it last failed in this term; {@link Long#MIN_VALUE} if none did. */
   long takeoverFailedNanos;

@@ -2,37 +2,99 @@ package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The replicas of a group, in ascending order of their ids: a row for each. */
+/**
+ * The replicas of a group that this one knows: a row for each.
+ *
+ * <p><em>Members</em> are those of the newest configuration, in ascending order of their servers. A
+ * <em>stranger</em> is any other one that has sent a message. It is answered like a member, because
+ * this replica's configuration may be old. Whoever asks counts by its own (thesis, 4.1).
+ */
 final class Replicas {
 
-  private final Replica[] all;
-  private final Replica[] others;
-  private final Replica self;
-  private final VoterSet voters;
+  /** The id of this node's replica while it has none. The group is <em>vacant</em> here then. */
+  static final long NONE = 0;
 
-  /** The first replicas of a group: one on each member, with the member's id. All of them vote. */
+  private static final Replica[] NOBODY = {};
+
+  private final Config config;
+  private Replica self;
+  private Replica[] members = NOBODY;
+  private Replica[] followers = NOBODY;
+  private Replica[] others = NOBODY;
+  private VoterSet voters = new VoterSet(NOBODY);
+  private boolean isAlone;
+
+  /** The replicas of a partition when the cluster is founded. */
   Replicas(Config config) {
-    all = new Replica[config.members().size()];
-    others = new Replica[all.length - 1];
-    Replica own = null;
-    int count = 0;
-    for (int i = 0; i < all.length; i++) {
-      int node = config.members().get(i).node();
-      all[i] = new Replica(node, node, config);
-      if (node == config.node()) {
-        own = all[i];
-      } else {
-        others[count++] = all[i];
+    this(config, config.node());
+  }
+
+  /** The replicas of the first configuration, as the one with this id sees them. */
+  Replicas(Config config, long id) {
+    this.config = config;
+    self = new Replica(id, config.node(), config);
+    configure(config.firstConfiguration(), null);
+  }
+
+  /** This node's replica has another id; {@link #configure} has to follow. */
+  void become(long id) {
+    self = new Replica(id, config.node(), config);
+  }
+
+  /**
+   * Goes by another configuration. What is known of a replica that stays is kept.
+   *
+   * @param leader stays known, even if it is no member
+   */
+  void configure(Configuration configuration, @Nullable Replica leader) {
+    List<Replica> all = new ArrayList<>();
+    List<Replica> now = new ArrayList<>();
+    List<Replica> before = new ArrayList<>();
+    leave(self);
+    for (Replica other : others) {
+      leave(other);
+    }
+    for (Row row : configuration.rows()) {
+      Replica member = findOrMake(row);
+      member.isMember = true;
+      member.isVoter = row.votes();
+      all.add(member);
+      if (row.votes()) {
+        now.add(member);
+      }
+      if (row.votedBefore()) {
+        before.add(member);
       }
     }
-    if (own == null) {
-      throw new IllegalArgumentException("node " + config.node() + " is not one of the members");
+    members = all.toArray(NOBODY);
+    voters = new VoterSet(now.toArray(NOBODY), before.toArray(NOBODY));
+    isAlone = self.isVoter && voters.isAll(voter -> voter == self);
+    all.removeIf(member -> member.node() == self.node());
+    followers = all.toArray(NOBODY);
+    if (leader != null && !leader.isMember && leader != self) {
+      all.add(leader);
     }
-    self = own;
-    voters = new VoterSet(all);
+    others = all.toArray(NOBODY);
+  }
+
+  private static void leave(Replica replica) {
+    replica.isMember = false;
+    replica.isVoter = false;
+  }
+
+  private Replica findOrMake(Row row) {
+    for (Replica other : others) {
+      if (other.id() == row.replica() && other.node() == row.server()) {
+        return other;
+      }
+    }
+    boolean isSelf = row.replica() == self.id() && row.server() == self.node();
+    return isSelf ? self : new Replica(row.replica(), row.server(), config);
   }
 
   /** This node's own. */
@@ -40,7 +102,21 @@ final class Replicas {
     return self;
   }
 
-  /** All but this node's own; not to be changed. */
+  boolean isVacant() {
+    return self.id() == NONE;
+  }
+
+  /** Whether this replica is the only voter. */
+  boolean isAlone() {
+    return isAlone;
+  }
+
+  /** The members on other nodes; not to be changed. */
+  Replica[] followers() {
+    return followers;
+  }
+
+  /** These and the strangers; not to be changed. */
   Replica[] others() {
     return others;
   }
@@ -50,10 +126,10 @@ final class Replicas {
     return voters;
   }
 
-  /** The nodes of the replicas of which something holds. */
+  /** The nodes of the members of which something holds. */
   List<Integer> nodesWith(VoterSet.Test test) {
     List<Integer> nodes = List.of();
-    for (Replica replica : all) {
+    for (Replica replica : members) {
       if (test.holds(replica)) {
         nodes = nodes.isEmpty() ? new ArrayList<>() : nodes;
         nodes.add(replica.node());
@@ -62,14 +138,44 @@ final class Replicas {
     return nodes;
   }
 
-  /** The replica on a node, or null. */
+  /** The member on a node, or null. */
   @Nullable
   Replica onNode(int node) {
-    for (Replica replica : all) {
+    for (Replica replica : members) {
       if (replica.node() == node) {
         return replica;
       }
     }
     return null;
+  }
+
+  /** The newest replica that is known on another node, or null. Its earlier ones are dropped. */
+  @Nullable
+  Replica newestOn(int node) {
+    Replica newest = null;
+    for (Replica other : others) {
+      if (other.node() == node && (newest == null || other.id() > newest.id())) {
+        newest = other;
+      }
+    }
+    return newest;
+  }
+
+  /** The sender of a message, which may be a new stranger; null if that node can't have it. */
+  @Nullable
+  Replica sender(int node, long id) {
+    Replica newest = newestOn(node);
+    if (newest != null && id <= newest.id()) {
+      return id == newest.id() ? newest : null;
+    }
+    if (!Configuration.isIdOn(node, id)) {
+      return null;
+    }
+    List<Replica> all = new ArrayList<>(List.of(others));
+    all.removeIf(other -> other.node() == node && !other.isMember);
+    Replica stranger = new Replica(id, node, config);
+    all.add(stranger);
+    others = all.toArray(NOBODY);
+    return stranger;
   }
 }

@@ -29,12 +29,17 @@ final class Replication {
     appendBytes = node.config().limits().appendBytes();
   }
 
-  /** Leadership begins, before the leader appends anything. */
-  void lead(long nowNanos) {
-    for (Replica follower : replicas.others()) {
+  /** Leadership begins, before the leader appends anything; or the leader has new followers. */
+  void lead(long nowNanos, long term) {
+    for (Replica follower : replicas.followers()) {
+      if (follower.ledInTerm == term) {
+        continue;
+      }
+      follower.ledInTerm = term;
       follower.progress.begin(log.lastIndex() + 1);
       follower.heldIndex = 0;
       follower.canTakeOver = false;
+      follower.unfitNanos = nowNanos;
       follower.takeoverFailedNanos = Long.MIN_VALUE;
       follower.diskLevel = RoomLevel.ENOUGH;
       follower.memoryLevel = RoomLevel.ENOUGH;
@@ -104,7 +109,7 @@ final class Replication {
 
   /** Sends again where no answer came in time. */
   void onTime(long nowNanos) {
-    for (Replica follower : replicas.others()) {
+    for (Replica follower : replicas.followers()) {
       if (nowNanos >= follower.progress.retryAtNanos()) {
         follower.progress.restart();
       }
@@ -113,7 +118,7 @@ final class Replication {
 
   long nextRetryNanos() {
     long next = TimerQueue.NONE;
-    for (Replica follower : replicas.others()) {
+    for (Replica follower : replicas.followers()) {
       next = Math.min(next, follower.progress.retryAtNanos());
     }
     return next;
@@ -121,7 +126,7 @@ final class Replication {
 
   /** Writes all that windows and credit allow, to everyone. */
   void send(long nowNanos, long term, long readRound, GroupWriter writer) {
-    for (Replica follower : replicas.others()) {
+    for (Replica follower : replicas.followers()) {
       boolean more = true;
       while (more && follower.progress.wantsAppend(waitingBytes(follower))) {
         more = sendNext(nowNanos, term, follower, readRound, writer);
@@ -220,7 +225,13 @@ final class Replication {
       Replica follower, long readRound, GroupWriter writer, long first, int count, int bytes) {
     long previous = first - 1;
     return writer.beginAppend(
-        follower, previous, log.termAt(previous), log.commitIndex(), readRound, count, bytes);
+        follower,
+        previous,
+        log.termAt(previous),
+        CommitRule.toldTo(follower, log),
+        readRound,
+        count,
+        bytes);
   }
 
   /** Bytes of the log that are still to be sent; large if some of them have left memory. */

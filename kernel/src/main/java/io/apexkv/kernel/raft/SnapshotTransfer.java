@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 /** Gets a group's state to replicas whose next entries are gone from the leader's log. */
 public interface SnapshotTransfer {
 
+  /** Bytes that {@link #putOffer} writes, with the commit index. */
+  int offerBytes(long group);
+
   /** Writes the body of SNAPSHOT: what this node's newest snapshot of a group is; it has one. */
   void putOffer(long group, ByteBuffer buffer, int body);
 
@@ -14,5 +17,5 @@ public interface SnapshotTransfer {
    * @param peer the leader's node
    * @param body where the body of SNAPSHOT begins; valid during the call
    */
-  void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body);
+  void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body, int bodyBytes);
 }

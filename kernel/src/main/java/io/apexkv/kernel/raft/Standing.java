@@ -102,7 +102,27 @@ final class Standing {
     }
   }
 
-  /** Whether this replica could be elected now, and would serve at once. */
+  /**
+   * Whether this replica votes. If the configuration that took its vote is not known to be
+   * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2).
+   */
+  boolean mayCampaign() {
+    Configurations configurations = log.configurations();
+    long newest = configurations.newest().index();
+    long self = replicas.self().id();
+    return configurations.newest().hasVote(self)
+        || (newest > log.commitIndex() && configurations.at(newest - 1).hasVote(self));
+  }
+
+  /** The leader is silent, and this replica can't take its place. */
+  void giveUpLeader(long nowNanos) {
+    if (leader != null || role != Role.FOLLOWER) {
+      becomeFollower(nowNanos, null);
+    }
+    resetElectionTimer(nowNanos);
+  }
+
+  /** Whether this replica would serve at once if it were elected now. */
   boolean canTakeOver() {
     return reluctance.canTakeOver()
         && !doubt.isInDoubt()
@@ -116,7 +136,7 @@ final class Standing {
     }
     listener.trace(Trace.LEADER_DISCONNECTED, group, hardState.term(), other.node());
     becomeFollower(nowNanos, null);
-    if (canTakeOver() && !reluctance.isReluctant()) {
+    if (canTakeOver() && !reluctance.isReluctant() && mayCampaign()) {
       electionAtNanos = failover.begin(nowNanos, hardState.term(), other);
     }
   }
@@ -212,6 +232,7 @@ final class Standing {
     long term = hardState.term();
     boolean isPreferred =
         term == 0
+            && replicas.self().isVoter
             && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
     electionAtNanos =
         nowNanos

@@ -44,26 +44,27 @@ final class Successors {
 
   boolean isAnyDiskFull() {
     boolean isFull = disk.level() != RoomLevel.ENOUGH;
-    for (Replica follower : replicas.others()) {
+    for (Replica follower : replicas.followers()) {
       isFull |= follower.diskLevel != RoomLevel.ENOUGH && writer.reaches(follower);
     }
     return isFull;
   }
 
   /**
-   * The ready follower with the most room and then the longest log, or null. Among equal ones each
+   * The ready voter with the most room and then the longest log, or null. Among equal ones each
    * group prefers another, so that leaders stay spread.
    *
    * @param diskBelow the {@link RoomLevel} of its disk must be below this
    */
   @Nullable
   Replica best(long nowNanos, int diskBelow) {
-    Replica[] followers = replicas.others();
+    Replica[] followers = replicas.followers();
     Replica best = null;
     for (int i = 0; i < followers.length; i++) {
       Replica each = followers[(int) ((group + i) % followers.length)];
       // A hanging disk gives no old entries, so a follower may never come closer.
-      if (each.diskLevel < diskBelow
+      if (each.isVoter
+          && each.diskLevel < diskBelow
           && isReady(nowNanos, each)
           && (isClose(each) || disk.hangs())
           && (best == null || isBetter(each, best))) {

@@ -67,6 +67,7 @@ final class Takeover {
   void onTransfer(long nowNanos, Replica from, long term) {
     if (term == hardState.term()
         && from == standing.leader()
+        && standing.mayCampaign()
         && standing.canTakeOver()
         && !asksForPreVotes(nowNanos)) {
       wantedTerm = term + 1;

@@ -19,13 +19,13 @@ final class VoteCount {
     replicas.self().ballot = Ballot.REFUSED;
     for (Replica other : replicas.others()) {
       other.ballot = Ballot.REFUSED;
-      other.isUnasked = true;
+      other.isUnasked = other.isMember;
     }
   }
 
   /** A connection came up: what was asked before may be lost. */
   void askAgain(Replica voter) {
-    voter.isUnasked |= !voter.ballot.isGranted();
+    voter.isUnasked |= voter.isMember && !voter.ballot.isGranted();
   }
 
   /** A voter granted; granting twice counts once. */

@@ -23,6 +23,9 @@
  *   <li>Replication, the leader's side: {@code Leadership}, {@code Replication}, and for each
  *       follower {@code Progress} with its window {@code Inflights}; {@code VoterSet} and {@code
  *       CommitRule}. The follower's side: {@code AppendReceiver}. Both: {@code ConflictHint}.
+ *   <li>Who votes: {@code Configurations} of the log give the {@code Replicas}. {@code Change} is a
+ *       leader's next step toward a target, and {@link io.apexkv.kernel.raft.Reconfiguration} does
+ *       it.
  *   <li>Replicas whose next entries are gone: {@code GroupSnapshots}, {@code LogStart}.
  *   <li>Reads: {@code ReadIndex}.
  *   <li>The log: {@code RaftLog}, with {@code TermRuns} (the term of every entry) and {@code

@@ -22,7 +22,7 @@ final class Admission {
   /** Bytes that may be kept for one connection. */
   private final int keptBound;
 
-  private final long mostAcceptedBytes;
+  private final MemoryPools pools;
   private long acceptedBytes;
   private long pendingBytes;
   private long pendingRequests;
@@ -31,7 +31,7 @@ final class Admission {
     this.limits = limits;
     this.replies = replies;
     keptBound = chunkBytes / 2;
-    mostAcceptedBytes = pools.acceptedBytes();
+    this.pools = pools;
   }
 
   void opened(long connection) {
@@ -63,7 +63,7 @@ final class Admission {
 
   /** Whether leaders here may accept values of so many bytes; {@link MemoryPools} says why. */
   boolean mayAccept(int bytes) {
-    return acceptedBytes + bytes <= mostAcceptedBytes;
+    return acceptedBytes + bytes <= pools.acceptedBytes();
   }
 
   /** Counts bytes of values in that leaders accepted; negative when they are applied or void. */

@@ -37,7 +37,9 @@ final class BackupRequests {
           request,
           ClientAnswer.SNAPSHOT,
           SnapshotOffer.SNAPSHOT_BYTES,
-          (buffer, at) -> transfers.putOffer(group, buffer, at));
+          (buffer, at) -> transfers.putSnapshot(group, buffer, at));
+    } else if (service.raft().view().replica() == 0) {
+      answers.error(request, "BUSY: this node has no replica of group " + group);
     } else if (service.applied() < index) {
       answers.error(request, "BUSY: this node has not applied entry " + index + " yet");
     } else if (context.snapshots.request(group)) {
@@ -70,7 +72,7 @@ final class BackupRequests {
     if (request.forwarded()) {
       answers.error(request, "UNSUPPORTED: requests for snapshots are not forwarded");
     } else if (context.state == NodeState.RECOVERING) {
-      answers.error(request, Routes.RECOVERING);
+      answers.error(request, context.recovering());
     } else if (context.state == NodeState.STOPPING) {
       answers.error(request, Routes.STOPPING);
     } else {

@@ -4,7 +4,8 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -24,13 +25,20 @@ final class Descriptions {
   private static final int MEMBER_BYTES = 12;
   private static final int GROUP_BYTES = 52;
 
+  // Roles behind those of Raft.
+  private static final int LEARNER = 4;
+  private static final int NO_REPLICA = 5;
+
   private final ServiceContext context;
   private final GroupServices groups;
+  private final MapService maps;
+
   private int at;
 
-  Descriptions(ServiceContext context, GroupServices groups) {
+  Descriptions(ServiceContext context, GroupServices groups, MapService maps) {
     this.context = context;
     this.groups = groups;
+    this.maps = maps;
   }
 
   void answer(Request request) {
@@ -60,14 +68,13 @@ final class Descriptions {
   }
 
   private int bytes() {
-    Config config = context.config;
     int bytes = ClientFrame.HEADER_BYTES + 4 + NODE_BYTES + disk().length();
     bytes += 4 + context.placement.partitions() * PARTITION_BYTES;
     bytes += 4;
-    for (Member member : config.members()) {
+    for (Member member : maps.members()) {
       bytes += MEMBER_BYTES + member.address().length();
     }
-    return bytes + 4 + groups.all().size() * GROUP_BYTES;
+    return bytes + 4 + context.config.groups() * GROUP_BYTES;
   }
 
   private void node(ByteBuffer buffer) {
@@ -107,7 +114,7 @@ final class Descriptions {
   }
 
   private void members(ByteBuffer buffer) {
-    List<Member> members = context.config.members();
+    List<Member> members = maps.members();
     u32(buffer, members.size());
     for (Member member : members) {
       int row = beginRow();
@@ -118,23 +125,30 @@ final class Descriptions {
   }
 
   private void groups(ByteBuffer buffer) {
-    u32(buffer, groups.all().size());
-    GroupSet all = groups.all();
-    for (int place = all.first(); place >= 0; place = all.next(place)) {
-      GroupService group = groups.at(place);
+    u32(buffer, context.config.groups());
+    for (int number = 1; number <= context.config.groups(); number++) {
+      GroupService group = groups.get(number);
       Group raft = group.raft();
       int memory = (raft.view().isStalled() ? 1 : 0) | (group.isRefusing() ? 2 : 0);
       int doubt = raft.view().isInDoubt() ? 1 : 0;
       int row = beginRow();
       u64(buffer, group.number());
       u32(buffer, raft.leaderNode());
-      u32(buffer, raft.view().role().ordinal() << 24 | memory << 16 | doubt << 8);
+      u32(buffer, role(raft.view()) << 24 | memory << 16 | doubt << 8);
       u64(buffer, raft.view().term());
       u64(buffer, raft.view().commitIndex());
       u64(buffer, group.applied());
       u64(buffer, raft.view().lastIndex());
       endRow(buffer, row);
     }
+  }
+
+  private static int role(GroupView view) {
+    if (view.replica() == 0) {
+      return NO_REPLICA;
+    }
+    boolean learns = view.role() == Role.FOLLOWER && !view.configuration().hasVote(view.replica());
+    return learns ? LEARNER : view.role().ordinal();
   }
 
   /** Leaves room for the length of a row; returns its place for {@link #endRow}. */

@@ -169,21 +169,6 @@ final class Forwards {
     return line;
   }
 
-  /** This node has no replica of a group any more: all requests to it are given up. */
-  void drop(long group) {
-    ForwardLine line = line(group);
-    recall(line, true);
-    ForwardedRequest first = line.first();
-    while (first != null) {
-      line.removeFirst();
-      giveUp(first);
-      recycle(first);
-      first = line.first();
-    }
-    busy.remove(group);
-    lines.remove(group);
-  }
-
   /** Nothing more comes from a peer. */
   void peerDown(int peer) {
     for (int i = busy.first(); i >= 0; i = busy.next(i)) {

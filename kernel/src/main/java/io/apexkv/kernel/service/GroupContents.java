@@ -5,6 +5,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.snapshot.GroupState;
+import io.apexkv.kernel.wire.Configuration;
 
 /** The keys and sessions of a group, as its snapshots save and restore them. */
 final class GroupContents implements GroupState {
@@ -54,6 +55,11 @@ final class GroupContents implements GroupState {
   @Override
   public long appliedTerm() {
     return raft.view().termAt(applier.applied());
+  }
+
+  @Override
+  public Configuration appliedConfiguration() {
+    return raft.view().configurationAt(applier.applied());
   }
 
   @Override

@@ -254,13 +254,13 @@ final class GroupService implements Applier.Results {
   }
 
   /**
-   * This node has no replica of the group any more: answers who waits. The keys are left, for
+   * This node drops its replica of the group: settles what is pending. The keys are left, for
    * {@link Engine#clear}.
    */
   void drop() {
     dropped = true;
     settleDeposed();
-    forwards.drop(number);
+
     entryRun.release();
     sessions.free();
   }

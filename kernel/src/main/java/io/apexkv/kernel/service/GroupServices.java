@@ -25,10 +25,6 @@ final class GroupServices {
     byPlace[place] = service;
   }
 
-  void remove(GroupService service) {
-    byPlace[service.raft().place()] = null;
-  }
-
   /** The places of all. */
   GroupSet all() {
     return groups.all();
@@ -43,14 +39,14 @@ final class GroupServices {
     return service;
   }
 
-  /** The service of a group, or null if this node has no replica of it. */
+  /** The service of a group, or null if there is none. */
   @Nullable
   GroupService find(long group) {
     Group raft = groups.find(group);
     return raft == null ? null : at(raft.place());
   }
 
-  /** The service of a group of which this node has a replica. */
+  /** The service of a group that exists. */
   GroupService get(long group) {
     return at(groups.group(group).place());
   }

@@ -60,7 +60,7 @@ final class NewSessions {
    * from the reserve, so that clients can also come to delete when that is all.
    */
   private boolean isFirst() {
-    long inReserve = firstSessionsBytes / context.groups / SessionTable.NEW_SESSION_BYTES;
+    long inReserve = firstSessionsBytes / context.config.groups() / SessionTable.NEW_SESSION_BYTES;
     int most = context.config.limits().sessions() / FIRST_PARTS;
     return sessions.size() + opening < Math.min(most, inReserve);
   }

@@ -68,7 +68,7 @@ public final class ReplayOrder {
     bytesLeft = slabs.mostBytes() / PARTS;
   }
 
-  /** The node has a group at a place. */
+  /** The node has a group at a place. Groups that are not added have no place in the order. */
   void add(int place, GroupView group) {
     if (place >= groups.length) {
       groups = Arrays.copyOf(groups, 2 * place);
@@ -83,7 +83,10 @@ public final class ReplayOrder {
   /**
    * The group at a place is dropped, or its log is: nobody waits for it, and it waits for nobody.
    */
-  void remove(int place) {
+  public void remove(int place) {
+    if (!has(place)) {
+      return;
+    }
     groups[place] = null;
     for (long[] stretch : stretches) {
       if (place < stretch.length) {
@@ -92,26 +95,37 @@ public final class ReplayOrder {
     }
   }
 
+  private boolean has(int place) {
+    return place < groups.length && groups[place] != null;
+  }
+
   // Recovery: what the log holds, in its order.
 
   /**
    * The state of the group at a place after an entry will be loaded; what is before is not applied.
    */
   public void snapshot(int place, long index, long bytes) {
-    snapshotIndexes[place] = index;
-    snapshotBytes[place] = bytes;
+    if (has(place)) {
+      snapshotIndexes[place] = index;
+      snapshotBytes[place] = bytes;
+    }
   }
 
   /** The log of that group begins at an index. */
   public void begins(int place, long firstIndex) {
-    if (snapshotIndexes[place] < firstIndex && lastIndexes[place] < snapshotIndexes[place]) {
+    if (firstIndex == 1) {
+      truncate(place, 1); // what came before was of a replica that was dropped
+    }
+    if (has(place)
+        && snapshotIndexes[place] < firstIndex
+        && lastIndexes[place] < snapshotIndexes[place]) {
       add(place, snapshotIndexes[place], snapshotBytes[place]);
     }
   }
 
   /** Entries of that group, up to an index. */
   public void entries(int place, long lastIndex, int bytes) {
-    if (lastIndex >= snapshotIndexes[place]) {
+    if (has(place) && lastIndex >= snapshotIndexes[place]) {
       boolean isLoadedHere = lastIndexes[place] < snapshotIndexes[place];
       add(place, lastIndex, bytes + (isLoadedHere ? snapshotBytes[place] : 0));
     }
@@ -128,6 +142,9 @@ public final class ReplayOrder {
 
   /** Entries of that group at and above an index are void; others may come instead. */
   public void truncate(int place, long fromIndex) {
+    if (!has(place)) {
+      return;
+    }
     // Before the place of a snapshot there is nothing to apply.
     long left = fromIndex > snapshotIndexes[place] ? fromIndex - 1 : 0;
     lastIndexes[place] = Math.min(lastIndexes[place], left);
@@ -153,7 +170,7 @@ public final class ReplayOrder {
   /** The last entry that the group at a place may apply now. */
   long lastIndex(int place) {
     long[] first = stretches.peekFirst();
-    return first == null || place >= first.length ? Long.MAX_VALUE : first[place];
+    return first == null || !has(place) || place >= first.length ? Long.MAX_VALUE : first[place];
   }
 
   /**

@@ -5,6 +5,9 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.transfer.Transfers;
@@ -41,6 +44,7 @@ final class Requests {
   private final Routes routes;
   private final Descriptions descriptions;
   private final BackupRequests backups;
+  private final MapService maps;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -53,11 +57,16 @@ final class Requests {
   private final Proposal proposal = new Proposal();
 
   Requests(
-      ServiceContext context, Routes routes, Descriptions descriptions, BackupRequests backups) {
+      ServiceContext context,
+      Routes routes,
+      Descriptions descriptions,
+      BackupRequests backups,
+      MapService maps) {
     this.context = context;
     this.routes = routes;
     this.descriptions = descriptions;
     this.backups = backups;
+    this.maps = maps;
   }
 
   /** A frame from a client's own connection. */
@@ -125,6 +134,12 @@ final class Requests {
       case ClientCommand.SAVE_SNAPSHOT -> saveSnapshot(frame, offset, length);
       case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(frame, offset, length);
       case ClientCommand.TRANSFER_LEADER -> transferLeader(frame, offset, length);
+      case ClientCommand.CHANGE_MAP -> changeMap(frame, offset, length);
+      case ClientCommand.GET_MAP -> {
+        if (isEmpty(length)) {
+          maps.answer(request);
+        }
+      }
       case ClientCommand.PING -> {
         if (isEmpty(length)) {
           context.answers.empty(request, ClientAnswer.PONG);
@@ -319,6 +334,21 @@ final class Requests {
         && !isRefused(group.raft().leadershipTransfer().ask(context.nowNanos, (int) node))) {
       group.raft().visitAgain();
       context.answers.empty(request, ClientAnswer.OK);
+    }
+  }
+
+  private void changeMap(ByteBuffer frame, int offset, int length) {
+    MapChange change = MapCodec.decodeChange(frame, offset + PAYLOAD, length - PAYLOAD);
+    if (change == null) {
+      refuse("MALFORMED: the payload of CHANGE_MAP is no change that this node knows");
+    } else if (context.state != NodeState.SERVING) {
+      refuse(context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering());
+    } else {
+      maps.beginGroup();
+      GroupService leader = lead(ClusterMap.GROUP, false, frame, offset, length);
+      if (leader != null) {
+        maps.change(request, leader, change);
+      }
     }
   }
 

@@ -1,7 +1,7 @@
 package io.apexkv.kernel.service;
 
-import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.wire.ClientAnswer;
 import java.nio.ByteBuffer;
@@ -13,24 +13,30 @@ import java.nio.ByteBuffer;
 final class Routes {
 
   static final String STOPPING = "STOPPING: this node is about to stop";
-  static final String RECOVERING = "RECOVERING: this node still reads its log";
 
   private final ServiceContext context;
   private final GroupServices groups;
   private final Forwards forwards;
   private final HeldRequests held;
+  private final MapService maps;
 
-  Routes(ServiceContext context, GroupServices groups, Forwards forwards, HeldRequests held) {
+  Routes(
+      ServiceContext context,
+      GroupServices groups,
+      Forwards forwards,
+      HeldRequests held,
+      MapService maps) {
     this.context = context;
     this.groups = groups;
     this.forwards = forwards;
     this.held = held;
+    this.maps = maps;
   }
 
-  /** The service of a group, wherever that is led; null if this node has no replica of it. */
+  /** The service of a group that holds keys, wherever that is led; null if there is none. */
   @Nullable
   GroupService group(long number) {
-    return groups.find(number);
+    return number == ClusterMap.GROUP ? null : groups.find(number);
   }
 
   /**
@@ -55,15 +61,15 @@ final class Routes {
       }
       forwards.add(request, number, read, frame, offset, length);
     } else if (context.state == NodeState.RECOVERING) {
-      context.answers.error(request, RECOVERING);
+      context.answers.error(request, context.recovering());
     } else if (held.holds(group)) {
       held.add(request, number, read, frame, offset, length);
     } else if (leadsFor(request, group.raft())) {
       return group;
-    } else if (request.forwarded() || group.raft().leaderNode() == 0) {
+    } else if (request.forwarded() || maps.address(group.raft().leaderNode()).isEmpty()) {
       context.answers.error(request, "NO_LEADER: group " + number + " has no leader here");
     } else {
-      context.answers.text(request, ClientAnswer.REDIRECT, address(group.raft().leaderNode()));
+      context.answers.text(request, ClientAnswer.REDIRECT, maps.address(group.raft().leaderNode()));
     }
     return null;
   }
@@ -74,14 +80,5 @@ final class Routes {
    */
   private static boolean leadsFor(Request request, Group group) {
     return group.isLeader() && (!request.forwarded() || request.term == group.view().term());
-  }
-
-  private String address(int node) {
-    for (Member member : context.config.members()) {
-      if (member.node() == node) {
-        return member.address();
-      }
-    }
-    return "";
   }
 }

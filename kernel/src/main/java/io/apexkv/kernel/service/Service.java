@@ -7,6 +7,7 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -46,6 +47,7 @@ public final class Service implements PeerReceiver {
   private final HeldRequests held;
   private final Requests requests;
   private final ReplayOrder replayOrder;
+  private final MapService maps;
 
   /** The contents of dropped groups, which are cleared bit by bit. */
   private final ArrayDeque<Engine> leaving = new ArrayDeque<>();
@@ -85,7 +87,8 @@ public final class Service implements PeerReceiver {
       Outbox outbox,
       LogView log,
       Snapshots snapshots,
-      Transfers transfers) {
+      Transfers transfers,
+      MapService.Owner mapOwner) {
     link = new ForwardLink(config, outbox);
     replies = new ReplyQueue(config.memory(), pools.replyChunks());
     admission = new Admission(config.limits(), pools, config.memory().chunkBytes(), replies);
@@ -102,30 +105,34 @@ public final class Service implements PeerReceiver {
     this.slabs = slabs;
     groups = new GroupServices(rafts);
     replayOrder = new ReplayOrder(slabs, config.timing());
-    Routes routes = new Routes(context, groups, forwards, held);
+    maps = new MapService(context, outbox, mapOwner);
+    Routes routes = new Routes(context, groups, forwards, held, maps);
     BackupRequests backups = new BackupRequests(context, transfers);
-    requests = new Requests(context, routes, new Descriptions(context, groups), backups);
+    requests =
+        new Requests(context, routes, new Descriptions(context, groups, maps), backups, maps);
   }
 
-  /** The node has a replica of a group, whose contents are in an engine. */
+  /** The node has a group, whose contents are in an engine. */
   public void create(Group raft, Engine contents) {
     GroupService group = new GroupService(raft, contents, slabs, context, forwards);
     contents.onReady(group::ready);
     groups.add(group);
-    replayOrder.add(raft.place(), raft.view());
+    if (group.number() == ClusterMap.GROUP) {
+      maps.began(group);
+    } else if (context.bootCounter == 0) {
+      replayOrder.add(raft.place(), raft.view());
+    }
     context.snapshots.add(group.contents(replayOrder));
-    context.groups++;
   }
 
-  /** The node is about to drop its replica of a group, which does not lead any more. */
+  /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */
   public void drop(Group raft) {
     GroupService group = groups.at(raft.place());
     context.snapshots.remove(raft.view().group());
     group.drop();
     leaving.addLast(group.engine());
-    groups.remove(group);
+
     replayOrder.remove(raft.place());
-    context.groups--;
   }
 
   /** The node's first moment, from which it counts how long it is up. */
@@ -145,14 +152,23 @@ public final class Service implements PeerReceiver {
     return replayOrder;
   }
 
-  /** The log is read: requests are admitted from now on. */
+  /** The cluster's map. */
+  public MapService maps() {
+    return maps;
+  }
+
+  /** The log is read: requests are admitted from now on, or when a new server has the map. */
   public void recovered(long bootCounter) {
     context.bootCounter = bootCounter;
-    if (context.state == NodeState.RECOVERING) { // unless told to stop before
-      context.state = NodeState.SERVING;
-    }
+    serveIfReady();
     forwards.startAt(bootCounter << 40);
     replayOrder.recovered();
+  }
+
+  private void serveIfReady() {
+    if (context.state == NodeState.RECOVERING && maps.knowsThisServer()) { // unless told to stop
+      context.state = NodeState.SERVING;
+    }
   }
 
   public NodeState state() {
@@ -230,12 +246,7 @@ public final class Service implements PeerReceiver {
    * LogView#endRead}.
    */
   public void onReadBack(long group, long firstIndex, int count, ByteBuffer entries, int offset) {
-    GroupService reader = groups.find(group);
-    if (reader == null) {
-      context.log.endRead();
-    } else {
-      reader.onReadBack(firstIndex, count, entries, offset);
-    }
+    groups.get(group).onReadBack(firstIndex, count, entries, offset);
   }
 
   /** A group's sessions. */
@@ -262,6 +273,8 @@ public final class Service implements PeerReceiver {
       usedBytes = flushGroups(budgetBytes);
       budgetBytes -= usedBytes;
     } while (budgetBytes > 0 && replayOrder.goesOn(usedBytes > 0, context.nowNanos));
+    maps.refresh();
+    serveIfReady();
     flushFrom = groups.all().firstFrom(flushFrom + 1);
     if (!leaving.isEmpty() && leaving.getFirst().clear()) {
       leaving.removeFirst();

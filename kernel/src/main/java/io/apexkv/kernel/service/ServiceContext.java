@@ -33,9 +33,6 @@ final class ServiceContext {
   /** Boots of this data directory, this one included; 0 while recovering. */
   long bootCounter;
 
-  /** Groups of which this node has a replica. */
-  int groups;
-
   /** Requests that came so far. */
   long arrivals;
 
@@ -56,6 +53,13 @@ final class ServiceContext {
     this.traces = traces;
     this.log = log;
     this.snapshots = snapshots;
+  }
+
+  /** The error for a request that comes while the node is recovering. */
+  String recovering() {
+    return bootCounter == 0
+        ? "RECOVERING: this node still reads its log"
+        : "RECOVERING: this node has joined the cluster, and waits for its map";
   }
 
   /**

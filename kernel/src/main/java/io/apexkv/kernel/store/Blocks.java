@@ -32,7 +32,7 @@ final class Blocks {
   private static final byte NOT_FREE = -1;
 
   private final Memory memory;
-  private final int mostChunks;
+  private int mostChunks;
   private final int topOrder;
 
   /** By number; number 0 is never used. */
@@ -102,9 +102,14 @@ final class Blocks {
     return (long) chunk << 32 | (long) index << BLOCK_SHIFT;
   }
 
+  /** From now on no chunk is taken beyond so many. */
+  void limit(int chunkCount) {
+    mostChunks = chunkCount;
+  }
+
   /** Chunks that can still be taken. */
   int untakenChunks() {
-    return Math.min(mostChunks - heldChunks, memory.available());
+    return Math.clamp(mostChunks - heldChunks, 0, memory.available());
   }
 
   /**

@@ -34,7 +34,7 @@ public final class Slabs {
 
   private static final int NO_CLASS = -1;
 
-  private final long reservedBytes;
+  private long reservedBytes;
   private final Blocks blocks;
   private final SizeClasses classes;
   private final int chunkBytes;
@@ -93,6 +93,12 @@ public final class Slabs {
     promisedSlots = new long[classes.count()];
     neededSlabs = new long[classes.count()];
     demand = new long[blocks.topOrder() + 1];
+  }
+
+  /** Gives it another share and reserve. It keeps the chunks that it holds beyond that share. */
+  public void resize(int mostChunks, long newReservedBytes) {
+    blocks.limit(mostChunks);
+    reservedBytes = newReservedBytes;
   }
 
   /** The longest thing that can be stored, in bytes: it has to fit in one chunk. */

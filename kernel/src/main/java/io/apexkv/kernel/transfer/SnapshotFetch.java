@@ -15,7 +15,6 @@ import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Piece;
-import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 
 /**
@@ -97,15 +96,14 @@ final class SnapshotFetch {
   }
 
   /** A leader offers a snapshot that a replica here needs. */
-  void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body) {
-    SnapshotHeader offered = SnapshotHeader.decode(buffer, body + SnapshotOffer.HEADER_AT);
-    long offeredSequence = SnapshotOffer.sequence(buffer, body);
+  void offered(long nowNanos, int peer, SnapshotHeader offered, long offeredSequence) {
+    long group = offered.group();
     // The source's other groups wait for their turn, however slow it is.
     boolean isUnderWay =
         header != null
             && peer == source
             && (offeredSequence == sourceSequence || group != header.group());
-    if (offered == null || offered.group() != group || isUnderWay || isBusy(nowNanos)) {
+    if (isUnderWay || isBusy(nowNanos)) {
       return;
     }
     drop();
@@ -128,6 +126,10 @@ final class SnapshotFetch {
       isMakingFile = true;
       files.make(group, offered.payloadBytes(), this::made);
     }
+  }
+
+  boolean isWriting() {
+    return writer.isWriting();
   }
 
   /** Whether it goes on with what it has, or can't begin yet. */

@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.LogGauge;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -58,18 +59,44 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   }
 
   @Override
+  public int offerBytes(long group) {
+    return SnapshotOffer.bytes(newest(group).configuration());
+  }
+
+  @Override
   public void putOffer(long group, ByteBuffer buffer, int body) {
+    putSnapshot(group, buffer, body);
+    SnapshotOffer.putConfiguration(buffer, body, newest(group).configuration());
+  }
+
+  /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} with which an offer begins. */
+  public void putSnapshot(long group, ByteBuffer buffer, int body) {
+    SnapshotOffer.put(buffer, body, files.newestSequence(group));
+    newest(group).encode(buffer, body + SnapshotOffer.HEADER_AT);
+  }
+
+  private SnapshotHeader newest(long group) {
     SnapshotHeader newest = files.newest(group);
     if (newest == null) {
       throw new InvariantViolation("entries are gone only behind a snapshot");
     }
-    SnapshotOffer.put(buffer, body, files.newestSequence(group));
-    newest.encode(buffer, body + SnapshotOffer.HEADER_AT);
+    return newest;
   }
 
   @Override
-  public void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body) {
-    fetch.offered(nowNanos, group, peer, buffer, body);
+  public void offered(
+      long nowNanos, long group, int peer, ByteBuffer buffer, int body, int bodyBytes) {
+    SnapshotHeader header = SnapshotHeader.decode(buffer, body + SnapshotOffer.HEADER_AT);
+    Configuration configuration = SnapshotOffer.configuration(buffer, body, bodyBytes);
+    if (header != null && header.group() == group && configuration != null) {
+      fetch.offered(
+          nowNanos, peer, header.with(configuration), SnapshotOffer.sequence(buffer, body));
+    }
+  }
+
+  /** Whether the disk writes a part of a fetched snapshot. */
+  public boolean isWriting() {
+    return fetch.isWriting();
   }
 
   /** Takes FETCH and PIECE. */

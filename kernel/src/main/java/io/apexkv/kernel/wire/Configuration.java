@@ -93,6 +93,12 @@ public record Configuration(long index, List<Row> rows) {
     return false;
   }
 
+  /** Whether a replica votes, from now on or as before. */
+  public boolean hasVote(long replica) {
+    Row row = ofReplica(rows, replica);
+    return row != null && !row.isLearner();
+  }
+
   /** The row on a server, or null. */
   public @Nullable Row onServer(int server) {
     return onServer(rows, server);
@@ -110,9 +116,9 @@ public record Configuration(long index, List<Row> rows) {
 
   /** The row of a replica among some rows, or null. */
   public static @Nullable Row ofReplica(List<Row> rows, long replica) {
-    for (Row row : rows) {
-      if (row.replica() == replica) {
-        return row;
+    for (int i = 0; i < rows.size(); i++) { // each append asks, and an iterator would be allocated
+      if (rows.get(i).replica() == replica) {
+        return rows.get(i);
       }
     }
     return null;

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.wire;
 
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
@@ -23,6 +24,9 @@ public final class EntryCodec {
 
   public static final int OPEN_SESSION = 2;
   public static final int CLOSE_SESSION = 3;
+
+  /** The rows of a {@link Configuration}. */
+  public static final int CONFIGURATION = 4;
 
   private EntryCodec() {}
 
@@ -60,6 +64,12 @@ public final class EntryCodec {
     return buffer.getLong(offset + 16);
   }
 
+  /** What an entry of kind {@link #CONFIGURATION} at an index says; null if it is malformed. */
+  public static @Nullable Configuration configuration(long index, ByteBuffer buffer, int offset) {
+    return Configuration.ofEntry(
+        index, buffer, offset + HEADER_BYTES, payloadBytes(buffer, offset));
+  }
+
   /**
    * Whether a range holds exactly {@code count} whole entries of known kinds, with terms that never
    * go back, the first not below {@code fromTerm} and the last not above {@code toTerm}.
@@ -79,7 +89,8 @@ public final class EntryCodec {
           || payloadBytes > left - HEADER_BYTES
           || (kindAndZeros & 0xFFFFFF) != 0
           || kindAndZeros < 0
-          || kindAndZeros >> 24 > CLOSE_SESSION
+          || kindAndZeros >> 24 > CONFIGURATION
+          || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {
         return false;
       }

@@ -40,6 +40,7 @@ public final class PeerFrame {
   public static final int FORWARD_ANSWER = 41;
   public static final int FETCH = 50;
   public static final int PIECE = 51;
+  public static final int REPORT = 60;
 
   /** What {@link #lengthOf} answers while the length field itself is incomplete. */
   public static final int INCOMPLETE = 0;

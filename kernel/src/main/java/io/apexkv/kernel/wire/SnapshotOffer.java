@@ -1,10 +1,12 @@
 package io.apexkv.kernel.wire;
 
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
  * The body of SNAPSHOT: what a leader's newest snapshot of the group is stamped with, and its
- * header as it stands in the file ({@code docs/disk-format.md}). The leader's commit index follows.
+ * header as it stands in the file ({@code docs/disk-format.md}). The leader's commit index follows,
+ * and then the snapshot's {@link Configuration}, unless that is the group's first.
  */
 public final class SnapshotOffer {
 
@@ -19,6 +21,7 @@ public final class SnapshotOffer {
 
   private static final int COMMIT_AT = SNAPSHOT_BYTES;
 
+  /** Bytes without a configuration. */
   public static final int BYTES = COMMIT_AT + 8;
 
   private static final int INDEX_AT = HEADER_AT + 16;
@@ -33,6 +36,24 @@ public final class SnapshotOffer {
 
   public static void putCommit(ByteBuffer buffer, int body, long commit) {
     buffer.putLong(body + COMMIT_AT, commit);
+  }
+
+  /** Bytes of the body for a snapshot with this configuration. */
+  public static int bytes(Configuration configuration) {
+    return BYTES + (configuration.index() == 0 ? 0 : configuration.bytes());
+  }
+
+  public static void putConfiguration(ByteBuffer buffer, int body, Configuration configuration) {
+    if (configuration.index() > 0) {
+      configuration.encode(buffer, body + BYTES);
+    }
+  }
+
+  /** The configuration in a body of this length; null if it is malformed. */
+  public static @Nullable Configuration configuration(ByteBuffer buffer, int body, int length) {
+    return length == BYTES
+        ? Configuration.FIRST
+        : Configuration.decode(buffer, body + BYTES, length - BYTES);
   }
 
   public static long commit(ByteBuffer buffer, int body) {
@@ -55,7 +76,10 @@ public final class SnapshotOffer {
 
   /** Whether the body is one that a leader of {@code term} may send. */
   public static boolean valid(ByteBuffer buffer, int body, int length, long term) {
-    return length == BYTES
+    Configuration configuration = configuration(buffer, body, length);
+    return configuration != null
+        && length == bytes(configuration)
+        && configuration.index() <= index(buffer, body)
         && sequence(buffer, body) > 0
         && index(buffer, body) > 0
         && term(buffer, body) > 0

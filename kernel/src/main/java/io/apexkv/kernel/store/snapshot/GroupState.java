@@ -2,13 +2,14 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.Configuration;
 
 /**
  * The state of a group, which its applied entries have made: what a snapshot saves and restores.
  */
 public interface GroupState {
 
-  /** The group's number, from 1. */
+  /** The group's number. */
   long group();
 
   Engine engine();
@@ -19,6 +20,9 @@ public interface GroupState {
   long appliedIndex();
 
   long appliedTerm();
+
+  /** The configuration that holds at that entry. */
+  Configuration appliedConfiguration();
 
   /** The last entry that this node's disk has. */
   long durableIndex();

@@ -66,6 +66,7 @@ public final class SnapshotFiles {
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
   private int damagedGroups;
+  private boolean isDeleting;
 
   /**
    * Files that are not read yet.
@@ -201,7 +202,7 @@ public final class SnapshotFiles {
     boolean verifies =
         sectors.classify(file, 0, buffer, 0) == Sectors.Kind.VALID
             && Sectors.number(buffer, 0) == 0;
-    SnapshotHeader header = verifies ? SnapshotHeader.decode(buffer, 0) : null;
+    SnapshotHeader header = verifies ? SnapshotHeader.decodeSector(buffer, 0) : null;
     long sequence = Sectors.sequence(buffer, 0);
     if (header == null || header.group() != group(file)) {
       pair.bytes[place(file)] = UNKNOWN;
@@ -265,18 +266,9 @@ public final class SnapshotFiles {
     long bytes = fileBytes(pair.spare, payloadBytes);
     if (pair.bytes[place(file)] == ABSENT) {
       create(file, bytes, then);
-      return;
+    } else {
+      delete(file, () -> create(file, bytes, then));
     }
-    disk.delete(
-        file,
-        (status, ignored, length) -> {
-          if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
-            pair(group).bytes[place(file)] = ABSENT;
-            create(file, bytes, then);
-          } else {
-            failed("deleting", file, status);
-          }
-        });
   }
 
   private static long fileBytes(SpareRoom spare, long payloadBytes) {
@@ -328,6 +320,47 @@ public final class SnapshotFiles {
     pair.isDamaged = false;
     pair.newest = header;
     pair.newestSequence = sequence;
+  }
+
+  // Dropping.
+
+  /** The node has no replica of a group: its snapshots count no more. */
+  void forget(long group) {
+    Pair pair = pair(group);
+    found.remove(pair.newest);
+    damagedGroups -= pair.isDamaged ? 1 : 0;
+    pair.isDamaged = false;
+    pair.isNextUnused = false;
+    pair.newest = null;
+  }
+
+  /** Whether a group has any file. */
+  public boolean hasAny(long group) {
+    long[] bytes = pair(group).bytes;
+    return bytes[0] != ABSENT || bytes[1] != ABSENT;
+  }
+
+  /** Deletes one file of a group that was {@linkplain #forget forgotten} and has any. */
+  void deleteOne(long group) {
+    if (isDeleting) {
+      return;
+    }
+    isDeleting = true;
+    FileId file = file(group, pair(group).bytes[0] == ABSENT ? 1 : 0);
+    delete(file, () -> isDeleting = false);
+  }
+
+  private void delete(FileId file, Runnable then) {
+    disk.delete(
+        file,
+        (status, ignored, length) -> {
+          if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
+            pair(group(file)).bytes[place(file)] = ABSENT;
+            then.run();
+          } else {
+            failed("deleting", file, status);
+          }
+        });
   }
 
   private void failed(String what, FileId file, DiskStatus status) {

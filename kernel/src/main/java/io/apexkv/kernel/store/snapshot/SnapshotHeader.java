@@ -1,6 +1,8 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 
 /**
@@ -18,6 +20,8 @@ import java.nio.ByteBuffer;
  * @param sessionBytes of all sessions, which come before the items
  * @param crc CRC32C of sessions and items, as they follow one another
  * @param isFetched whether another server made it: then this node's log may end before its index
+ * @param configuration that holds at that index; {@link Configuration#FIRST} if no entry has set
+ *     one
  */
 public record SnapshotHeader(
     long group,
@@ -30,15 +34,19 @@ public record SnapshotHeader(
     long sessions,
     long sessionBytes,
     int crc,
-    boolean isFetched) {
+    boolean isFetched,
+    Configuration configuration) {
 
-  /** Bytes of an encoded header; it fits into one sector, which a crash leaves whole or not. */
+  /**
+   * Bytes of an encoded header. With the configuration behind it, it fits into one sector, which a
+   * crash leaves whole or not.
+   */
   public static final int BYTES = 88;
 
   private static final int MAGIC = 0x41505850; // "APXP"
   private static final int VERSION = 1;
 
-  /** A snapshot of this node's own state. */
+  /** A snapshot of this node's own state, with the first configuration. */
   SnapshotHeader(
       long group,
       long index,
@@ -61,7 +69,8 @@ public record SnapshotHeader(
         sessions,
         sessionBytes,
         crc,
-        false);
+        false,
+        Configuration.FIRST);
   }
 
   /** Bytes of sessions and items together. */
@@ -70,15 +79,20 @@ public record SnapshotHeader(
   }
 
   SnapshotHeader withCrc(int newCrc) {
-    return with(newCrc, isFetched);
+    return with(newCrc, isFetched, configuration);
   }
 
   /** The same snapshot on a server that did not make it. */
   public SnapshotHeader fetched() {
-    return with(crc, true);
+    return with(crc, true, configuration);
   }
 
-  private SnapshotHeader with(int newCrc, boolean newIsFetched) {
+  /** The same with another configuration. */
+  public SnapshotHeader with(Configuration other) {
+    return with(crc, isFetched, other.index() == 0 ? Configuration.FIRST : other);
+  }
+
+  private SnapshotHeader with(int newCrc, boolean newIsFetched, Configuration other) {
     return new SnapshotHeader(
         group,
         index,
@@ -90,7 +104,8 @@ public record SnapshotHeader(
         sessions,
         sessionBytes,
         newCrc,
-        newIsFetched);
+        newIsFetched,
+        other);
   }
 
   /** Writes the {@link #BYTES} of the header. */
@@ -104,7 +119,23 @@ public record SnapshotHeader(
     buffer.putInt(offset + 80, crc).putInt(offset + 84, 0);
   }
 
-  /** Reads a header; null if the bytes are none that this program knows. */
+  /** Writes the payload of a file's first sector: the header and the configuration. */
+  void encodeSector(ByteBuffer buffer, int offset) {
+    encode(buffer, offset);
+    configuration.encode(buffer, offset + BYTES);
+  }
+
+  /** Reads the payload of a file's first sector; null if it is none that this program knows. */
+  public static @Nullable SnapshotHeader decodeSector(ByteBuffer buffer, int offset) {
+    SnapshotHeader header = decode(buffer, offset);
+    Configuration configuration =
+        Configuration.decode(buffer, offset + BYTES, Sectors.PAYLOAD_BYTES - BYTES);
+    return header == null || configuration == null ? null : header.with(configuration);
+  }
+
+  /**
+   * Reads a header without its configuration; null if the bytes are none that this program knows.
+   */
   public static @Nullable SnapshotHeader decode(ByteBuffer buffer, int offset) {
     if (buffer.getInt(offset) != MAGIC || buffer.getShort(offset + 4) != VERSION) {
       return null;
@@ -120,6 +151,7 @@ public record SnapshotHeader(
         buffer.getLong(offset + 64),
         buffer.getLong(offset + 72),
         buffer.getInt(offset + 80),
-        buffer.getShort(offset + 6) == 1);
+        buffer.getShort(offset + 6) == 1,
+        Configuration.FIRST);
   }
 }

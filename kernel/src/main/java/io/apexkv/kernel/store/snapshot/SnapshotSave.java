@@ -54,16 +54,17 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
     sessions = new SessionSweep(state.sessions());
     begun =
         new SnapshotHeader(
-            state.group(),
-            state.appliedIndex(),
-            state.appliedTerm(),
-            state.sessions().logTimeMillis(),
-            state.sessions().digest(),
-            state.engine().size(),
-            itemBytes(state),
-            state.sessions().size(),
-            0,
-            0);
+                state.group(),
+                state.appliedIndex(),
+                state.appliedTerm(),
+                state.sessions().logTimeMillis(),
+                state.sessions().digest(),
+                state.engine().size(),
+                itemBytes(state),
+                state.sessions().size(),
+                0,
+                0)
+            .with(state.appliedConfiguration());
   }
 
   /** Bytes of a group's items. */
@@ -78,16 +79,17 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   /** The snapshot as it is when all is written, but for the checksum. */
   private SnapshotHeader header() {
     return new SnapshotHeader(
-        begun.group(),
-        begun.index(),
-        begun.term(),
-        begun.logTimeMillis(),
-        digest(digest, begun.digest()),
-        items,
-        itemBytes,
-        begun.sessions(),
-        sessionBytes,
-        0);
+            begun.group(),
+            begun.index(),
+            begun.term(),
+            begun.logTimeMillis(),
+            digest(digest, begun.digest()),
+            items,
+            itemBytes,
+            begun.sessions(),
+            sessionBytes,
+            0)
+        .with(begun.configuration());
   }
 
   /** The digest of a state, from those of its items and its sessions. */

@@ -227,7 +227,7 @@ public final class SnapshotWriter {
       ByteBuffer block = chunks[0];
       Sectors.pad(block, 0, Sectors.BLOCK_BYTES, 0);
       header = header.withCrc(crc.value());
-      header.encode(block, 0);
+      header.encodeSector(block, 0);
       sectors.stamp(file, 0, block, 0, Sectors.BLOCK_BYTES, sequence, 0);
       disk.write(file, 0, block, 0, Sectors.BLOCK_BYTES, true, headerWritten);
     }

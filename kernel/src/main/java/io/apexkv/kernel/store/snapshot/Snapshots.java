@@ -34,6 +34,9 @@ public final class Snapshots {
   /** What found no room, on disk or in memory, is tried again after this time. */
   private static final long RETRY_NANOS = 1_000_000_000L;
 
+  /** In place of a group. */
+  private static final long NONE = -1;
+
   private final Wal wal;
   private final TraceQueue traces;
   private final Halt halt;
@@ -57,14 +60,14 @@ public final class Snapshots {
   private boolean isMakingFile;
   private boolean hasMore;
 
-  /** The group into whose next file a snapshot of another server comes; 0 if none. */
-  private long reservedGroup;
+  /** The group into whose next file a snapshot of another server comes, if any. */
+  private long reservedGroup = NONE;
 
-  /** The group that a client has asked to save since the last flush; 0 if none. */
-  private long requestedGroup;
+  /** The group that a client has asked to save since the last flush, if any. */
+  private long requestedGroup = NONE;
 
-  /** The group that is being saved for a client; 0 if none. */
-  private long savedOnRequest;
+  /** The group that is being saved for a client, if any. */
+  private long savedOnRequest = NONE;
 
   private long retryAtNanos = TimerQueue.NONE;
 
@@ -135,8 +138,30 @@ public final class Snapshots {
     groups.add(group);
   }
 
-  /** The node has that group no more, and nothing of it is saved or loaded. */
+  /** The snapshots of a group are those of a dropped replica: they count no more. */
+  public void forget(long group) {
+    files.forget(group);
+  }
+
+  /**
+   * Deletes the files of a group that has no replica here, a little with each call.
+   *
+   * @return whether none is left, and none is being made
+   */
+  public boolean discard(long group) {
+    if (reservedGroup == group || isBusy()) {
+      return false;
+    }
+    if (files.hasAny(group)) {
+      files.deleteOne(group);
+      return false;
+    }
+    return true;
+  }
+
+  /** The node drops its replica of a group, and nothing of it is saved or loaded. */
   public void remove(long group) {
+    forget(group);
     groups.removeIf(each -> each.group() == group);
     unloaded.removeIf(each -> each.group() == group);
     if (save != null && save.group() == group) {
@@ -169,9 +194,9 @@ public final class Snapshots {
     if (nowNanos >= retryAtNanos) {
       retryAtNanos = TimerQueue.NONE;
     }
-    if (savedOnRequest != 0 && save == null) {
+    if (savedOnRequest != NONE && save == null) {
       keep(nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
-      savedOnRequest = 0;
+      savedOnRequest = NONE;
     }
     hasMore = false;
     if (load != null) {
@@ -185,7 +210,7 @@ public final class Snapshots {
         beginLoading();
       }
     }
-    requestedGroup = 0;
+    requestedGroup = NONE;
   }
 
   /** Whether disk or memory had no room for the last job, so that no snapshot is on its way. */
@@ -221,7 +246,7 @@ public final class Snapshots {
 
   /** There will be no such snapshot. */
   public void release() {
-    reservedGroup = 0;
+    reservedGroup = NONE;
   }
 
   /**
@@ -312,7 +337,7 @@ public final class Snapshots {
   }
 
   private @Nullable GroupState requested(long nowNanos) {
-    if (requestedGroup == 0
+    if (requestedGroup == NONE
         || requestedGroup == reservedGroup
         || demand.isKept(nowNanos, requestedGroup)) {
       return null;
@@ -345,7 +370,7 @@ public final class Snapshots {
           });
       return;
     }
-    savedOnRequest = due == null ? group : 0;
+    savedOnRequest = due == null ? group : NONE;
     long sequence = nextSequence++;
     FileId file = files.next(group);
     writer.begin(file, sequence);

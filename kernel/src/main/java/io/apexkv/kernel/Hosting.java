@@ -1,0 +1,90 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+
+/**
+ * Makes and drops this server's replicas, as the cluster's map says. Each step waits until the one
+ * before is durable, so after a crash the same steps go on:
+ *
+ * <pre>
+ * has a replica   the map has ended it                -> logs that, and the group is vacant
+ * vacant          snapshot files are left             -> deletes them
+ *                 the map wants a replica with a new id -> logs that
+ *                 the log says so                     -> has that replica, empty
+ * </pre>
+ */
+final class Hosting {
+
+  private final Kernel kernel;
+  private final Wal wal;
+  private final Transfers transfers;
+
+  /** Whether some group may need a step. */
+  private boolean isPending = true;
+
+  Hosting(Kernel kernel, Wal wal, Transfers transfers) {
+    this.kernel = kernel;
+    this.wal = wal;
+    this.transfers = transfers;
+  }
+
+  void mapChanged() {
+    isPending = true;
+  }
+
+  boolean isPending() {
+    return isPending;
+  }
+
+  /** Does the next step for each group. The log is idle, and nothing is staged yet. */
+  void stage(ClusterMap map) {
+    isPending = false;
+    for (int id = 1; id <= kernel.config().groups(); id++) {
+      Group group = kernel.groups().group(id);
+      isPending |= group.view().replica() == 0 ? fill(group, map) : keep(group, map);
+    }
+  }
+
+  /** Returns whether more steps follow. */
+  private boolean keep(Group group, ClusterMap map) {
+    long id = group.view().group();
+    long replica = group.view().replica();
+    if (!map.hasEnded(id, replica)) {
+      return false;
+    }
+    if (wal.beginLife(id, Life.after(replica))) {
+      kernel.vacate(group);
+      kernel.traces().add(Trace.REPLICA_DROPPED, id, replica, 0);
+    }
+    return true;
+  }
+
+  /** Returns whether more steps follow. */
+  private boolean fill(Group group, ClusterMap map) {
+    long id = group.view().group();
+    long logged = Life.replica(wal.life(id), 0);
+    if (logged != 0) {
+      group.become(logged);
+      kernel.traces().add(Trace.REPLICA_CREATED, id, logged, 0);
+      return true; // the map may have ended it meanwhile
+    }
+    if (transfers.isWriting() || !kernel.snapshots().discard(id)) {
+      return true;
+    }
+    Row wanted =
+        map.partitions().isEmpty()
+            ? null
+            : Configuration.onServer(map.assignment(id).target(), kernel.config().node());
+    if (wanted == null || Life.of(wanted.replica()) <= wal.life(id)) {
+      return false;
+    }
+    wal.beginLife(id, Life.of(wanted.replica()));
+    return true;
+  }
+}

@@ -1,0 +1,117 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Reconfiguration;
+import io.apexkv.kernel.ring.Rebalancer;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * What the leader of group 0 does for the map by itself: it takes in what the leaders of all groups
+ * report, and lets the {@link Rebalancer} mend what is wrong.
+ */
+final class MapKeeper implements PeerReceiver {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final Kernel kernel;
+  private final Outbox outbox;
+
+  /** By group: the newest configuration that was reported since the last tick. */
+  private final LongMap<Configuration> reports = new LongMap<>();
+
+  MapKeeper(Kernel kernel, Outbox outbox) {
+    this.kernel = kernel;
+    this.outbox = outbox;
+  }
+
+  /** Tells the leader of group 0 a committed configuration. The caller repeats it if it is lost. */
+  void report(long group, Configuration configuration) {
+    int node = kernel.config().node();
+    int leader = mapGroup().leaderNode();
+    if (leader == node) {
+      take(group, configuration);
+      return;
+    }
+    int bytes = Long.BYTES + configuration.bytes();
+    int body = outbox.begin(leader, PeerFrame.REPORT, 0, node, leader, 0, bytes);
+    if (body >= 0) {
+      outbox.buffer().putLong(body, group);
+      configuration.encode(outbox.buffer(), body + Long.BYTES);
+      outbox.end(bytes);
+    }
+  }
+
+  /** Takes REPORT. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    int body = offset + PeerFrame.HEADER_BYTES;
+    int bytes = length - PeerFrame.HEADER_BYTES - Long.BYTES;
+    Configuration configuration = Configuration.decode(buffer, body + Long.BYTES, bytes);
+    if (configuration == null || configuration.bytes() != bytes) {
+      return FrameError.BODY;
+    }
+    long group = buffer.getLong(body);
+    if (group < 0 || group > kernel.config().groups()) {
+      return FrameError.GROUP;
+    }
+    take(group, configuration);
+    return null;
+  }
+
+  private void take(long group, Configuration configuration) {
+    Configuration known = reports.get(group);
+    if (known == null || known.index() < configuration.index()) {
+      reports.put(group, configuration);
+    }
+  }
+
+  /** Writes the next map, if this node leads group 0 and there is news. */
+  void tick(MapService maps) {
+    if (!maps.isIdleLeader()) {
+      return;
+    }
+    ClusterMap next = maps.map();
+    for (int i = reports.first(); i >= 0; i = reports.next(i)) {
+      Assignment assignment = next.assignment(reports.keyAt(i));
+      if (reports.valueAt(i).index() > assignment.reported().index()) {
+        next = next.with(assignment.withReported(reports.valueAt(i)));
+      }
+    }
+    reports.clear();
+    next = Rebalancer.next(next, this::liveness);
+    if (!next.equals(maps.map())) {
+      maps.write(next);
+    }
+  }
+
+  /** How a server seems to this leader. All servers answer the heartbeats of group 0. */
+  Liveness liveness(int server) {
+    if (server == kernel.config().node()) {
+      return kernel.hasRoom() ? Liveness.READY : Liveness.FULL;
+    }
+    Reconfiguration leader = mapGroup().reconfiguration();
+    if (leader.answers(kernel.nowNanos(), server)) {
+      return leader.hasRoom(server) ? Liveness.READY : Liveness.FULL;
+    }
+    long silentMillis = leader.silentNanos(kernel.nowNanos(), server) / NANOS_PER_MILLI;
+    return silentMillis >= kernel.map().policy().deadAfterMillis()
+        ? Liveness.DEAD
+        : Liveness.SILENT;
+  }
+
+  private Group mapGroup() {
+    return kernel.groups().group(ClusterMap.GROUP);
+  }
+}

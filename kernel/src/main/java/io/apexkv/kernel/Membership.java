@@ -1,0 +1,144 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.Refusal;
+
+/**
+ * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
+ * leads toward their targets, and refuses servers that are gone. In a cluster that was never
+ * changed it does nothing.
+ */
+final class Membership implements MapService.Owner {
+
+  private final Kernel kernel;
+  private final Wal wal;
+  private final Outbox outbox;
+  private final Hosting hosting;
+  private final MapKeeper keeper;
+
+  /** The map as of the last flush, and its version. */
+  private ClusterMap map = ClusterMap.UNKNOWN;
+
+  private long version;
+  private boolean isSettled;
+  private long tickAtNanos = TimerQueue.NONE;
+
+  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers) {
+    this.kernel = kernel;
+    this.wal = wal;
+    this.outbox = outbox;
+    hosting = new Hosting(kernel, wal, transfers);
+    keeper = new MapKeeper(kernel, outbox);
+  }
+
+  /** Takes REPORT. */
+  PeerReceiver reports() {
+    return keeper;
+  }
+
+  @Override
+  public void beginMapGroup() {
+    kernel.group(ClusterMap.GROUP);
+  }
+
+  @Override
+  public Liveness.Seen seen() {
+    return keeper::liveness;
+  }
+
+  /** Whether the frames of a peer count. A server that is gone is told so. */
+  boolean admits(int peer) {
+    if (!map.isGone(peer)) {
+      return true;
+    }
+    String sentence =
+        "server "
+            + peer
+            + " has left the cluster. To use this machine again, delete its data directory and let"
+            + " it join as a new server";
+    outbox.refuse(kernel.config().node(), peer, new Refusal(Refusal.REMOVED, sentence));
+    return false;
+  }
+
+  /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
+  void flush(long nowNanos) {
+    MapService maps = kernel.service().maps();
+    if (maps.version() != version) {
+      changed(maps);
+      tickAtNanos = nowNanos;
+    }
+    if (nowNanos >= tickAtNanos) {
+      Timing timing = kernel.config().timing();
+      tickAtNanos =
+          nowNanos + (isSettled ? timing.electionTimeoutNanos() : timing.heartbeatNanos());
+      tick(nowNanos, maps);
+    }
+    if (hosting.isPending() && wal.idle()) {
+      hosting.stage(map);
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return tickAtNanos;
+  }
+
+  private void changed(MapService maps) {
+    ClusterMap previous = map;
+    map = maps.map();
+    version = maps.version();
+    isSettled = map.isSettled();
+    hosting.mapChanged();
+    for (Member member : kernel.config().members()) {
+      if (map.isGone(member.node())
+          && !previous.isGone(member.node())
+          && previous.server(member.node()) == null) {
+        gone(member.node());
+      }
+    }
+    for (ServerRow server : previous.servers()) {
+      if (map.isGone(server.id())) {
+        gone(server.id());
+      }
+    }
+  }
+
+  private void gone(int server) {
+    kernel.traces().add(Trace.SERVER_GONE, ClusterMap.GROUP, server, version);
+  }
+
+  private void tick(long nowNanos, MapService maps) {
+    GroupView ofMap = kernel.view(ClusterMap.GROUP);
+    wal.notes().mapCommitted(Math.min(version, ofMap.durableIndex()));
+    GroupSet led = kernel.groups().led();
+    for (int place = led.first(); place >= 0; place = led.next(place)) {
+      steer(nowNanos, kernel.groups().at(place));
+    }
+    keeper.tick(maps);
+    for (int peer : outbox.peers()) {
+      admits(peer); // a server that has left may have nothing more to say
+    }
+  }
+
+  private void steer(long nowNanos, Group group) {
+    GroupView view = group.view();
+    Assignment assignment = map.assignment(view.group());
+    long shownIndex = assignment.reported().index();
+    if (group
+        .reconfiguration()
+        .steer(nowNanos, kernel.wallMillis(), assignment.target(), shownIndex)) {
+      keeper.report(view.group(), view.configuration());
+    }
+  }
+}
