@@ -37,6 +37,11 @@ public record ServerRow(
     return state == State.MEMBER;
   }
 
+  /** Whether two servers are in one zone. A server without a zone is a zone of its own. */
+  public boolean isInZoneOf(ServerRow other) {
+    return id == other.id || (!zone.isEmpty() && zone.equals(other.zone));
+  }
+
   public ServerRow with(State newState) {
     return new ServerRow(id, address, zone, virtualNodes, newState, token);
   }

@@ -1,15 +1,69 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
 
-/** Computes the next map. */
+/**
+ * Computes the next map, on the leader of group 0. Each call changes one group or removes one
+ * server. It mends the first of these goals that is broken and can be mended:
+ *
+ * <ol>
+ *   <li>Each partition has the policy's copies, none on a server that leaves, is lost or is dead.
+ *   <li>The replicas of each partition are spread over the zones as evenly as possible.
+ *   <li>Each server is within one replica of its {@link Shares share}.
+ *   <li>Each server is within one of its share of first places, which become leaderships.
+ * </ol>
+ *
+ * <p>It keeps these rules:
+ *
+ * <ul>
+ *   <li>A replica that left a target never returns. A new one has a new id, and goes to a ready
+ *       member that the group does not have.
+ *   <li>A target's replicas change only when it is settled, or to take out a newcomer that is
+ *       going.
+ *   <li>A replica stays in the target until there is a successor, unless there are too many.
+ *   <li>One replica at a time comes to a server, and one leaves it.
+ *   <li>Most voters of each new target answer.
+ *   <li>No partition changes while a third of the members do not answer. That is more likely a
+ *       fault of the network. A server that was declared lost is no member.
+ * </ul>
+ */
 public final class Rebalancer {
 
   private Rebalancer() {}
 
-  /** The next map; the same object if nothing is to do. */
+  /** The next map; the same object if nothing is to do now. */
   public static ClusterMap next(ClusterMap map, Liveness.Seen seen) {
-    return map;
+    if (map.assignments().isEmpty()) {
+      return map;
+    }
+    Survey survey = new Survey(map, seen);
+    Assignment mapGroup = map.assignment(ClusterMap.GROUP);
+    for (int place = 0; place < map.servers().size(); place++) {
+      ServerRow server = map.servers().get(place);
+      if (!ServerSets.has(survey.members | survey.used, place)
+          && !mapGroup.hasServer(server.id())) {
+        return map.without(server.id());
+      }
+    }
+    Assignment changed = MapGroup.next(survey);
+    if (changed == null && !isPaused(survey)) {
+      changed = Moves.next(survey);
+      changed = changed == null ? Leads.next(survey) : changed;
+    }
+    return changed == null ? map : map.with(changed);
+  }
+
+  /** Whether so many members do not answer that no partition changes. */
+  public static boolean isPaused(ClusterMap map, Liveness.Seen seen) {
+    return isPaused(new Survey(map, seen));
+  }
+
+  /** A silent member without replicas does not count: it was never started, or is mended. */
+  private static boolean isPaused(Survey survey) {
+    int silent = Long.bitCount(survey.members & survey.used & ~survey.answering);
+    return silent > 0 && 3 * silent >= silent + Long.bitCount(survey.answering);
   }
 }
