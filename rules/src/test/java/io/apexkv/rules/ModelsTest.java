@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The TLA+ models in {@code docs/models} hold, and each of their rules is needed. */
@@ -19,42 +20,78 @@ class ModelsTest {
   /** TLC's exit code when an invariant does not hold. */
   private static final int VIOLATED = 12;
 
+  /**
+   * A model, and how to run TLC on it.
+   *
+   * @param workers with one, TLC always finds the same violation first
+   * @param tier the highest of the JVM's compilers; a short run is fastest with 1
+   */
+  private record Model(String name, String workers, int tier) {}
+
+  private static final Model DOUBT = new Model("Doubt", "auto", 4);
+  private static final Model MEMBERSHIP = new Model("Membership", "1", 1);
+
   @TempDir private Path folder;
 
   @Test
   void aReplicaThatLostEntriesDoesNoHarm() throws Exception {
-    check(0, "No error has been found", "Unsafe = FALSE", "Unsafe = FALSE");
+    check(DOUBT, 0, "No error has been found", "Unsafe = FALSE", "Unsafe = FALSE");
   }
 
   @Test
   void whereMemoryCountsAllVotersTogetherMayElect() throws Exception {
-    check(0, "No error has been found", "Unsafe = FALSE", "Unsafe = TRUE");
+    check(DOUBT, 0, "No error has been found", "Unsafe = FALSE", "Unsafe = TRUE");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"InDoubt", "Forget"})
   void withoutOneOfTheRulesALeaderLacksACommittedEntry(String rule) throws Exception {
-    check(VIOLATED, "LeaderCompleteness is violated", rule + " = TRUE", rule + " = FALSE");
+    check(DOUBT, VIOLATED, "LeaderCompleteness is violated", rule + " = TRUE", rule + " = FALSE");
   }
 
-  /** Runs TLC on the model of doubt with another line in its configuration. */
-  private void check(int exitCode, String says, String line, String otherLine)
+  @Test
+  void jointChangesKeepCommittedEntriesAndNeverLeaveAGroupStuck() throws Exception {
+    check(MEMBERSHIP, 0, "No error has been found", bug("none"), bug("none"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JointCountsTheUnion, CommittedEntriesStay",
+    "NoJointStep, CommittedEntriesStay",
+    "ChangesBeforeCommit, CommittedEntriesStay",
+    "SurvivesTruncation, CommittedEntriesStay",
+    "DroppedReplicaReturns, CommittedEntriesStay",
+    "OnlyVotersCampaign, SomebodyCanBeElected",
+    "LearnerRefusesToVote, SomebodyCanBeElected"
+  })
+  void eachBugOfMembershipIsFound(String name, String invariant) throws Exception {
+    check(MEMBERSHIP, VIOLATED, invariant + " is violated", bug("none"), bug(name));
+  }
+
+  private static String bug(String name) {
+    return "Bug = \"" + name + "\"";
+  }
+
+  /** Runs TLC on a model with another line in its configuration. */
+  private void check(Model model, int exitCode, String says, String line, String otherLine)
       throws IOException, InterruptedException {
-    String settings = Files.readString(MODELS.resolve("Doubt.cfg"));
+    String settings = Files.readString(MODELS.resolve(model.name() + ".cfg"));
     assertTrue(settings.contains(line), line);
-    Files.copy(MODELS.resolve("Doubt.tla"), folder.resolve("Doubt.tla"));
-    Files.writeString(folder.resolve("Doubt.cfg"), settings.replace(line, otherLine));
+    String specification = model.name() + ".tla";
+    Files.copy(MODELS.resolve(specification), folder.resolve(specification));
+    Files.writeString(folder.resolve(model.name() + ".cfg"), settings.replace(line, otherLine));
     Path output = folder.resolve("output");
     Process tlc =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseParallelGC",
+                "-XX:TieredStopAtLevel=" + model.tier(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 "tlc2.TLC",
                 "-workers",
-                "auto",
-                "Doubt.tla")
+                model.workers(),
+                specification)
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())

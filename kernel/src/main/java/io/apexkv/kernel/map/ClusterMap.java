@@ -68,7 +68,8 @@ public record ClusterMap(
     for (int group = 0; group <= groups; group++) {
       List<Row> target = new ArrayList<>();
       for (int i = 0; i < founders.size(); i++) {
-        target.add(first.rows().get((group + i) % founders.size())); // as the first election prefers
+        target.add(
+            first.rows().get((group + i) % founders.size())); // as the first election prefers
       }
       assignments.add(new Assignment(group, target, first, Assignment.Reason.FOUNDED));
     }
@@ -106,8 +107,8 @@ public record ClusterMap(
   }
 
   /**
-   * Whether a server must drop its replica of a group. This map must be newer than the replica,
-   * and neither want it nor show it. A leader reports each configuration before it appends the next
+   * Whether a server must drop its replica of a group. This map must be newer than the replica, and
+   * neither want it nor show it. A leader reports each configuration before it appends the next
    * one, so such a replica has no vote.
    */
   public boolean hasEnded(long group, long replica) {
