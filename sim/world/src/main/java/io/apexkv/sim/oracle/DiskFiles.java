@@ -26,7 +26,7 @@ final class DiskFiles {
   private long firstSegment;
   private final List<FileId> segments = new ArrayList<>();
 
-  private final LongLongMap lives = new LongLongMap(0);
+  private final LongLongMap lives = new LongLongMap(-1);
   private long snapshotIndex;
   private long snapshotTerm;
 
@@ -57,7 +57,7 @@ final class DiskFiles {
     segments.clear();
     int at = SUPERBLOCK_HEADER_BYTES + 24 * voters;
     for (int left = rows; left > 0; left--) {
-      lives.put(copy.getLong(at), Math.max(life(copy.getLong(at)), copy.getLong(at + 24)));
+      lives.put(copy.getLong(at), copy.getLong(at + 24));
       at += 32;
     }
     for (int left = copy.getInt(72); left > 0; left--) {
@@ -68,7 +68,7 @@ final class DiskFiles {
 
   /** The life of a group, as the superblock has it. */
   long life(long group) {
-    return lives.get(group);
+    return Math.max(0, lives.get(group));
   }
 
   /** Number of the log's first segment. */

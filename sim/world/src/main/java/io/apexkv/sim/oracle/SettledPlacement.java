@@ -5,6 +5,7 @@ import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.ring.Rebalancer;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;

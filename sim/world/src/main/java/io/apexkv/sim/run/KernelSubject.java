@@ -40,26 +40,21 @@ public final class KernelSubject implements Subject {
         @Override
         public Subject boot(Config config, long seed, Host host, Lateness lateness) {
           DigestingEngines engines = new DigestingEngines(new LateEngines(lateness));
-          return of(new Kernel(config, seed, host, engines), engines, config.groups());
+          return of(new Kernel(config, seed, host, engines), engines);
         }
       };
 
   private final Kernel kernel;
   private final DigestingEngines engines;
-  private final ReplicaView[] replicas;
 
-  private KernelSubject(Kernel kernel, DigestingEngines engines, int groups) {
+  private KernelSubject(Kernel kernel, DigestingEngines engines) {
     this.kernel = kernel;
     this.engines = engines;
-    replicas = new ReplicaView[groups];
-    for (int group = 1; group <= groups; group++) {
-      replicas[group - 1] = new Replica(kernel, kernel.view(group), engines);
-    }
   }
 
-  /** A kernel that somebody else made, with these engines and so many groups. */
-  public static Subject of(Kernel kernel, DigestingEngines engines, int groups) {
-    return new KernelSubject(kernel, engines, groups);
+  /** A kernel that somebody else made, with these engines. */
+  public static Subject of(Kernel kernel, DigestingEngines engines) {
+    return new KernelSubject(kernel, engines);
   }
 
   @Override
@@ -74,9 +69,7 @@ public final class KernelSubject implements Subject {
 
   @Override
   public ReplicaView replica(int group) {
-    return group == ClusterMap.GROUP
-        ? new Replica(kernel, kernel.view(group), engines)
-        : replicas[group - 1];
+    return new Replica(kernel, kernel.view(group), engines);
   }
 
   @Override

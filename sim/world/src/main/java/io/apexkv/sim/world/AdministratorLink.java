@@ -3,6 +3,7 @@ package io.apexkv.sim.world;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;

@@ -123,7 +123,9 @@ public final class FaultDirector {
           each(
               struck,
               node -> {
-                node.disk().fill();
+                if (!node.needsRoom) {
+                  node.disk().fill();
+                }
                 agenda.untilLiveness(fault.untilNanos(), () -> node.disk().makeRoom());
               });
       case DISK_ERROR -> each(struck, node -> diskError(fault, node));

@@ -52,6 +52,9 @@ public final class SimNode implements PeerPort, ServerPort {
   /** Whether processes that begin here have only the memory without which none starts. */
   boolean hasLeastMemory;
 
+  /** A server that joins needs room on its disk until its first start is over. */
+  boolean needsRoom;
+
   /** While in the future, the process gets no time. */
   long pausedUntilNanos;
 
@@ -60,6 +63,7 @@ public final class SimNode implements PeerPort, ServerPort {
     this.id = id;
     this.disk = disk;
     this.clock = clock;
+    needsRoom = id > world.plan().cluster().founders();
   }
 
   /** The node's id, from 1. */

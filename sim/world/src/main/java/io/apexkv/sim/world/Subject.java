@@ -12,7 +12,7 @@ public interface Subject {
   /** What handshakes announce; 0 while it recovers. */
   long bootId();
 
-  /** The view of a group, from {@link #firstGroup}; valid as long as the kernel lives. */
+  /** The view of a group, from {@link #firstGroup}; valid until the next input. */
   ReplicaView replica(int group);
 
   /** 0 once the node has a replica of the group that holds the map; until then 1. */

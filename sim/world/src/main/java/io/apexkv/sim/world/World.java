@@ -276,6 +276,7 @@ public final class World {
     mark(RarePath.of(event));
     lookout.traced(node, event, (int) group, first, second);
     changes.traced(node, event, (int) group, first);
+    node.needsRoom &= event != Trace.RECOVERED;
     if (event == Trace.SERVER_GONE) {
       node.learnsGone((int) first);
     }

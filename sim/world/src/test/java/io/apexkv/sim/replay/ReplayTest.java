@@ -77,7 +77,7 @@ final class ReplayTest {
       EffectHash effects = new EffectHash(host);
       DigestingEngines engines = new DigestingEngines(EngineFactory.MEMORY);
       Kernel kernel = new Kernel(config, seed, effects, engines);
-      Subject plain = KernelSubject.of(kernel, engines, config.groups());
+      Subject plain = KernelSubject.of(kernel, engines);
       Inputs inputs = new InputEncoder(kernel, effects, recorder);
       return new Subject() {
         @Override
