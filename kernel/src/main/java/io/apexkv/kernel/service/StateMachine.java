@@ -113,7 +113,7 @@ final class StateMachine {
     duplicate = false;
     sessions.expire(logTimeMillis);
     return switch (kind) {
-      case EntryCodec.NOOP -> Outcome.NONE;
+      case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.COMMAND -> applyCommand(index, payload, offset, length);
       case EntryCodec.OPEN_SESSION ->
           sessions.open(
