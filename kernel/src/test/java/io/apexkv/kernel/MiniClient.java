@@ -183,6 +183,11 @@ final class MiniClient {
       return this;
     }
 
+    Payload raw(ByteBuffer value) {
+      bytes.put(value);
+      return this;
+    }
+
     Payload expected(@Nullable String value) {
       return value == null ? u8(0) : u8(1).string(value);
     }

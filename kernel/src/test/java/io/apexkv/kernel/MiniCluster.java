@@ -3,6 +3,7 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.EngineFactory;
@@ -10,6 +11,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -33,7 +35,9 @@ final class MiniCluster {
 
   private record Message(int sender, int receiver, ByteBuffer frame) {}
 
-  final MiniServer[] servers;
+  /** By id, from 1. */
+  MiniServer[] servers;
+
   Fate fate = (sender, receiver, frame) -> 1;
   long now = 1_000 * MILLI;
 
@@ -67,7 +71,7 @@ final class MiniCluster {
   MiniCluster(
       int size, int groups, Limits limits, EngineFactory engines, int chunkBytes, int chunks) {
     servers = new MiniServer[size];
-    periods = new int[size + 1][size + 1];
+    periods = new int[ClusterMap.MAX_SERVERS + 1][ClusterMap.MAX_SERVERS + 1];
     for (int node = 1; node <= size; node++) {
       HeapMemory memory = new HeapMemory(chunkBytes, chunks);
       Config config = Configs.of(node, size, groups, limits, memory);
@@ -76,6 +80,42 @@ final class MiniCluster {
       servers[node - 1].boot();
     }
     connectAll();
+  }
+
+  /** Starts the server with the next id, which the map must have by now. */
+  MiniServer join(List<Member> members) {
+    Config like = servers[0].config;
+    int node = servers.length + 1;
+    HeapMemory memory = new HeapMemory(like.memory().chunkBytes(), MANY_CHUNKS);
+    Config config =
+        new Config(
+            like.cluster(),
+            node,
+            members,
+            like.groups(),
+            like.timing(),
+            like.limits(),
+            memory,
+            like.durability(),
+            like.diskMode(),
+            true);
+    MiniServer server = new MiniServer(this, config, memory, EngineFactory.MEMORY);
+    server.files.put(Superblock.FILE, Configs.superblock(config));
+    servers = Arrays.copyOf(servers, node);
+    servers[node - 1] = server;
+    server.boot();
+    connectAll();
+    return server;
+  }
+
+  /** A server's process dies, until {@link #restart}. */
+  void kill(MiniServer server) {
+    for (MiniServer peer : servers) {
+      if (peer != server) {
+        disconnect(server.node, peer.node);
+      }
+    }
+    server.isDead = true;
   }
 
   long wallMillis() {
@@ -111,7 +151,7 @@ final class MiniCluster {
         "all serve");
     for (MiniServer server : servers) {
       for (MiniServer peer : servers) {
-        if (peer.node > server.node) {
+        if (peer.node > server.node && !peer.isDead && !server.isDead) {
           connect(server.node, peer.node);
         }
       }
@@ -158,11 +198,8 @@ final class MiniCluster {
 
   /** A server's process dies, and is there again at once; its peers notice. */
   void restart(MiniServer server) {
-    for (MiniServer peer : servers) {
-      if (peer != server) {
-        disconnect(server.node, peer.node);
-      }
-    }
+    kill(server);
+    server.isDead = false;
     server.boot();
     connectAll();
   }
@@ -181,6 +218,9 @@ final class MiniCluster {
     List<Message> arriving = new ArrayList<>(messages);
     messages.clear();
     for (MiniServer server : servers) {
+      if (server.isDead) {
+        continue;
+      }
       server.kernel.time(now, wallMillis());
       for (Message message : arriving) {
         if (message.receiver == server.node) {
@@ -217,7 +257,7 @@ final class MiniCluster {
   MiniServer leader(int group) {
     MiniServer leader = null;
     for (MiniServer server : servers) {
-      boolean leads = server.kernel.view(group).role() == Role.LEADER;
+      boolean leads = !server.isDead && server.kernel.view(group).role() == Role.LEADER;
       if (leads
           && (leader == null
               || server.kernel.view(group).term() > leader.kernel.view(group).term())) {

@@ -37,6 +37,9 @@ final class MiniServer extends BareHost {
   /** While set, no write to a snapshot ends. */
   boolean snapshotsHeld;
 
+  /** While set, it does nothing. */
+  boolean isDead;
+
   Kernel kernel;
   String halted = "";
 

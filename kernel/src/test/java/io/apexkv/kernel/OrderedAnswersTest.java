@@ -165,7 +165,7 @@ final class OrderedAnswersTest {
       assertEquals(new MiniClient.Answer(2 + i, expected), there.answer());
     }
     assertEquals(List.of("pause 9", "resume 9"), second.orders);
-    assertEquals(available, second.config.memory().available());
+    assertEquals(available - 1, second.config.memory().available(), "but for the new connection");
   }
 
   /** Each takes a block of 256 bytes, and a quarter of the 512 blocks is for one connection. */

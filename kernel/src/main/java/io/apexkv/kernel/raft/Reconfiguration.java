@@ -115,6 +115,11 @@ public final class Reconfiguration {
 
   // What a leader knows of other servers.
 
+  /** Whether this replica has led for so long that it has heard every server that answers. */
+  public boolean hasHeardAll(long nowNanos) {
+    return nowNanos - leadership.beganNanos() >= node.config().timing().electionTimeoutNanos();
+  }
+
   /** Whether the member on a server answers, and says that it works. */
   public boolean answers(long nowNanos, int server) {
     Replica member = replicas.onNode(server);

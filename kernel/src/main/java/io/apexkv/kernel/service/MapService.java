@@ -172,8 +172,11 @@ public final class MapService {
   /** Grants or refuses a client's change. The answer OK comes when the new map is committed. */
   void change(Request request, GroupService leader, MapChange change) {
     refresh();
-    if (!leads(leader)) {
-      context.answers.error(request, "BUSY: the leader of group 0 has not applied its log yet");
+    boolean needsOpinions =
+        change instanceof MapChange.Leave || change instanceof MapChange.Replace;
+    if (!leads(leader)
+        || (needsOpinions && !leader.raft().reconfiguration().hasHeardAll(context.nowNanos))) {
+      context.answers.error(request, "BUSY: the leader of group 0 was elected a moment ago");
       return;
     }
     MapRules.Verdict verdict =

@@ -21,7 +21,7 @@ final class StateMachine {
 
   /** What an applied entry answers to whoever waits for it. */
   enum Outcome {
-    /** Nothing to say: a NOOP. */
+    /** Nothing to say: a NOOP or a configuration. */
     NONE,
     OK,
     NOT_FOUND,
@@ -113,7 +113,7 @@ final class StateMachine {
     duplicate = false;
     sessions.expire(logTimeMillis);
     return switch (kind) {
-      case EntryCodec.NOOP -> Outcome.NONE;
+      case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.COMMAND -> applyCommand(index, payload, offset, length);
       case EntryCodec.OPEN_SESSION ->
           sessions.open(

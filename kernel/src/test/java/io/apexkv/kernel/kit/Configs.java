@@ -78,13 +78,17 @@ public final class Configs {
         config.limits(),
         memory,
         durability,
-        config.diskMode());
+        config.diskMode(),
+        config.joined());
   }
 
   /** The superblock file of a server that never ran. */
   public static byte[] superblock(Config config) {
     ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
-    Superblock first = Superblock.formatted(config.cluster(), config.node(), config.groups());
+    Superblock first =
+        config.joined()
+            ? Superblock.joined(config.cluster(), config.node(), config.groups())
+            : Superblock.formatted(config.cluster(), config.node(), config.groups());
     first.encode(file, (int) Superblock.slotOffset(1));
     first.withSequence(2).encode(file, (int) Superblock.slotOffset(2));
     return file.array();

@@ -28,6 +28,7 @@ class PeerRouterTest {
           receiver("forwards"),
           receiver("transfers"),
           receiver("refusals"),
+          receiver("reports"),
           (peer, position) -> true);
   private final ByteBuffer buffer = ByteBuffer.allocate(128);
 
@@ -59,6 +60,7 @@ class PeerRouterTest {
     assertNull(accept(PeerFrame.FETCH, 0, 2, 1));
     assertNull(accept(PeerFrame.PIECE, 0, 2, 1));
     assertNull(accept(PeerFrame.REFUSED, 0, 2, 1));
+    assertNull(accept(PeerFrame.REPORT, 0, 2, 1));
     List<String> expected = new ArrayList<>();
     expected.add("raft " + PeerFrame.VOTE + " from 2, 128");
     expected.add("raft " + PeerFrame.HEARTBEAT + " from 2, 128");
@@ -68,6 +70,7 @@ class PeerRouterTest {
     expected.add("transfers " + PeerFrame.FETCH + " from 2, 128");
     expected.add("transfers " + PeerFrame.PIECE + " from 2, 128");
     expected.add("refusals " + PeerFrame.REFUSED + " from 2, 128");
+    expected.add("reports " + PeerFrame.REPORT + " from 2, 128");
     assertEquals(expected, taken);
   }
 

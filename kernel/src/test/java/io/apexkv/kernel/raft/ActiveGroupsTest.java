@@ -1,8 +1,6 @@
 package io.apexkv.kernel.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,23 +34,19 @@ class ActiveGroupsTest {
   }
 
   @Test
-  void aDroppedGroupLeavesNothingAndItsPlaceIsUsedAgain() {
+  void aVacantGroupKeepsItsTermAndNeverCampaigns() {
     Group dropped = node.group(7);
     dropped.votes().onVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
+    node.flush();
+    node.diskDone();
     dropped.drain(node.nowNanos);
-    node.groups.drop(dropped);
-    assertNull(node.groups.find(7));
-    assertFalse(active().contains(6));
-    assertEquals(GROUPS - 1, node.groups.all().size());
+    Group vacant = node.groups.vacate(node.nowNanos, dropped);
+    assertSame(vacant, node.groups.find(7));
+    assertEquals(0, vacant.view().replica());
+    assertEquals(5, vacant.view().term());
     node.elapse(2_000 * TestNode.MILLI);
-    assertEquals(2 * (GROUPS - 1), node.flush().size(), "each that is left asks for votes");
-    Group later = node.groups.create(node.nowNanos, 1L << 40);
-    assertEquals(6, later.place());
-    assertSame(later, node.groups.find(1L << 40));
-    node.flush();
-    node.elapse(2_000 * TestNode.MILLI);
-    node.flush();
-    assertEquals(Role.PRE_CANDIDATE, later.view().role());
+    assertEquals(2 * (GROUPS - 1), node.flush().size(), "each of the others asks for votes");
+    assertEquals(Role.FOLLOWER, vacant.view().role());
   }
 
   @Test

@@ -43,7 +43,7 @@ class ElectionPaperTest {
     TestNode node = withLog(3, 1);
     for (int i = 0; i < 20; i++) {
       node.elapse(TIMEOUT - 1);
-      node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+      node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
       node.flush();
     }
     assertEquals(Role.FOLLOWER, node.group(1).view().role());
@@ -297,7 +297,7 @@ class ElectionPaperTest {
   @Test
   void whoHeardALeaderLatelyGrantsNeitherPreVoteNorVote() {
     TestNode node = withLog(3, 1);
-    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
     node.flush();
     node.elapse(TIMEOUT - 1);
     node.group(1).votes().onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);

@@ -442,7 +442,7 @@ class FlowTest {
   @Test
   void aHeartbeatOfAnOldTermIsAnsweredWithTheNewOne() {
     TestNode node = withLog(3, 5);
-    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 3, 0, 0);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 3, 0, 0);
     assertEquals(List.of("2: HEARTBEAT_ANSWER (group 1 term 5 round 0)"), node.flushed());
     assertEquals(0, node.group(1).view().leaderReplica());
   }

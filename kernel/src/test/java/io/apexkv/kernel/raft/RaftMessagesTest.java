@@ -46,12 +46,18 @@ class RaftMessagesTest {
   }
 
   @Test
+  void aReplicaThatThisOneDoesNotKnowYetGetsItsVote() {
+    assertNull(accept(9, vote(1, 70_000, 1, 5)));
+    assertEquals(70_000, node.group(1).view().votedFor());
+  }
+
+  @Test
   void whatIsWrongWithAFrameIsNamed() {
     assertEquals(FrameError.GROUP, accept(2, vote(0, 2, 1, 5)));
     assertEquals(FrameError.GROUP, accept(2, vote(3, 2, 1, 5)));
     assertEquals(FrameError.GROUP, accept(2, vote((1L << 32) + 1, 2, 1, 5)));
     assertEquals(FrameError.SENDER, accept(2, vote(1, 3, 1, 5)), "in the name of another");
-    assertEquals(FrameError.SENDER, accept(9, vote(1, 9, 1, 5)), "of no member");
+    assertEquals(FrameError.SENDER, accept(9, vote(1, 8, 1, 5)), "with an id that it can't have");
     assertEquals(FrameError.RECEIVER, accept(2, vote(1, 2, 3, 5)), "for another replica");
     assertEquals(FrameError.BODY, accept(2, vote(1, 2, 1, -5)));
     assertEquals(FrameError.TERM, accept(2, vote(1, 2, 1, Long.MAX_VALUE)), "no next one is left");

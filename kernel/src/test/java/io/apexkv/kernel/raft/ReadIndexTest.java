@@ -187,13 +187,13 @@ class ReadIndexTest {
   @Test
   void aFollowerEchoesTheLatestRoundAtOnceAndAgainWhenEntriesAreDurable() {
     TestNode node = fresh(3);
-    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
     node.flush();
     node.diskDone(); // the term
     node.flush();
     appendCommitting(node, SECOND, 1, 0, 0, 0, 4, 1);
     assertEquals(List.of("2: HEARTBEAT_ANSWER (group 1 term 1 round 4)"), node.flushed());
-    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 3);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 3);
     assertEquals(
         List.of("2: HEARTBEAT_ANSWER (group 1 term 1 round 4)"),
         node.flushed(),
@@ -205,8 +205,8 @@ class ReadIndexTest {
   @Test
   void aRoundOfAnotherTermIsNotEchoed() {
     TestNode node = fresh(3);
-    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 7);
-    node.group(1).onHeartbeat(node.nowNanos, node.from(THIRD), 2, 0, 1);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 7);
+    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(THIRD), 2, 0, 1);
     node.flush();
     node.diskDone();
     assertEquals(

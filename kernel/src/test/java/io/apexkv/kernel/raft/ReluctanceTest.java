@@ -95,7 +95,7 @@ class ReluctanceTest {
       if (isInDoubt) {
         node.groups.recoverInDoubt();
       }
-      node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+      node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
       assertEquals(!isInDoubt, node.group(1).heartbeats().canTakeOver());
       node.group(1).votes().onTransfer(node.nowNanos, node.from(SECOND), 1);
       assertEquals(!isInDoubt, node.flushed().toString().contains("PRE_VOTE"));

@@ -68,6 +68,7 @@ final class Scenario {
       long round,
       long... terms) {
     node.group(1)
+        .fromLeader()
         .onAppend(
             node.nowNanos,
             node.from(leader),

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,11 +43,13 @@ class SnapshotPaperTest {
     node.transfer.index = index;
     node.transfer.term = indexTerm;
     node.transfer.putOffer(1, body, 0);
-    node.group(1).snapshots().onOffer(node.nowNanos, node.from(leader), term, body, 0);
+    node.group(1)
+        .snapshots()
+        .onOffer(node.nowNanos, node.from(leader), term, body, 0, SnapshotOffer.BYTES);
   }
 
   private static void arrived(TestNode node, long index, long term) {
-    node.groups.snapshotArrived(node.nowNanos, 1, index, term, 70);
+    node.groups.snapshotArrived(node.nowNanos, 1, index, term, 70, Configuration.FIRST);
   }
 
   // The leader.

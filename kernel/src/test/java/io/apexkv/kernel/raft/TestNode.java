@@ -82,6 +82,11 @@ final class TestNode implements RaftListener {
     final List<String> offered = new ArrayList<>();
 
     @Override
+    public int offerBytes(long group) {
+      return SnapshotOffer.BYTES;
+    }
+
+    @Override
     public void putOffer(long group, ByteBuffer buffer, int body) {
       SnapshotOffer.put(buffer, body, 7);
       buffer.put(body + SnapshotOffer.HEADER_AT, new byte[SnapshotOffer.HEADER_BYTES]);
@@ -90,7 +95,8 @@ final class TestNode implements RaftListener {
     }
 
     @Override
-    public void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body) {
+    public void offered(
+        long nowNanos, long group, int peer, ByteBuffer buffer, int body, int bodyBytes) {
       offered.add(SnapshotOffer.index(buffer, body) + " by " + peer);
     }
   }
@@ -130,7 +136,9 @@ final class TestNode implements RaftListener {
             room,
             this);
     PeerReceiver nobody = (now, peer, buffer, offset, length) -> null;
-    router = new PeerRouter(config, this.groups, nobody, nobody, nobody, (peer, position) -> true);
+    router =
+        new PeerRouter(
+            config, this.groups, nobody, nobody, nobody, nobody, (peer, position) -> true);
     for (int group = 1; group <= groups; group++) {
       this.groups.create(nowNanos, group);
     }

@@ -20,6 +20,7 @@ import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
@@ -130,7 +131,19 @@ final class TransferNode implements TransferOwner {
       writeAll(writer);
     }
     SnapshotHeader header =
-        new SnapshotHeader(group, index, 3, 1000 + index, 0, 0, payload.length, 0, 0, 0, false);
+        new SnapshotHeader(
+            group,
+            index,
+            3,
+            1000 + index,
+            0,
+            0,
+            payload.length,
+            0,
+            0,
+            0,
+            false,
+            Configuration.FIRST);
     SnapshotHeader[] whole = new SnapshotHeader[1];
     writer.end(header, written -> whole[0] = written);
     writeAll(writer);
@@ -179,7 +192,7 @@ final class TransferNode implements TransferOwner {
     ByteBuffer body = ByteBuffer.allocate(SnapshotOffer.BYTES);
     transfers.putOffer(group, body, 0);
     if (to.lacks(group, SnapshotOffer.index(body, 0), SnapshotOffer.term(body, 0))) {
-      to.transfers.offered(to.nowNanos, group, node, body, 0);
+      to.transfers.offered(to.nowNanos, group, node, body, 0, SnapshotOffer.BYTES);
     }
   }
 

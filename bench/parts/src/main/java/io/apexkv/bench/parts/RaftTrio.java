@@ -16,6 +16,7 @@ import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.raft.SnapshotTransfer;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 
 /** Three replicas of one group, with a log that takes everything and keeps nothing. */
@@ -27,10 +28,16 @@ final class RaftTrio {
   private static final SnapshotTransfer NO_SNAPSHOTS =
       new SnapshotTransfer() {
         @Override
+        public int offerBytes(long group) {
+          return SnapshotOffer.BYTES;
+        }
+
+        @Override
         public void putOffer(long group, ByteBuffer buffer, int body) {}
 
         @Override
-        public void offered(long nowNanos, long group, int peer, ByteBuffer buffer, int body) {}
+        public void offered(
+            long nowNanos, long group, int peer, ByteBuffer buffer, int body, int bodyBytes) {}
       };
 
   private static final LogSink NOWHERE =

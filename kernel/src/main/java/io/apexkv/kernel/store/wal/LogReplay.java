@@ -110,6 +110,9 @@ final class LogReplay {
         return "a segment's first batch without the heads of all groups";
       }
       if (!isHead && isOfMap && !headSeen[0]) {
+        if (batch.type() != HARD_STATE) {
+          return "a record of group 0 before its first term";
+        }
         headSeen[0] = true; // it began within this segment
         begin(group, 1, 0);
       }

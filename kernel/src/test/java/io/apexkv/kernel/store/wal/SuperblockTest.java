@@ -30,8 +30,22 @@ class SuperblockTest {
           3,
           new LogFiles(7, 3, files(3, 1, 2, 4)),
           5L << 40 | 77,
+          0,
           List.of(new Voter(1, 6L << 40 | 5, 900), new Voter(2, 0, 0), new Voter(3, 1L << 40, 7)),
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)));
+
+  @Test
+  void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
+    Superblock changed =
+        BLOCK
+            .withMapCommitIndex(12)
+            .withVoters(List.of(new Voter(2, 0, 0), new Voter(65_535, 1L << 40, 7, true)))
+            .withHardStates(
+                List.of(new HardState(0, 1, 2), new HardState(3, 9, 0, Life.after(70_000))));
+    assertEquals(changed, decode(encode(changed, new byte[0])).copy());
+    assertEquals(3, changed.version());
+    assertEquals(2, BLOCK.version(), "older programs still read a cluster that never changed");
+  }
 
   @Test
   void aCopyComesBackAsItWasWritten() {
@@ -120,11 +134,11 @@ class SuperblockTest {
   @Test
   void aLaterVersionIsNamed() {
     ByteBuffer slot = ByteBuffer.wrap(encode(BLOCK, new byte[0]));
-    slot.putShort(4, (short) 3);
+    slot.putShort(4, (short) 4);
     Sectors.ofSuperblock().stamp(Superblock.FILE, 0, slot, 0, 4096, 8);
     SuperblockSlot decoded = decode(slot.array());
     assertNull(decoded.copy());
-    assertEquals(3, decoded.otherVersion());
+    assertEquals(4, decoded.otherVersion());
   }
 
   @Test
@@ -188,6 +202,7 @@ class SuperblockTest {
         1024,
         1024,
         new LogFiles(1, 1, files(1)),
+        0,
         0,
         List.of(),
         states);

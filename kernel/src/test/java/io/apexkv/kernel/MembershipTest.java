@@ -1,0 +1,227 @@
+package io.apexkv.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.service.NodeState;
+import io.apexkv.kernel.wire.ClientCommand;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Whole kernels, while servers join, leave and are replaced. */
+final class MembershipTest {
+
+  private static final int GROUPS = 4;
+  private static final int KEYS = 40;
+
+  /** The log forgets soon, so that newcomers need snapshots. */
+  private static final Limits SHORT_LOG =
+      Configs.SMALL.but().logBudgetBytes(2 << 20).keptLogBytes(64 << 10).build();
+
+  private MiniCluster cluster = new MiniCluster(3, GROUPS, SHORT_LOG);
+  private long connections;
+  private String value = "";
+
+  private MiniClient client(int node) {
+    return MiniClient.ordered(cluster, cluster.server(node), ++connections);
+  }
+
+  private String ask(int node, MapChange change) {
+    MiniClient client = client(node);
+    String answer = "BUSY";
+    for (int tries = 0; tries < 10 && answer.startsWith("BUSY"); tries++) {
+      cluster.run(50 * tries);
+      client.send(ClientCommand.CHANGE_MAP, new MiniClient.Payload().raw(MapCodec.encode(change)));
+      answer = client.text();
+    }
+    return answer;
+  }
+
+  private MiniServer join(int via) {
+    int id = cluster.servers.length + 1;
+    assertEquals("OK", ask(via, new MapChange.Join("127.0.0.1:" + (7000 + id), "", 150, id)));
+    cluster.await(() -> map(via).server(id) != null, "the map has the new server");
+    List<Member> members = new ArrayList<>();
+    map(via).servers().forEach(server -> members.add(new Member(server.id(), server.address())));
+    return cluster.join(members);
+  }
+
+  private ClusterMap map(int node) {
+    return cluster.server(node).kernel.map();
+  }
+
+  /** Runs until the map has not changed for a while. */
+  private void settle(int node) {
+    long version;
+    do {
+      version = cluster.server(node).kernel.mapVersion();
+      cluster.run(600);
+    } while (version != cluster.server(node).kernel.mapVersion());
+    assertTrue(map(node).isSettled(), map(node)::toString);
+  }
+
+  private void write(int node, String newValue) {
+    value = newValue;
+    MiniClient client = client(node);
+    for (int key = 0; key < KEYS; key++) {
+      client.put("key " + key, value);
+      assertEquals("OK", client.text());
+    }
+  }
+
+  private void assertReadable(int node) {
+    MiniClient client = client(node);
+    for (int key = 0; key < KEYS; key++) {
+      client.get("key " + key);
+      assertEquals(value, client.text());
+    }
+  }
+
+  private void fillLogs(int node) {
+    for (int round = 0; round < 5; round++) {
+      write(node, ("" + round).repeat(4000));
+    }
+  }
+
+  private int replicasOn(int node) {
+    int count = 0;
+    for (int group = 1; group <= GROUPS; group++) {
+      count += cluster.server(node).kernel.view(group).replica() == 0 ? 0 : 1;
+    }
+    return count;
+  }
+
+  private void leave(int via, int node) {
+    assertEquals("OK", ask(via, new MapChange.Leave(node)));
+    settle(via);
+    assertTrue(cluster.server(node).halted.startsWith("REMOVED: server " + node + " has left"));
+    cluster.kill(cluster.server(node));
+  }
+
+  @Test
+  void aClusterThatNeverChangesHasNoGroupZero() {
+    write(1, "a");
+    assertFalse(cluster.server(1).kernel.hasMapGroup());
+    assertEquals(3, map(1).servers().size());
+  }
+
+  @Test
+  void aNewServerGetsItsShareAndEveryServerServesEveryKey() {
+    fillLogs(1);
+    MiniServer fourth = join(1);
+    assertEquals(NodeState.RECOVERING, fourth.kernel.state(), "it has no map yet");
+    settle(1);
+    assertTrue(fourth.traced("SNAPSHOT_FETCHED") > 0);
+    for (int node = 1; node <= 4; node++) {
+      assertEquals(3, replicasOn(node));
+      assertReadable(node);
+    }
+  }
+
+  @Test
+  void aServerThatDropsAReplicaDeletesItsSnapshots() {
+    fillLogs(1);
+    join(1);
+    settle(1);
+    for (MiniServer server : cluster.servers) {
+      for (FileId file : server.files.keySet()) {
+        boolean isSnapshot = file.kind() == FileId.Kind.SNAPSHOT;
+        assertTrue(
+            !isSnapshot || server.kernel.view(file.id() >> 8).replica() != 0, file::toString);
+      }
+    }
+  }
+
+  @Test
+  void aServerGetsAGroupBackAsANewReplicaAlsoOverRestarts() {
+    fillLogs(1);
+    join(1);
+    settle(1);
+    write(4, "b");
+    leave(1, 4);
+    for (int node = 1; node <= 3; node++) {
+      assertEquals(1, cluster.server(node).traced("REPLICA_CREATED"));
+      cluster.restart(cluster.server(node));
+      assertEquals(GROUPS, replicasOn(node));
+      assertEquals(1, cluster.server(node).traced("REPLICA_CREATED"), "a boot makes none");
+    }
+    assertReadable(1);
+  }
+
+  @Test
+  void allFoundersCanLeaveAndTheRestRestartTogether() {
+    write(1, "a");
+    for (int founder = 1; founder <= 3; founder++) {
+      int newcomer = join(founder).node;
+      settle(founder);
+      leave(newcomer, founder);
+    }
+    fillLogs(4);
+    for (int node = 4; node <= 6; node++) {
+      cluster.kill(cluster.server(node));
+    }
+    for (int node = 4; node <= 6; node++) {
+      cluster.restart(cluster.server(node));
+    }
+    assertReadable(5);
+  }
+
+  @Test
+  void aDeadServerIsReplacedAndRefusedIfItComesBack() {
+    write(1, "a");
+    assertTrue(ask(1, new MapChange.Replace(3)).startsWith("REFUSED: "), "it answers");
+    cluster.kill(cluster.server(3));
+    cluster.run(400);
+    assertEquals("OK", ask(1, new MapChange.Replace(3)));
+    join(1);
+    settle(1);
+    assertTrue(map(1).isGone(3));
+    cluster.restart(cluster.server(3));
+    cluster.await(() -> cluster.server(3).halted.startsWith("REMOVED"), "it is refused");
+    cluster.kill(cluster.server(3));
+    cluster.kill(cluster.server(1));
+    assertReadable(4);
+  }
+
+  @Test
+  void oneServerGrowsToThreeAndThenSurvivesItsLoss() {
+    cluster = new MiniCluster(1, GROUPS, SHORT_LOG);
+    write(1, "a");
+    join(1);
+    settle(1);
+    assertFalse(cluster.server(2).kernel.view(1).isVoter(), "a second vote would help nobody");
+    join(2);
+    settle(1);
+    cluster.kill(cluster.server(1));
+    assertReadable(3);
+  }
+
+  @Test
+  void aServerHasItsMapAfterARestartThoughGroupZeroHasNoLeader() {
+    join(1);
+    settle(1);
+    ClusterMap before = map(4);
+    for (MiniServer server : cluster.servers) {
+      cluster.kill(server);
+    }
+    cluster.restart(cluster.server(4));
+    cluster.run(20);
+    assertEquals(before, map(4));
+  }
+
+  @Test
+  void clientsCannotUseGroupZero() {
+    join(1);
+    MiniClient client = client(1);
+    client.open(0, 1);
+    assertTrue(client.text().startsWith("WRONG_GROUP"));
+    client.send(ClientCommand.CHANGE_MAP, new MiniClient.Payload().u32(-1));
+    assertTrue(client.text().startsWith("MALFORMED"));
+  }
+}
