@@ -21,7 +21,7 @@ final class StateMachine {
 
   /** What an applied entry answers to whoever waits for it. */
   enum Outcome {
-    /** Nothing to say: a NOOP. */
+    /** Nothing to say: a NOOP or a configuration. */
     NONE,
     OK,
     NOT_FOUND,
