@@ -282,6 +282,7 @@ public final class Kernel implements Inputs, RaftListener {
       end();
     }
     snapshots.flush(nowNanos);
+    service.maps().refresh(); // group 0 may have been loaded
     groups.send(nowNanos);
     if (!ending && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();

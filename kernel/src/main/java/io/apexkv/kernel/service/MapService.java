@@ -123,7 +123,7 @@ public final class MapService {
   }
 
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
-  void refresh() {
+  public void refresh() {
     GroupService source = group;
     if (source == null || source.applied() == readIndex || source.raft().view().isLoading()) {
       return;

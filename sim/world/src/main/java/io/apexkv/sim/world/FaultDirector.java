@@ -156,7 +156,9 @@ public final class FaultDirector {
   /** Such a file is read only for others, and its node can save it again. */
   private static boolean isLoadedSnapshot(SimNode node, FileId file) {
     Subject subject = node.subject();
-    if (subject == null || file.kind() != FileId.Kind.SNAPSHOT) {
+    if (subject == null
+        || file.kind() != FileId.Kind.SNAPSHOT
+        || file.id() >>> 8 < subject.firstGroup()) {
       return false;
     }
     ReplicaView view = subject.replica((int) (file.id() >>> 8));
