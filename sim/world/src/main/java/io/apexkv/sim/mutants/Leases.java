@@ -150,7 +150,10 @@ final class Leases {
 
   /** A campaign is a vote for oneself, so a promise rules out the quick failover. */
   private static final Edit NEVER_HURRIES =
-      new Edit(STANDING, "if (canTakeOver() && !reluctance.isReluctant()) {", "if (false) {");
+      new Edit(
+          STANDING,
+          "if (canTakeOver() && !reluctance.isReluctant() && mayCampaign()) {",
+          "if (false) {");
 
   /** In a takeover voters break their promise, so the lease ends for the rest of the term. */
   private static final Edit ENDS_WITH_A_TRANSFER =

@@ -18,9 +18,9 @@ final class OutcomeMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.service.StateMachine",
-                  "case EntryCodec.NOOP -> Outcome.NONE;",
+                  "case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;",
                   """
-                  case EntryCodec.NOOP -> {
+                  case EntryCodec.CONFIGURATION -> Outcome.NONE; case EntryCodec.NOOP -> {
                             sessions.dropAnswers();
                             yield Outcome.NONE;
                           }\

@@ -32,7 +32,8 @@ final class ReadMutants {
           "Raft, section 8; thesis, 6.2 and 6.4, step 3: a leader makes sure that no newer one"
               + " exists before it answers a read.",
           List.of(
-              new Edit("io.apexkv.kernel.raft.Leadership", "return isAlone()", "return true"),
+              new Edit(
+                  "io.apexkv.kernel.raft.Leadership", "return replicas.isAlone()", "return true"),
               ASKS_NOBODY),
           Set.of(PARTITION, PAUSE, NOISE, FaultFamily.CLIENT_RETRY),
           Checker.LINEARIZABLE);

@@ -27,7 +27,8 @@ final class ReplicationMutants {
                   "long known = Math.min(leaderCommit, log.lastIndex());"),
               new Edit(
                   "io.apexkv.kernel.raft.GroupHeartbeats",
-                  "return Math.min(log.commitIndex(), follower.progress.matchIndex());",
+                  "return Math.min(CommitRule.toldTo(follower, log),"
+                      + " follower.progress.matchIndex());",
                   "return log.commitIndex();")),
           WHAT_CHANGES_LEADERS,
           Checker.CANONICAL_HISTORY);

@@ -20,7 +20,8 @@ public enum FrameKind {
   PIECE(PeerFrame.PIECE),
   POSITION(PeerFrame.POSITION),
   REFUSED(PeerFrame.REFUSED),
-  TRANSFER(PeerFrame.TRANSFER);
+  TRANSFER(PeerFrame.TRANSFER),
+  REPORT(PeerFrame.REPORT);
 
   private final int code;
 

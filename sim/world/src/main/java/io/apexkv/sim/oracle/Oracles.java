@@ -39,6 +39,7 @@ public final class Oracles implements WorldObserver {
   private final ConfigurationChain configurations;
   private final ReplicaLives lives;
   private final EqualMaps maps = new EqualMaps();
+  private final SettledPlacement placement = new SettledPlacement();
 
   /** By node: the version of its map that was judged last. */
   private final long[] mapVersions;
@@ -142,6 +143,9 @@ public final class Oracles implements WorldObserver {
       mapVersions[node.id()] = subject.mapVersion();
       if (subject.mapVersion() > 0 && on(maps)) {
         maps.shows(node.id(), subject.mapVersion(), subject.map());
+      }
+      if (on(placement)) {
+        placement.shows(subject.mapVersion(), subject.map());
       }
     }
   }

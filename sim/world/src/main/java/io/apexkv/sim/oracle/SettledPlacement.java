@@ -1,5 +1,6 @@
 package io.apexkv.sim.oracle;
 
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -17,14 +18,49 @@ import java.util.List;
  * nothing is left to move. Partitions have their copies, in as many zones as possible, and servers
  * of equal weight have equal shares. Servers that left or were lost are gone, unless there are too
  * few others. A gone server has halted, unless nobody has a connection with it to tell it.
+ *
+ * <p>At no time does a partition lose a replica that it needs for its copies, unless another one
+ * takes its place.
  */
 public final class SettledPlacement implements Oracle {
+  /** By partition: the fewest replicas that its target may have now. */
+  private final LongLongMap leastReplicas = new LongLongMap(-1);
+
+  private long version;
+
   /** Ready to judge. */
   public SettledPlacement() {}
 
   @Override
   public String name() {
     return "placement";
+  }
+
+  /** Judges a map if it is the newest so far: no partition has shrunk below its copies. */
+  void shows(long newVersion, ClusterMap map) {
+    if (newVersion <= version) {
+      return;
+    }
+    version = newVersion;
+    for (Assignment group : map.partitions()) {
+      int size = group.target().size();
+      long least = Math.min(leastReplicas.get(group.group()), map.policy().copies());
+      if (size < least) {
+        throw violation(
+            "map "
+                + version
+                + " leaves group "
+                + group.group()
+                + " with "
+                + size
+                + " of "
+                + least
+                + " replicas, before it has a successor");
+      }
+      leastReplicas.put(
+          group.group(),
+          Math.max(0, group.isSettled() ? Math.min(size, map.policy().copies()) : least));
+    }
   }
 
   /** What is not yet as it must be in the end, also by the other check; null if nothing is. */

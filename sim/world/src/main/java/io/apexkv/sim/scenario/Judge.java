@@ -1,5 +1,6 @@
 package io.apexkv.sim.scenario;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.oracle.ConfigurationChain;
 import io.apexkv.sim.oracle.ReplicaLives;
 import io.apexkv.sim.oracle.SettledPlacement;
@@ -86,11 +87,17 @@ final class Judge {
               replica -> (replica.replica() != 0) == has.has(),
               replica -> has.has() ? "has no replica" : "has a replica");
       case Condition.Settled settled -> {
-        Violation found = new SettledPlacement().objection(world, lives);
+        Violation found = unsettled();
         yield found == null ? "" : String.valueOf(found.getMessage());
       }
       case Condition.Converged converged -> converged();
     };
+  }
+
+  /** Why the cluster has not settled; null if it has. */
+  @Nullable
+  Violation unsettled() {
+    return new SettledPlacement().objection(world, lives);
   }
 
   private String leads(NodeSelector who) {

@@ -297,6 +297,11 @@ final class ScriptRun {
 
   private void await(Condition condition, long withinNanos) {
     if (!waitUntil(() -> judge.objection(condition).isEmpty(), withinNanos)) {
+      // That the map settles is also a check of its own, which may be the only one that judges.
+      Violation unsettled = condition instanceof Condition.Settled ? judge.unsettled() : null;
+      if (unsettled != null && !off.contains(unsettled.check())) {
+        throw unsettled;
+      }
       disappoint(
           "within " + ValueFormats.DURATION.write(withinNanos) + ", " + judge.objection(condition));
     }

@@ -27,16 +27,13 @@ final class PlantedBugs {
   // Elections.
 
   static final List<Edit> HALF_IS_A_MAJORITY =
-      edit(
-          "raft.VoterSet",
-          "return count > voters.length / 2;",
-          "return 2 * count >= voters.length;");
+      edit("raft.VoterSet", "return count > kind.length / 2;", "return 2 * count >= kind.length;");
 
   static final List<Edit> MAJORITY_IS_TWO_THIRDS =
       edit(
           "raft.VoterSet",
-          "return count > voters.length / 2;",
-          "return 3 * count > 2 * voters.length;");
+          "return count > kind.length / 2;",
+          "return 3 * count > 2 * kind.length;");
 
   static final List<Edit> VOTES_FOR_ANY_LOG =
       edit(
@@ -67,12 +64,12 @@ final class PlantedBugs {
   static final List<Edit> NEW_LEADER_BEGINS_AT_ITS_COMMIT_INDEX =
       edit(
           "raft.Leadership",
-          "    replication.lead(nowNanos);",
+          "    replication.lead(nowNanos, hardState.term());",
           """
               if (log.lastIndex() > log.commitIndex()) {
                 log.truncateFrom(log.commitIndex() + 1);
               }
-              replication.lead(nowNanos);\
+              replication.lead(nowNanos, hardState.term());\
           """);
 
   static final List<Edit> WAITS_FOR_A_DEAD_LEADER =
@@ -204,7 +201,7 @@ final class PlantedBugs {
   // Clients.
 
   static final List<Edit> CONFIRMS_READS_LATE =
-      edit("raft.ReadIndex", "replicas.voters().size() == 1", "false");
+      edit("raft.ReadIndex", "replicas.isAlone()", "false");
 
   static final List<Edit> FORWARDS_NOTHING = ofMutant(41);
 
@@ -297,11 +294,17 @@ final class PlantedBugs {
               }\
           """);
 
+  static final List<Edit> ONLY_NEW_VOTERS_CAMPAIGN =
+      List.of(new Edit(KERNEL + "raft.Standing", "newest > log.commitIndex()", "false"));
+
   /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
   static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
       List.of(
           HALTS_WITHOUT_MEMORY.getFirst(),
-          new Edit(KERNEL + "Kernel", "pools.reservedBytes());", "0);"));
+          new Edit(
+              KERNEL + "Kernel",
+              "memory(), pools.valueChunks(), pools.reservedBytes());",
+              "memory(), pools.valueChunks(), 0);"));
 
   private static final String WAITS = "    if (stalled) {\n      return false;\n    }";
 
@@ -344,7 +347,8 @@ final class PlantedBugs {
   static final List<Edit> REPLAYS_GROUPS_SIDE_BY_SIDE =
       edit(
           "service.ReplayOrder",
-          "    return first == null || place >= first.length ? Long.MAX_VALUE : first[place];",
+          "    return first == null || !has(place) || place >= first.length ? Long.MAX_VALUE :"
+              + " first[place];",
           "    return Long.MAX_VALUE;");
 
   /** What the kernel did until seed 6921 was looked at. */

@@ -115,6 +115,7 @@ class ScenarioTeethTest {
         told("late-transfer-does-nothing", TAKES_OVER_WITHOUT_CONSENT, "node 2 leads"),
         told("all-disks-hang", GIVES_UP_WITHOUT_A_SUCCESSOR, "client c was told"),
         told("rolling-restart", NOTHING_IS_SENT_AGAIN, "node 2 has applied 0"),
+        told("voter-on-its-way-out-campaigns", ONLY_NEW_VOTERS_CAMPAIGN, "nobody leads"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
