@@ -1,17 +1,17 @@
 package io.apexkv.kernel;
 
 /**
- * Raft's clocks, in nanoseconds.
+ * The clocks of Raft and of gossip, in nanoseconds.
  *
  * @param electionTimeoutNanos a follower campaigns after a silence drawn from [this, 2 x this)
  *     (Raft, section 5.2; 150 to 300 ms there); a leader without a quorum steps down after this
  * @param heartbeatNanos the longest silence of a leader; at most a third of the election timeout
  */
-public record Timing(long electionTimeoutNanos, long heartbeatNanos) {
+public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip) {
 
   private static final long MILLI = 1_000_000L;
 
-  /** The paper's values: elections after 150 to 300 ms, heartbeats each 30 ms. */
+  /** The paper's values: elections after 150 to 300 ms, heartbeats each 30 ms. No gossip. */
   public static final Timing DEFAULT = new Timing(150 * MILLI, 30 * MILLI);
 
   public Timing {
@@ -23,5 +23,15 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos) {
               + electionTimeoutNanos
               + " ns");
     }
+  }
+
+  /** Raft's clocks, without gossip. */
+  public Timing(long electionTimeoutNanos, long heartbeatNanos) {
+    this(electionTimeoutNanos, heartbeatNanos, GossipTiming.OFF);
+  }
+
+  /** The same with other clocks of gossip. */
+  public Timing with(GossipTiming other) {
+    return new Timing(electionTimeoutNanos, heartbeatNanos, other);
   }
 }

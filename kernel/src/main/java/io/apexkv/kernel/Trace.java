@@ -82,5 +82,15 @@ public enum Trace {
   /** The target did not take over in time: term, its node. */
   HAND_OVER_FAILED,
   /** The connection to the leader closed: term, its node. */
-  LEADER_DISCONNECTED
+  LEADER_DISCONNECTED,
+  /** Gossip suspects a server: that server, the first accuser that this node knows. */
+  SERVER_SUSPECT,
+  /** Gossip takes a server for dead: that server, milliseconds for which it was suspect. */
+  SERVER_DEAD,
+  /** A server that was suspect or dead is alive: that server, its incarnation. */
+  SERVER_ALIVE,
+  /** This node heard that it is suspect, and denies it: its new incarnation, 0. */
+  SUSPICION_REFUTED,
+  /** A server is heard on its connection, but does not answer datagrams: that server, probes. */
+  DATAGRAMS_UNANSWERED
 }

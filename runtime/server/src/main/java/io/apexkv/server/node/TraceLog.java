@@ -63,6 +63,11 @@ public final class TraceLog implements RuntimeHost.Traces {
       case IN_DOUBT -> say(Level.WARN, event, group, "term", first, "lastIndex", second);
       case DOUBT_ENDED -> say(Level.INFO, event, group, "term", first, "index", second);
       case PEER_OUTDATED -> say(Level.WARN, event, group, "peer", first, "itsBoot", second);
+      case SERVER_SUSPECT -> say(Level.INFO, event, group, "server", first, "accuser", second);
+      case SERVER_DEAD -> say(Level.WARN, event, group, "server", first, "suspectMillis", second);
+      case SERVER_ALIVE -> say(Level.INFO, event, group, "server", first, "incarnation", second);
+      case SUSPICION_REFUTED -> say(Level.INFO, event, group, "incarnation", first, "", second);
+      case DATAGRAMS_UNANSWERED -> say(Level.WARN, event, group, "server", first, "probes", second);
     }
   }
 
