@@ -125,6 +125,7 @@ final class NodeCommand implements Callable<Integer> {
       description = "Writes the id of this process to this file, and then when it started.")
   private @Nullable Path pidFile;
 
+  @Mixin private ClusterKeyOption key;
   @Mixin private NodeOptions options;
   @Mixin private RecordOptions recording;
   @Spec private CommandSpec spec;
@@ -224,7 +225,7 @@ final class NodeCommand implements Callable<Integer> {
     }
     NodeSettings settings =
         NodeSettings.of(node, bind, port, members(), dataDirectory).withCluster(cluster);
-    return recording.applyTo(options.applyTo(settings));
+    return recording.applyTo(options.applyTo(settings.withKeys(key.keys())));
   }
 
   /** All servers, this one included, ascending by id. */

@@ -109,6 +109,7 @@ public final class NodeOptions {
               + " ${DEFAULT-VALUE}.")
   private long logFileBytes;
 
+  @Mixin private GossipOptions gossip;
   @Mixin private HttpOptions http;
 
   /**
@@ -188,7 +189,7 @@ public final class NodeOptions {
               .tailBytes(tailBytes == null ? usual.tailBytes() : tailBytes)
               .build();
       long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
-      Timing timing = new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT);
+      Timing timing = new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
       return settings.withLimits(limits, timing, memoryBytes).withDurability(durability());
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new UserMistake(

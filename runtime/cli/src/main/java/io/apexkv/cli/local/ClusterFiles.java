@@ -12,6 +12,7 @@ import java.nio.file.Path;
  * <pre>
  *   .apex/cluster      ports, groups and node options ({@link LocalCluster}); written last: if it
  *                      exists, every data directory was formatted
+ *   .apex/cluster-key  seals the nodes' gossip ({@link LocalKey})
  *   .apex/lock         held by the one command that starts or stops nodes
  *   .apex/node-1/data  the node's data directory
  *   .apex/node-1/log   messages, one JSON object per line; older ones are in log.1 to log.4
@@ -35,6 +36,10 @@ public record ClusterFiles(Path root) {
 
   Path cluster() {
     return root.resolve("cluster");
+  }
+
+  Path key() {
+    return root.resolve("cluster-key");
   }
 
   Path lock() {

@@ -70,6 +70,7 @@ final class NodeStarter {
     } catch (IOException refused) {
       throw notWritten(node, refused, "was not started");
     }
+    LocalKey.makeIfMissing(files);
     Path stderr = files.stderr(node);
     if (LogTail.size(stderr) > LONGEST_STDERR_BYTES) {
       Files.move(stderr, stderr.resolveSibling("stderr.1"), StandardCopyOption.REPLACE_EXISTING);
@@ -138,6 +139,8 @@ final class NodeStarter {
             "node",
             "--cluster",
             cluster.id(),
+            "--cluster-key",
+            files.key().toString(),
             "--id",
             Integer.toString(node),
             "--bind",

@@ -35,6 +35,9 @@ final class Wipe {
     }
     if (files.hasCluster() && LocalCluster.isOurs(files.cluster())) {
       targets.add(files.cluster());
+      if (Files.exists(files.key())) {
+        targets.add(files.key());
+      }
     }
     try (DirectoryStream<Path> nodes = Files.newDirectoryStream(files.root(), "node-[1-9]")) {
       for (Path node : nodes) {

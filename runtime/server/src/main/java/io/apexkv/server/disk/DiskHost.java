@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * What real hosts have in common, whatever their network is: a kernel's disk effects go to a {@link
- * AsyncDisk}, and there is no port for datagrams.
+ * AsyncDisk}.
  */
 public abstract class DiskHost implements Host {
 
@@ -22,7 +22,7 @@ public abstract class DiskHost implements Host {
     return disk;
   }
 
-  /** No part of the kernel sends datagrams yet, so a host has no port for them. */
+  /** Only a kernel that gossips sends datagrams. Its host must override this. */
   @Override
   public void datagram(int peer, ByteBuffer payload, int offset, int length) {
     throw new UnsupportedOperationException("this host has no datagram port");

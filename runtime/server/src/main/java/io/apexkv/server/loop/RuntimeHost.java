@@ -53,6 +53,11 @@ public final class RuntimeHost extends DiskHost {
   }
 
   @Override
+  public void datagram(int peer, ByteBuffer payload, int offset, int length) {
+    transport.datagram(peer, payload, offset, length);
+  }
+
+  @Override
   public void reply(long connection, ByteBuffer frame, int offset, int length) {
     meters.answered(connection, frame, offset, length);
     transport.reply(connection, frame, offset, length);

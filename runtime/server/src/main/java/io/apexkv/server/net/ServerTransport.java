@@ -59,6 +59,9 @@ public final class ServerTransport implements AutoCloseable {
   /** Somebody waits to be accepted. */
   private boolean called;
 
+  /** Null if this node does not gossip. */
+  private @Nullable GossipPort gossip;
+
   private long nowNanos;
   private long sweepAtNanos;
 
@@ -98,6 +101,12 @@ public final class ServerTransport implements AutoCloseable {
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
     listener.configureBlocking(false);
     this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);
+  }
+
+  /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
+  public void add(GossipPort port) throws IOException {
+    port.register(selector);
+    gossip = port;
   }
 
   /**
@@ -146,6 +155,9 @@ public final class ServerTransport implements AutoCloseable {
       places.makeRoom();
     }
     peers.returnCredit(kernel, now);
+    if (gossip != null) {
+      gossip.deliver(kernel, now);
+    }
     clients.beginBatch(kernel);
     List<Link> links = toDeliver;
     toDeliver = delivering;
@@ -183,6 +195,13 @@ public final class ServerTransport implements AutoCloseable {
   /** A server has left the cluster for good: it is dialled no more. */
   public void serverGone(int server) {
     peers.gone(server);
+  }
+
+  /** Effect: a datagram for a peer. */
+  public void datagram(int peer, ByteBuffer payload, int offset, int length) {
+    if (gossip != null) {
+      gossip.send(peer, payload, offset, length, nowNanos);
+    }
   }
 
   /** Effect: an answer for a client; lost if its connection is gone. */
@@ -294,6 +313,10 @@ public final class ServerTransport implements AutoCloseable {
   }
 
   private void onReady(SelectionKey key) {
+    if (key.attachment() instanceof GossipPort port) {
+      port.read();
+      return;
+    }
     if (!(key.attachment() instanceof Link link)) {
       called = true;
       return;
@@ -368,6 +391,9 @@ public final class ServerTransport implements AutoCloseable {
       if (key.attachment() instanceof Link link) {
         link.close();
       }
+    }
+    if (gossip != null) {
+      gossip.close();
     }
     listener.close();
     selector.close();

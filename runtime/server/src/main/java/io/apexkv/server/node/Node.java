@@ -56,6 +56,7 @@ public final class Node {
   private static final int BACKLOG = 1024;
 
   private final NodeSettings settings;
+  private final GossipStart gossip;
   private final NetBounds bounds;
   private final DataDirectory directory;
   private final DiskCounters counters;
@@ -66,7 +67,7 @@ public final class Node {
   private final @Nullable Recorder recorder;
 
   private Node(
-      NodeSettings settings,
+      GossipStart gossip,
       NetBounds bounds,
       DataDirectory directory,
       DiskCounters counters,
@@ -75,7 +76,8 @@ public final class Node {
       EventLoop loop,
       @Nullable RecordingFile recordingFile,
       @Nullable Recorder recorder) {
-    this.settings = settings;
+    this.gossip = gossip;
+    this.settings = gossip.settings();
     this.bounds = bounds;
     this.directory = directory;
     this.counters = counters;
@@ -114,9 +116,11 @@ public final class Node {
       throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
+    GossipStart gossip = GossipStart.open(settings, directory.superblock());
     try {
-      return open(settings, directory, between, protocols, otherFiles);
+      return open(settings, directory, gossip, between, protocols, otherFiles);
     } catch (StartRefused | RuntimeException refused) {
+      closeQuietly(gossip);
       closeQuietly(directory);
       throw refused;
     }
@@ -125,14 +129,15 @@ public final class Node {
   private static Node open(
       NodeSettings settings,
       DataDirectory directory,
+      GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
       Protocols protocols,
       int otherFiles)
       throws StartRefused {
-    Config config = config(settings, directory);
+    Config config = config(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
-      return assemble(settings, directory, config, listener, between, protocols, otherFiles);
+      return assemble(settings, directory, config, listener, gossip, between, protocols, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;
@@ -149,6 +154,7 @@ public final class Node {
       DataDirectory directory,
       Config config,
       ServerSocketChannel listener,
+      GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
       Protocols protocols,
       int otherFiles)
@@ -170,6 +176,7 @@ public final class Node {
             config.members(),
             layout(config),
             clock.nowNanos());
+    gossip.addTo(transport);
     DiskCounters counters = new DiskCounters();
     String threadName = "disk-" + config.node();
     AsyncDisk disk =
@@ -197,7 +204,7 @@ public final class Node {
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered = new MeteredInputs(kernel, meters, config.memory(), settings.memoryBytes());
     EventLoop loop = new EventLoop(metered, host, transport, disk, clock, drainNanos);
-    return new Node(settings, bounds, directory, counters, meters, disk, loop, file, recorder);
+    return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
   }
 
   private static Layout layout(Config config) {
@@ -311,6 +318,9 @@ public final class Node {
         .log("node starts");
     if (settings.durability() == DurabilityMode.UNSAFE) {
       LOG.warn("durability is unsafe: crashes can lose acknowledged writes");
+    }
+    if (!gossip.problem().isEmpty()) {
+      LOG.warn("this node does not gossip: {}", gossip.problem());
     }
     LOG.info(
         "at most {} clients at a time; this process may open {} files ('ulimit -n')",

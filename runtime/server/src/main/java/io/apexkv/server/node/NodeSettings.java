@@ -6,6 +6,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.List;
  * @param drainMillis how long a stop waits for pending requests
  * @param record where to record, or null
  * @param recordBytes the longest recording
+ * @param keys what seals its gossip
  */
 public record NodeSettings(
     int node,
@@ -38,7 +40,8 @@ public record NodeSettings(
     long memoryBytes,
     long drainMillis,
     @Nullable Path record,
-    long recordBytes) {
+    long recordBytes,
+    ClusterKeys keys) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -69,7 +72,7 @@ public record NodeSettings(
         DEFAULT_MEMORY_BYTES,
         DEFAULT_DRAIN_MILLIS,
         null,
-        DEFAULT_RECORD_BYTES);
+        DEFAULT_RECORD_BYTES, ClusterKeys.NONE);
   }
 
   /** The same, which must belong to a cluster. */
@@ -88,7 +91,7 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         record,
-        recordBytes);
+        recordBytes, keys);
   }
 
   /** The same with other bounds of the kernel. */
@@ -107,7 +110,7 @@ public record NodeSettings(
         otherMemoryBytes,
         drainMillis,
         record,
-        recordBytes);
+        recordBytes, keys);
   }
 
   /** The same with another rule for when an entry is stored. */
@@ -126,7 +129,7 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         record,
-        recordBytes);
+        recordBytes, keys);
   }
 
   /** The same, recorded. */
@@ -145,6 +148,11 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         file,
-        bytes);
+        bytes, keys);
+  }
+
+  /** The same with the cluster's keys. */
+  public NodeSettings withKeys(ClusterKeys others) {
+    return new NodeSettings(node, bind, port, members, dataDirectory, cluster, limits, timing, durability, bounds, memoryBytes, drainMillis, record, recordBytes, others);
   }
 }

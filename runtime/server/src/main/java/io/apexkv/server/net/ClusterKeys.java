@@ -1,0 +1,67 @@
+package io.apexkv.server.net;
+
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The secret that the servers of a cluster share. The first key seals datagrams. Both open them, so
+ * that a key can be changed while the cluster runs.
+ */
+public final class ClusterKeys {
+
+  private static final int KEY_BYTES = 32;
+  private static final int MOST_KEYS = 2;
+
+  /** A key of zeros, which protects nothing. It is only for loopback addresses. */
+  public static final ClusterKeys NONE = new ClusterKeys(List.of(key(new byte[KEY_BYTES])));
+
+  private final List<SecretKey> keys;
+
+  private ClusterKeys(List<SecretKey> keys) {
+    this.keys = List.copyOf(keys);
+  }
+
+  /**
+   * Reads the text of a key file: one or two lines of 64 hexadecimal digits.
+   *
+   * @throws IllegalArgumentException saying what is wrong, without showing the text
+   */
+  public static ClusterKeys parse(String text) {
+    List<SecretKey> keys = new ArrayList<>();
+    for (String line : text.lines().map(String::strip).filter(one -> !one.isEmpty()).toList()) {
+      if (!line.matches("\\p{XDigit}{64}")) {
+        throw new IllegalArgumentException(
+            "key " + (keys.size() + 1) + " is not a line of 64 hexadecimal digits");
+      }
+      keys.add(key(HexFormat.of().parseHex(line)));
+    }
+    if (keys.isEmpty() || keys.size() > MOST_KEYS) {
+      throw new IllegalArgumentException("it has " + keys.size() + " keys, expected 1 or 2");
+    }
+    return new ClusterKeys(keys);
+  }
+
+  /** The text of a key file with one new random key. */
+  public static String generate() {
+    byte[] bytes = new byte[KEY_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes) + "\n";
+  }
+
+  private static SecretKey key(byte[] bytes) {
+    return new SecretKeySpec(bytes, DatagramSeal.DERIVATION);
+  }
+
+  /** Whether these are real keys, and not {@link #NONE}. */
+  boolean isSecret() {
+    return !keys.equals(NONE.keys);
+  }
+
+  List<SecretKey> all() {
+    return keys;
+  }
+}
