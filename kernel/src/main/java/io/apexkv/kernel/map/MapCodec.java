@@ -5,6 +5,7 @@ import static io.apexkv.kernel.map.FieldReader.require;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.nio.ByteBuffer;
@@ -34,6 +35,8 @@ public final class MapCodec {
   private static final ServerRow.State[] STATES = ServerRow.State.values();
 
   private static final Assignment.Reason[] REASONS = Assignment.Reason.values();
+
+  private static final Opinion.State[] OPINIONS = Opinion.State.values();
 
   private MapCodec() {}
 
@@ -65,15 +68,16 @@ public final class MapCodec {
   }
 
   public static ByteBuffer encode(MapReport report) {
-    FieldWriter connected = new FieldWriter();
-    for (int server : report.connected()) {
-      connected.number(server);
+    FieldWriter opinions = new FieldWriter();
+    for (Opinion opinion : report.opinions()) {
+      opinions.row(fieldsOf(opinion));
     }
     return new FieldWriter()
         .number(report.version())
         .number(report.mapLeader())
-        .row(connected)
+        .row(ids(report.connected()))
         .row(fieldsOf(report.map()))
+        .row(opinions)
         .toBuffer();
   }
 
@@ -101,11 +105,13 @@ public final class MapCodec {
       FieldReader in = new FieldReader(buffer, offset, length);
       long version = in.longUpTo(Long.MAX_VALUE);
       int mapLeader = in.intUpTo(MAX_SERVER_ID);
-      List<Integer> connected = new ArrayList<>();
-      for (FieldReader servers = in.row(); servers.hasMore(); ) {
-        connected.add(servers.intUpTo(MAX_SERVER_ID));
+      List<Integer> connected = ids(in.row());
+      ClusterMap map = map(in.row());
+      List<Opinion> opinions = new ArrayList<>();
+      for (FieldReader table = in.row(); table.hasMore(); ) {
+        opinions.add(opinion(table.row()));
       }
-      return new MapReport(version, mapLeader, connected, map(in.row()));
+      return new MapReport(version, mapLeader, connected, map, opinions);
     } catch (FieldReader.Malformed e) {
       return null;
     }
@@ -164,7 +170,38 @@ public final class MapCodec {
     return out;
   }
 
+  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
+  private static FieldWriter fieldsOf(Opinion opinion) {
+    return new FieldWriter()
+        .number(opinion.server())
+        .number(opinion.state().ordinal())
+        .number(opinion.suspectMillis())
+        .row(ids(opinion.accusers()));
+  }
+
+  private static FieldWriter ids(List<Integer> servers) {
+    FieldWriter out = new FieldWriter();
+    for (int server : servers) {
+      out.number(server);
+    }
+    return out;
+  }
+
   // Reading.
+
+  private static List<Integer> ids(FieldReader in) {
+    List<Integer> servers = new ArrayList<>();
+    while (in.hasMore()) {
+      servers.add(in.intUpTo(MAX_SERVER_ID));
+    }
+    return servers;
+  }
+
+  private static Opinion opinion(FieldReader in) {
+    int server = in.intUpTo(MAX_SERVER_ID);
+    Opinion.State state = OPINIONS[in.intUpTo(OPINIONS.length - 1)];
+    return new Opinion(server, state, in.longUpTo(Long.MAX_VALUE), ids(in.row()));
+  }
 
   private static MapChange change(FieldReader in) {
     int any = Integer.MAX_VALUE;

@@ -150,9 +150,6 @@ final class Belief {
   }
 
   Opinion opinion(long nowNanos) {
-    if (state == State.ALIVE) {
-      return new Opinion(server, state, 0, List.of());
-    }
     List<Integer> known = new ArrayList<>();
     for (int i = 0; i < accuserCount; i++) {
       known.add(accusers[i]);

@@ -37,11 +37,11 @@ final class Beliefs {
     incarnation = bootCounter << Integer.SIZE;
   }
 
-  /** From now on these servers exist. Beliefs about those that stay are kept. */
+  /** Beliefs about the servers that stay are kept. A node that is not one of them keeps none. */
   void setServers(List<Integer> servers) {
     List<Belief> next = new ArrayList<>();
     for (int server : servers) {
-      if (server != self) {
+      if (server != self && servers.contains(self)) {
         Belief known = find(server);
         next.add(known == null ? new Belief(server) : known);
       }

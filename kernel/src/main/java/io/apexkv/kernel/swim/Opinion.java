@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * What one node's gossip says of a server.
  *
- * @param suspectMillis how long ago it was first accused; 0 if it is alive
- * @param accusers up to three servers whose probes it did not answer, ascending; none if it is
- *     alive
+ * @param suspectMillis how long ago it was first accused; 0 if nobody accuses it
+ * @param accusers up to three servers whose probes it did not answer, ascending. A server that is
+ *     alive has accusers if only its connection works, or until it has refuted them
  */
 public record Opinion(int server, State state, long suspectMillis, List<Integer> accusers) {
 
