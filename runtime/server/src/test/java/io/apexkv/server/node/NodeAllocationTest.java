@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,9 +73,11 @@ class NodeAllocationTest {
     if (!Files.exists(directory)) {
       DataDirectory.format(directory, RunningNode.CLUSTER, node, 1);
     }
+    // Gossip hears every frame. Its datagrams allocate in Java's ciphers, so here they are rare.
+    Timing timing = Timing.DEFAULT.with(GossipTiming.every(TimeUnit.MINUTES.toNanos(10)));
     return RunningNode.settings(node, members, directory)
         .withLimits(
-            Limits.DEFAULT.but().logBudgetBytes(1L << 30).build(), Timing.DEFAULT, 512L << 20);
+            Limits.DEFAULT.but().logBudgetBytes(1L << 30).build(), timing, 512L << 20);
   }
 
   private static void readAndWrite(KeyValueClient client) throws IOException {
