@@ -21,6 +21,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
@@ -62,6 +63,7 @@ public final class Kernel implements Inputs, RaftListener {
   private final DiskWatch diskWatch;
   private final MemoryPools pools;
   private final Membership membership;
+  private final Gossip gossip;
 
   private long nowNanos;
   private long wallMillis;
@@ -104,6 +106,7 @@ public final class Kernel implements Inputs, RaftListener {
     transfers = new Transfers(config, disk, wal, files, outbox, traces, this::halt, exchange);
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
+    gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
     membership = new Membership(this, wal, outbox, transfers);
     service =
         new Service(
@@ -169,6 +172,7 @@ public final class Kernel implements Inputs, RaftListener {
     }
     groups.peerUp(peer, bootId);
     service.peerUp(peer, BootId.counter(bootId));
+    gossip.peerUp(peer);
   }
 
   @Override
@@ -187,6 +191,7 @@ public final class Kernel implements Inputs, RaftListener {
   @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
     if (bootCounter != 0) {
+      gossip.heard(nowNanos, peer);
       FrameError error = router.accept(nowNanos, peer, buffer, offset, length);
       if (error != null) {
         traces.add(Trace.FRAME_DROPPED, 0, peer, error.code());
@@ -194,9 +199,10 @@ public final class Kernel implements Inputs, RaftListener {
     }
   }
 
-  /** Nothing listens to datagrams before gossip does. */
   @Override
-  public void datagram(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {}
+  public void datagram(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    gossip.accept(nowNanos, peer, buffer, offset, length);
+  }
 
   @Override
   public void connectionOpened(long nowNanos, long connection) {
@@ -256,6 +262,7 @@ public final class Kernel implements Inputs, RaftListener {
     disk.emit(host);
     outbox.emit(host);
     service.emit(host);
+    gossip.flush(nowNanos, host);
   }
 
   private void act() {
@@ -334,6 +341,7 @@ public final class Kernel implements Inputs, RaftListener {
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
+    deadline = Math.min(deadline, gossip.nextDeadlineNanos());
     deadline = Math.min(deadline, ending ? Long.MAX_VALUE : membership.nextDeadlineNanos());
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
@@ -371,6 +379,11 @@ public final class Kernel implements Inputs, RaftListener {
   /** Open sessions of a group. */
   public int sessions(long group) {
     return service.sessions(group).size();
+  }
+
+  /** Which servers seem alive to this node. */
+  public Gossip gossip() {
+    return gossip;
   }
 
   /** What the node is doing. */
@@ -460,6 +473,7 @@ public final class Kernel implements Inputs, RaftListener {
     snapshots.recovered(bootCounter);
     groups.recovered(nowNanos, wallMillis);
     service.recovered(bootCounter);
+    membership.recovered(nowNanos, bootCounter);
   }
 
   void outOfMemory(String message) {

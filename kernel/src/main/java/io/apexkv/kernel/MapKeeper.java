@@ -106,9 +106,8 @@ final class MapKeeper implements PeerReceiver {
       return leader.hasRoom(server) ? Liveness.READY : Liveness.FULL;
     }
     long silentMillis = leader.silentNanos(kernel.nowNanos(), server) / NANOS_PER_MILLI;
-    return silentMillis >= kernel.map().policy().deadAfterMillis()
-        ? Liveness.DEAD
-        : Liveness.SILENT;
+    boolean isOverdue = silentMillis >= kernel.map().policy().deadAfterMillis();
+    return isOverdue && !kernel.gossip().mayBeAlive(server) ? Liveness.DEAD : Liveness.SILENT;
   }
 
   private Group mapGroup() {

@@ -12,8 +12,11 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.service.MapService;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.Refusal;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
@@ -58,6 +61,25 @@ final class Membership implements MapService.Owner {
     return keeper::liveness;
   }
 
+  @Override
+  public List<Opinion> opinions() {
+    return kernel.gossip().opinions(kernel.nowNanos());
+  }
+
+  /** Gossip begins. */
+  void recovered(long nowNanos, long bootCounter) {
+    tellGossip(kernel.service().maps());
+    kernel.gossip().begin(nowNanos, bootCounter);
+  }
+
+  private void tellGossip(MapService maps) {
+    List<Integer> servers = new ArrayList<>();
+    for (Member member : maps.members()) {
+      servers.add(member.node());
+    }
+    kernel.gossip().setServers(servers);
+  }
+
   /** Whether the frames of a peer count. A server that is gone is told so. */
   boolean admits(int peer) {
     if (!map.isGone(peer)) {
@@ -100,6 +122,7 @@ final class Membership implements MapService.Owner {
     version = maps.version();
     isSettled = map.isSettled();
     hosting.mapChanged();
+    tellGossip(maps);
     for (Member member : kernel.config().members()) {
       if (map.isGone(member.node())
           && !previous.isGone(member.node())

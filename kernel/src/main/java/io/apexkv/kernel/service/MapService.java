@@ -16,6 +16,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -40,6 +41,9 @@ public final class MapService {
 
     /** How the servers seem, while this node leads group 0. */
     Liveness.Seen seen();
+
+    /** What this node's gossip says of the servers. */
+    List<Opinion> opinions();
   }
 
   private static final byte[] KEY = {'m', 'a', 'p'};
@@ -92,7 +96,7 @@ public final class MapService {
   }
 
   /** The servers, each with the address that this node was given, or else with the map's. */
-  List<Member> members() {
+  public List<Member> members() {
     if (version == 0 || !knowsThisServer()) {
       return context.config.members();
     }
@@ -148,7 +152,7 @@ public final class MapService {
       return;
     }
     int leader = group == null ? 0 : group.raft().leaderNode();
-    ByteBuffer report = MapCodec.encode(new MapReport(version, leader, outbox.connected(), map));
+    ByteBuffer report = MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions()));
     int bytes = report.capacity();
     context.answers.encoded(
         request, ClientAnswer.MAP, bytes, (buffer, at) -> Bytes.copy(report, 0, buffer, at, bytes));
