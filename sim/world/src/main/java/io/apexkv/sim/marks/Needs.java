@@ -19,6 +19,9 @@ final class Needs {
   /** More than one Raft group. */
   static final Predicate<Plan> SEVERAL_GROUPS = PEERS.and(plan -> plan.cluster().groups() > 1);
 
+  /** Servers that gossip. */
+  static final Predicate<Plan> GOSSIP = PEERS.and(plan -> plan.cluster().timing().gossip().isOn());
+
   /** Clients with sessions. */
   static final Predicate<Plan> SESSIONS = plan -> plan.workload().sessionClients() > 0;
 

@@ -103,6 +103,16 @@ public enum RarePath implements Mark {
       "a log ended before the snapshot that arrived, or had another entry in its place: all of it"
           + " is void",
       Needs.FETCHES),
+  SERVER_SUSPECT("a server has not answered a probe of gossip", Needs.GOSSIP),
+  SERVER_DEAD("gossip takes a server for dead", Needs.GOSSIP),
+  SERVER_ALIVE("a server that was suspect or dead is alive after all", Needs.GOSSIP.and(Needs.CHANGES)),
+  SUSPICION_REFUTED(
+      "a server has heard that it is suspect, and takes a higher incarnation",
+      Needs.GOSSIP.and(Needs.CHANGES)),
+  DATAGRAMS_UNANSWERED(
+      "a server's frames arrive, but its answers to probes do not",
+      Needs.GOSSIP.and(Needs.any(FaultKind.ONE_WAY_PARTITION)),
+      60),
   IN_DOUBT(
       "a node with unsafe durability crashed, and may have lost what it acknowledged",
       Needs.UNSAFE_DEATH),

@@ -133,6 +133,11 @@ final class Tracer implements WorldObserver {
       case SNAPSHOT_FETCHED -> "has a snapshot of index " + first + " from node " + second;
       case LOG_GIVEN_UP ->
           "gives up its log, which ended at " + second + ", for a snapshot of index " + first;
+      case SERVER_SUSPECT -> "suspects node " + first;
+      case SERVER_DEAD -> "takes node " + first + " for dead";
+      case SERVER_ALIVE -> "finds node " + first + " alive";
+      case SUSPICION_REFUTED -> "refutes a suspicion";
+      case DATAGRAMS_UNANSWERED -> "hears node " + first + ", but gets no datagrams from it";
       case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
       case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";
