@@ -11,7 +11,10 @@ public enum Liveness {
   /** It does not answer now, or has not been heard yet. It neither gets nor loses replicas. */
   SILENT,
 
-  /** It has been silent for {@link ClusterMap.Policy#deadAfterMillis}. If gossip works, it says so too. */
+  /**
+   * It has been silent for {@link ClusterMap.Policy#deadAfterMillis}. If gossip works, it says so
+   * too.
+   */
   DEAD;
 
   /** Tells how each server seems. */

@@ -9,9 +9,11 @@ import java.util.List;
  * @param version the index of the entry of group 0 that wrote the map; 0 if it is implied
  * @param mapLeader the server that leads group 0; 0 if the node knows none
  * @param connected the servers to which the node has a connection, ascending
- * @param opinions what its gossip says of each server, ascending; none if it has no gossip that works
+ * @param opinions what its gossip says of each server, ascending; none if it has no gossip that
+ *     works
  */
-public record MapReport(long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions) {
+public record MapReport(
+    long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions) {
 
   public MapReport {
     connected = List.copyOf(connected);

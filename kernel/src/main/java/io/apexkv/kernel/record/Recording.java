@@ -118,7 +118,8 @@ public final class Recording {
     int groups = source.u32();
     Timing timing = new Timing(source.u64(), source.u64());
     if ((flags & GOSSIP) != 0) {
-      timing = timing.with(new GossipTiming(source.u64(), source.u64(), source.u64(), source.u64()));
+      timing =
+          timing.with(new GossipTiming(source.u64(), source.u64(), source.u64(), source.u64()));
     }
     Limits limits =
         Limits.DEFAULT

@@ -152,7 +152,8 @@ public final class MapService {
       return;
     }
     int leader = group == null ? 0 : group.raft().leaderNode();
-    ByteBuffer report = MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions()));
+    ByteBuffer report =
+        MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions()));
     int bytes = report.capacity();
     context.answers.encoded(
         request, ClientAnswer.MAP, bytes, (buffer, at) -> Bytes.copy(report, 0, buffer, at, bytes));

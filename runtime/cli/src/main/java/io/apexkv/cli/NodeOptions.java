@@ -189,7 +189,8 @@ public final class NodeOptions {
               .tailBytes(tailBytes == null ? usual.tailBytes() : tailBytes)
               .build();
       long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
-      Timing timing = new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
+      Timing timing =
+          new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
       return settings.withLimits(limits, timing, memoryBytes).withDurability(durability());
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new UserMistake(

@@ -44,7 +44,8 @@ class GossipOptionsTest {
     UserMistake mistake =
         assertThrows(UserMistake.class, () -> timing(Map.of("gossip-timeout", "400")));
     assertTrue(
-        String.valueOf(mistake.getMessage()).contains("--gossip-timeout is 400, expected 1 to 333"));
+        String.valueOf(mistake.getMessage())
+            .contains("--gossip-timeout is 400, expected 1 to 333"));
   }
 
   @Test

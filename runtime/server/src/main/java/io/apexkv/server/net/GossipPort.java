@@ -88,7 +88,11 @@ public final class GossipPort implements Closeable {
     int port = tcp.getPort() + PORT_OFFSET;
     if (port > MAX_PORT) {
       throw new IOException(
-          "there is no UDP port " + port + ". Give a --port up to " + (MAX_PORT - PORT_OFFSET) + ".");
+          "there is no UDP port "
+              + port
+              + ". Give a --port up to "
+              + (MAX_PORT - PORT_OFFSET)
+              + ".");
     }
     DatagramChannel channel = DatagramChannel.open();
     try {

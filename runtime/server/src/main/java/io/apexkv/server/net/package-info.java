@@ -15,7 +15,9 @@
  *   <li>{@link io.apexkv.server.net.Peers}, {@link io.apexkv.server.net.PeerLink}: the other
  *       servers. The node with the lower id connects, and both send HELLO. The kernel has
  *       <em>credit</em> to send, and gets it back when bytes reach the socket.
- *   <li>{@link io.apexkv.server.net.GossipPort}: datagrams, which a {@link io.apexkv.server.net.DatagramSeal} protects with the {@link io.apexkv.server.net.ClusterKeys}.
+ *   <li>{@link io.apexkv.server.net.GossipPort}: datagrams, which a {@link
+ *       io.apexkv.server.net.DatagramSeal} protects with the {@link
+ *       io.apexkv.server.net.ClusterKeys}.
  *   <li>{@link io.apexkv.server.net.NetBounds}: all limits of sizes and times.
  * </ul>
  */

@@ -17,7 +17,8 @@ import java.net.InetSocketAddress;
  * @param settings those of the node; without a port, their gossip is off
  * @param problem why it can't gossip though it should; else empty
  */
-record GossipStart(@Nullable GossipPort port, NodeSettings settings, String problem) implements Closeable {
+record GossipStart(@Nullable GossipPort port, NodeSettings settings, String problem)
+    implements Closeable {
 
   static GossipStart open(NodeSettings settings, Superblock superblock) {
     Timing timing = settings.timing().with(GossipTiming.OFF);

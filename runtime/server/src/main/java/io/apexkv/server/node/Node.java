@@ -137,7 +137,8 @@ public final class Node {
     Config config = config(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
-      return assemble(settings, directory, config, listener, gossip, between, protocols, otherFiles);
+      return assemble(
+          settings, directory, config, listener, gossip, between, protocols, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;

@@ -72,7 +72,8 @@ public record NodeSettings(
         DEFAULT_MEMORY_BYTES,
         DEFAULT_DRAIN_MILLIS,
         null,
-        DEFAULT_RECORD_BYTES, ClusterKeys.NONE);
+        DEFAULT_RECORD_BYTES,
+        ClusterKeys.NONE);
   }
 
   /** The same, which must belong to a cluster. */
@@ -91,7 +92,8 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         record,
-        recordBytes, keys);
+        recordBytes,
+        keys);
   }
 
   /** The same with other bounds of the kernel. */
@@ -110,7 +112,8 @@ public record NodeSettings(
         otherMemoryBytes,
         drainMillis,
         record,
-        recordBytes, keys);
+        recordBytes,
+        keys);
   }
 
   /** The same with another rule for when an entry is stored. */
@@ -129,7 +132,8 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         record,
-        recordBytes, keys);
+        recordBytes,
+        keys);
   }
 
   /** The same, recorded. */
@@ -148,11 +152,27 @@ public record NodeSettings(
         memoryBytes,
         drainMillis,
         file,
-        bytes, keys);
+        bytes,
+        keys);
   }
 
   /** The same with the cluster's keys. */
   public NodeSettings withKeys(ClusterKeys others) {
-    return new NodeSettings(node, bind, port, members, dataDirectory, cluster, limits, timing, durability, bounds, memoryBytes, drainMillis, record, recordBytes, others);
+    return new NodeSettings(
+        node,
+        bind,
+        port,
+        members,
+        dataDirectory,
+        cluster,
+        limits,
+        timing,
+        durability,
+        bounds,
+        memoryBytes,
+        drainMillis,
+        record,
+        recordBytes,
+        others);
   }
 }

@@ -76,8 +76,7 @@ class NodeAllocationTest {
     // Gossip hears every frame. Its datagrams allocate in Java's ciphers, so here they are rare.
     Timing timing = Timing.DEFAULT.with(GossipTiming.every(TimeUnit.MINUTES.toNanos(10)));
     return RunningNode.settings(node, members, directory)
-        .withLimits(
-            Limits.DEFAULT.but().logBudgetBytes(1L << 30).build(), timing, 512L << 20);
+        .withLimits(Limits.DEFAULT.but().logBudgetBytes(1L << 30).build(), timing, 512L << 20);
   }
 
   private static void readAndWrite(KeyValueClient client) throws IOException {

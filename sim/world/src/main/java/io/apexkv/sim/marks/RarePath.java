@@ -105,7 +105,8 @@ public enum RarePath implements Mark {
       Needs.FETCHES),
   SERVER_SUSPECT("a server has not answered a probe of gossip", Needs.GOSSIP),
   SERVER_DEAD("gossip takes a server for dead", Needs.GOSSIP),
-  SERVER_ALIVE("a server that was suspect or dead is alive after all", Needs.GOSSIP.and(Needs.CHANGES)),
+  SERVER_ALIVE(
+      "a server that was suspect or dead is alive after all", Needs.GOSSIP.and(Needs.CHANGES)),
   SUSPICION_REFUTED(
       "a server has heard that it is suspect, and takes a higher incarnation",
       Needs.GOSSIP.and(Needs.CHANGES)),
