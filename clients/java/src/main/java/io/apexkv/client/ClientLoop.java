@@ -25,6 +25,12 @@ final class ClientLoop implements SocketTransport.Events {
   /** How long closing may take to send what is left. */
   private static final long FAREWELL_NANOS = 500_000_000L;
 
+  /**
+   * How often a client that is in use asks for the servers. Otherwise all that it knows might leave
+   * unnoticed, because it talks only to leaders.
+   */
+  private static final long REFRESH_NANOS = 5_000_000_000L;
+
   private static final long MILLI = 1_000_000L;
   private static final int ACTIONS_A_TURN = 1024;
 
@@ -48,6 +54,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   private boolean closing;
   private long nowNanos;
+  private long refreshAtNanos = REFRESH_NANOS;
 
   ClientLoop(ClientSettings settings) {
     this.settings = settings;
@@ -95,6 +102,10 @@ final class ClientLoop implements SocketTransport.Events {
                 release(bytes);
                 completion.completed(outcome);
               });
+          if (nowNanos >= refreshAtNanos) {
+            refreshAtNanos = nowNanos + REFRESH_NANOS;
+            core.refresh(nowNanos);
+          }
         });
   }
 

@@ -39,6 +39,13 @@ final class ClusterSurvey {
     return own.get();
   }
 
+  /** The servers in this node's map. If it does not answer, those that it was started with. */
+  List<Member> members() {
+    return own()
+        .map(told -> told.members().stream().map(one -> new Member(one.node(), one.address())).toList())
+        .orElse(node.settings().members());
+  }
+
   /** What all nodes say. The caller must not change it. */
   ObjectNode cluster() {
     return cluster.get();
@@ -58,7 +65,7 @@ final class ClusterSurvey {
   }
 
   private ObjectNode askAll() {
-    List<Member> members = node.settings().members();
+    List<Member> members = members();
     var answers = members.stream().map(member -> ask(member.node(), member.address())).toList();
     ObjectNode all = node.identity();
     ArrayNode nodes = all.putArray("nodes");

@@ -74,7 +74,7 @@ final class DashboardState {
 
   private JsonNode collect() {
     var asked =
-        node.settings().members().stream()
+        survey.members().stream()
             .map(
                 member ->
                     CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
@@ -94,7 +94,7 @@ final class DashboardState {
     }
     if (settings
         .port()
-        .obstacle(Address.parse(member.address()).port(), node.settings().members())
+        .obstacle(Address.parse(member.address()).port(), survey.members())
         .isPresent()) {
       return Optional.empty();
     }

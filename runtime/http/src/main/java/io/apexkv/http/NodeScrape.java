@@ -1,5 +1,6 @@
 package io.apexkv.http;
 
+import java.util.EnumSet;
 import static io.apexkv.http.HttpCall.label;
 
 import io.apexkv.client.core.ClusterDescription;
@@ -126,6 +127,7 @@ final class NodeScrape {
         "serving",
         "1 if the node neither recovers nor stops.",
         told.state() == ClusterDescription.State.SERVING ? 1 : 0);
+    gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
     gauge("log_bytes", "Size of the log on disk.", told.logBytes());
     gauge("log_budget_bytes", "The value of --log-budget.", told.logBudgetBytes());
     gauge(
@@ -140,7 +142,7 @@ final class NodeScrape {
             .name(PREFIX + "group_role")
             .help("1 for the role that this node has in the group.");
     for (GroupStatus group : groups) {
-      for (Role role : List.of(Role.FOLLOWER, Role.PRE_CANDIDATE, Role.CANDIDATE, Role.LEADER)) {
+      for (Role role : EnumSet.complementOf(EnumSet.of(Role.OTHER))) {
         roles.dataPoint(
             level(labels(group).add("role", label(role)), group.role() == role ? 1 : 0));
       }

@@ -134,6 +134,15 @@ public final class ClientCore {
     tell();
   }
 
+  /** Asks a node which servers the cluster has now. A driver calls it now and then. */
+  public void refresh(long nowNanos) {
+    begin(nowNanos);
+    if (!closed && topology.isKnown()) {
+      describe();
+    }
+    tell();
+  }
+
   /** When {@link #onTime} is due, or {@link #NO_DEADLINE}. */
   public long nextDeadlineNanos() {
     return Math.min(calls.nextDeadlineNanos(), links.nextDeadlineNanos());
@@ -215,7 +224,7 @@ public final class ClientCore {
   }
 
   private void dispatch(Call call) {
-    NodeLink link = choose(call);
+    NodeLink link = topology.choose(call, nowNanos);
     if (link == null) {
       pause(call, lastTrouble);
     } else {
@@ -225,18 +234,6 @@ public final class ClientCore {
         links.probe(topology.leader(call.group), nowNanos);
       }
     }
-  }
-
-  private @Nullable NodeLink choose(Call call) {
-    if (call.group != 0) {
-      return topology.choose(call.group, nowNanos);
-    }
-    String address = call.request.address();
-    if (address == null) {
-      return links.any(nowNanos);
-    }
-    NodeLink link = links.to(address, false);
-    return link != null && link.isUsable(nowNanos) ? link : null;
   }
 
   /** The end of a pause. The core's own requests stop where nobody waits for them any more. */

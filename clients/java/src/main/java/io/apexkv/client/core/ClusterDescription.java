@@ -19,7 +19,7 @@ import java.util.List;
  * @param diskMode how it writes, for example with O_DIRECT; {@code full (...)} if its disk is full
  * @param placement which group has which key
  * @param members all nodes, at least 1
- * @param groups the groups of which the node has a replica
+ * @param groups all groups that hold keys, also those of which the node has no replica
  */
 public record ClusterDescription(
     State state,
@@ -70,6 +70,10 @@ public record ClusterDescription(
     PRE_CANDIDATE,
     CANDIDATE,
     LEADER,
+    /** It gets the log, but has no vote. */
+    LEARNER,
+    /** The node has no replica of the group. It knows only leader and term. */
+    NO_REPLICA,
     /** One that only a later server has. */
     OTHER
   }

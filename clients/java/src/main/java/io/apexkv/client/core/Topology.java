@@ -40,6 +40,9 @@ final class Topology {
 
   private List<NodeLink> members = List.of();
 
+  /** The highest id that was described. A server that joins gets a higher one. */
+  private int newestNode;
+
   /** By node. */
   private final LongMap<NodeLink> byNode = new LongMap<>();
 
@@ -101,6 +104,7 @@ final class Topology {
       routes.clear();
     }
     members = named;
+    newestNode = description.members().getLast().node();
     place(description.placement());
     for (ClusterDescription.GroupStatus status : description.groups()) {
       String address = description.addressOf(status.leader());
@@ -143,10 +147,18 @@ final class Topology {
     return description.clusterHigh() == clusterHigh && description.clusterLow() == clusterLow;
   }
 
-  /** A node of this cluster described itself on a new connection: its placement counts. */
+  /**
+   * A node of this cluster described itself on a new connection. Its placement counts, and so do
+   * its members if it knows of a new server.
+   */
   void greeted(NodeLink link, ClusterDescription description) {
     link.trusted |= link.address.equals(description.addressOf(description.node()));
-    if (isKnown()) {
+    if (!isKnown()) {
+      return;
+    }
+    if (description.members().getLast().node() > newestNode) {
+      learn(description, link);
+    } else {
       place(description.placement());
     }
   }
@@ -160,9 +172,22 @@ final class Topology {
     routes.clear();
   }
 
-  /** The node to send a group's request to: its leader, or who may know; null if all rest. */
+  /** The node to send a call to; null if all rest that could take it. */
   @Nullable
-  NodeLink choose(long group, long nowNanos) {
+  NodeLink choose(Call call, long nowNanos) {
+    if (call.group != 0) {
+      return choose(call.group, nowNanos);
+    }
+    String address = call.request.address();
+    if (address == null) {
+      return links.any(nowNanos);
+    }
+    NodeLink link = links.to(address, false);
+    return link != null && link.isUsable(nowNanos) ? link : null;
+  }
+
+  /** The node to send a group's request to: its leader, or who may know; null if all rest. */
+  private @Nullable NodeLink choose(long group, long nowNanos) {
     Route route = routes.get(group);
     if (route == null) {
       return null;

@@ -165,7 +165,7 @@ class CodecsTest {
     int offset = ClientFrame.HEADER_BYTES;
     int state = offset + 4 + 4 + 16 + 4;
     int role = frame.capacity() - 4 * 8 - 4;
-    for (int later : new int[] {4, 255}) {
+    for (int later : new int[] {6, 255}) {
       frame.put(state, (byte) later).put(role, (byte) later);
       ClusterDescription read =
           DescriptionCodec.decode(frame, offset, frame.capacity() - ClientFrame.HEADER_BYTES);

@@ -30,9 +30,11 @@ function health(nodes, leaders) {
   return ["healthy", "good"];
 }
 
+const roleWord = (role) => (role === "no_replica" ? "no replica" : role.replace("_", "-"));
+
 function role(node, led) {
   if (node.state !== "serving") return [node.state, node.groups ? "warning" : "bad"];
-  const text = node.groups.length === 1 ? node.groups[0].role.replace("_", "-") : `leads ${count(led, "group")}`;
+  const text = node.groups.length === 1 ? roleWord(node.groups[0].role) : `leads ${count(led, "group")}`;
   return [text, led > 0 ? "accent" : "quiet"];
 }
 
@@ -101,6 +103,9 @@ export function showCluster(state) {
   fill("nodes", state.nodes.map((node) => nodeCard(state, node, leaders)));
   byId("groups-card").hidden = leaders.size < 2;
   fill("groups", [...leaders].map(groupSquare));
+  for (const id of messages.keys()) {
+    if (!state.nodes.some((node) => node.node === id)) messages.delete(id); // it has left
+  }
   for (const detail of state.details) {
     messages.set(detail.node, detail.messages.map((message) => ({ ...message, node: detail.node })));
   }

@@ -1,5 +1,6 @@
 package io.apexkv.server.node;
 
+import java.util.Set;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
@@ -27,7 +28,8 @@ import java.nio.file.StandardOpenOption;
 public final class DataDirectory implements Closeable {
 
   private static final String LOST =
-      "If it did, find its directory: with a new one, acknowledged writes could be lost.";
+      "If it did, find its directory: with a new one, acknowledged writes could be lost. If the"
+ + " directory is lost, run 'apex server replace', and join as a new server with 'apex format --join'.";
 
   /** What a new directory has besides its superblock. */
   public interface FirstFiles {
@@ -79,15 +81,11 @@ public final class DataDirectory implements Closeable {
   public static void format(Path path, Superblock first, FirstFiles files) throws StartRefused {
     makeDirectory(path);
     try {
-      refuseUnlessEmpty(path);
+      refuseUnlessEmpty(path, Set.of());
       files.write();
       FileWrites.syncDirectory(path);
       writeSuperblock(path.resolve(FileNames.of(Superblock.FILE)), first);
-      FileWrites.syncDirectory(path);
-      Path parent = path.toAbsolutePath().getParent();
-      if (parent != null) {
-        FileWrites.syncDirectory(parent);
-      }
+      syncWithParent(path);
     } catch (IOException failed) {
       throw new StartRefused(
           "can't make the data directory '" + path + "': " + reason(failed) + ".",
@@ -95,7 +93,16 @@ public final class DataDirectory implements Closeable {
     }
   }
 
-  private static void makeDirectory(Path path) throws StartRefused {
+  /** Makes the names in a directory durable, and its own name. */
+  static void syncWithParent(Path path) throws IOException {
+    FileWrites.syncDirectory(path);
+    Path parent = path.toAbsolutePath().getParent();
+    if (parent != null) {
+      FileWrites.syncDirectory(parent);
+    }
+  }
+
+  static void makeDirectory(Path path) throws StartRefused {
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new StartRefused(
           "'" + path + "' is a file, not a directory.",
@@ -117,9 +124,9 @@ public final class DataDirectory implements Closeable {
     }
   }
 
-  private static void refuseUnlessEmpty(Path path) throws IOException, StartRefused {
+  static void refuseUnlessEmpty(Path path, Set<String> allowed) throws IOException, StartRefused {
     Path superblock = path.resolve(FileNames.of(Superblock.FILE));
-    if (Files.exists(superblock)) {
+    if (Files.exists(superblock) && !allowed.contains(FileNames.of(Superblock.FILE))) {
       Superblock found = read(superblock).newest();
       String owner = found == null ? "" : ", for " + owner(found);
       throw new StartRefused(
@@ -128,6 +135,9 @@ public final class DataDirectory implements Closeable {
     }
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
       for (Path entry : entries) {
+        if (allowed.contains(String.valueOf(entry.getFileName()))) {
+          continue;
+        }
         throw new StartRefused(
             "'" + path + "' is not empty: it holds '" + entry.getFileName() + "'.",
             "Give an empty directory, or a path that does not exist yet.");
@@ -135,7 +145,7 @@ public final class DataDirectory implements Closeable {
     }
   }
 
-  private static void writeSuperblock(Path file, Superblock first) throws IOException {
+  static void writeSuperblock(Path file, Superblock first) throws IOException {
     ByteBuffer whole = ByteBuffer.allocate(Superblock.FILE_BYTES);
     for (Superblock copy : new Superblock[] {first, first.withSequence(2)}) {
       copy.encode(whole, (int) Superblock.slotOffset(copy.sequence()));
@@ -167,6 +177,7 @@ public final class DataDirectory implements Closeable {
           "the data directory '" + path + "' does not exist.",
           "If this node never ran, make it with: " + format + ". " + LOST);
     }
+    JoinFiles.refuseIfInterrupted(path);
     if (!Files.exists(file) && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
       throw new StartRefused(
           "'" + path + "' holds snapshots, but no '" + file.getFileName() + "'.",

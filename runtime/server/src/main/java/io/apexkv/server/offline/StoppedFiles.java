@@ -1,5 +1,6 @@
 package io.apexkv.server.offline;
 
+import io.apexkv.server.node.JoinFiles;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Nullable;
@@ -62,6 +63,7 @@ public final class StoppedFiles implements FileImage, Closeable {
 
   /** The same with an opener: a test plays a device that can't read everything. */
   static StoppedFiles open(Path directory, Opener opener) throws StartRefused, IOException {
+    JoinFiles.refuseIfInterrupted(directory);
     if (!Files.exists(directory.resolve(FileNames.of(Superblock.FILE)))) {
       throw new StartRefused(
           "'"

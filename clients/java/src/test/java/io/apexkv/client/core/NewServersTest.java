@@ -1,0 +1,56 @@
+package io.apexkv.client.core;
+
+import static io.apexkv.client.core.ScriptedWorld.MILLI;
+import static io.apexkv.client.core.ScriptedWorld.N1;
+import static io.apexkv.client.core.ScriptedWorld.N2;
+import static io.apexkv.client.core.ScriptedWorld.N3;
+import static io.apexkv.client.core.ScriptedWorld.bytes;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.wire.ClientCommand;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A client follows its cluster to new servers, though all that its user named have left. */
+class NewServersTest {
+  private static final String N4 = "n4:4";
+  private static final String N5 = "n5:5";
+
+  private final ScriptedWorld world = ScriptedWorld.ready();
+
+  @Test
+  void aRefreshFindsServersThatNoRedirectHasNamed() {
+    world.core.refresh(world.nowNanos);
+    describe(world.next(ClientCommand.DESCRIBE, N1), 1, List.of(N1, N2, N3, N4));
+    world.refusing.addAll(List.of(N1, N2, N3));
+    world.submit(ClientRequest.get(bytes("k")));
+    world.disconnect(world.next(ClientCommand.GET, N1));
+    awaitGetAt(N4);
+  }
+
+  @Test
+  void aNewServerTellsOfOtherNewServersWhenItIsGreeted() {
+    world.submit(ClientRequest.get(bytes("k")));
+    world.greets = false;
+    world.redirect(world.next(ClientCommand.GET, N1), N4);
+    describe(world.next(ClientCommand.DESCRIBE, N4), 4, List.of(N1, N2, N3, N4, N5));
+    world.greets = true;
+    world.refusing.addAll(List.of(N1, N2, N3, N4));
+    SentFrame atFourth = world.next(ClientCommand.GET, N4);
+    world.core.onDisconnected(world.nowNanos, world.connections.firstKey(), "it has left");
+    world.disconnect(atFourth);
+    awaitGetAt(N5);
+  }
+
+  private void describe(SentFrame frame, int node, List<String> members) {
+    world.deliver(frame, AnswerFrames.description(frame.sequence(), node, 16, 1, 0, members));
+  }
+
+  private void awaitGetAt(String address) {
+    world.advance(400 * MILLI);
+    assertTrue(
+        world.sent.stream()
+            .anyMatch(sent -> sent.command() == ClientCommand.GET && sent.address().equals(address)),
+        world.sent::toString);
+  }
+}
