@@ -12,6 +12,9 @@ public final class ExitCodes {
   /** The command ran, but failed, or a check failed. */
   public static final int FAILED = 1;
 
+  /** Of a node: its server has left the cluster, or was replaced. It must not be started again. */
+  public static final int REMOVED = 7;
+
   /** The user has to change something: an unknown option, an unreadable file, a used port. */
   public static final int WRONG_USE = 64;
 

@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import java.util.List;
@@ -36,6 +37,7 @@ final class CatchUp {
     return Shortage.isDiskFull(told)
         || told.groups().stream().anyMatch(GroupStatus::stalled)
         || told.groups().stream()
+            .filter(group -> group.role() != Role.NO_REPLICA && group.role() != Role.LEARNER)
             .allMatch(
                 group -> group.applied() >= committed.getOrDefault(group.group(), Long.MAX_VALUE));
   }

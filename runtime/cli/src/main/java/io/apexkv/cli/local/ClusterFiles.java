@@ -1,5 +1,9 @@
 package io.apexkv.cli.local;
 
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
+import java.nio.file.DirectoryStream;
 import io.apexkv.sim.cli.shell.FileName;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -17,6 +21,8 @@ import java.nio.file.Path;
  *   .apex/node-1/log   messages, one JSON object per line; older ones are in log.1 to log.4
  *   .apex/node-1/stderr  other output of the node's Java
  *   .apex/node-1/pid   its process ({@link PidFile}), or that there is none
+ *   .apex/node-1/out   exists if the node has left the cluster, or was declared lost
+ *   .apex/joining      the data directory of a new node, until it has its id
  * </pre>
  *
  * @param root {@code .apex}
@@ -49,6 +55,10 @@ public record ClusterFiles(Path root) {
     return node(node).resolve("data");
   }
 
+  boolean hasData(int node) {
+    return Files.isDirectory(data(node));
+  }
+
   Path log(int node) {
     return node(node).resolve("log");
   }
@@ -59,6 +69,40 @@ public record ClusterFiles(Path root) {
 
   PidFile pid(int node) {
     return new PidFile(node(node).resolve("pid"));
+  }
+
+  Path joining() {
+    return root.resolve("joining");
+  }
+
+  /** The numbers of all directories that are named like a node's, ascending. */
+  List<Integer> nodeDirectories() throws IOException {
+    List<Integer> nodes = new ArrayList<>();
+    try (DirectoryStream<Path> paths = Files.newDirectoryStream(root)) {
+      for (Path path : paths) {
+        String name = String.valueOf(path.getFileName());
+        if (name.matches("node-[1-9][0-9]{0,4}")) {
+          nodes.add(Integer.parseInt(name.substring("node-".length())));
+        }
+      }
+    }
+    Collections.sort(nodes);
+    return nodes;
+  }
+
+  /** Whether a command has seen that a node has left the cluster, or was declared lost. */
+  boolean isOut(int node) {
+    return Files.exists(node(node).resolve("out"));
+  }
+
+  /** Notes that for later commands, which may find no node to ask. */
+  void noteOut(int node) {
+    try {
+      Files.createDirectories(node(node));
+      Files.writeString(node(node).resolve("out"), "");
+    } catch (IOException refused) {
+      // Then 'up' starts the node once more, and stops it when the others tell.
+    }
   }
 
   /** Whether a cluster was made here. */

@@ -52,14 +52,20 @@ record ClusterPlan(
    * @throws UserMistake if the plan asks for what can't change
    */
   LocalCluster applyTo(LocalCluster found, boolean running) {
-    requireSame("--nodes", nodes, found.nodes());
+    int founders = found.ports().ports().size();
+    requireSame("--nodes", nodes, founders);
     requireSame("--groups", groups, found.groups());
     LocalCluster wanted = found;
     if (ports != null && !ports.equals(found.ports())) {
-      if (ports.ports().size() != found.nodes()) {
+      if (found.hasChanged()) {
+        throw new UserMistake(
+            "nodes have joined or left, so the cluster's map has fixed the ports.",
+            "Leave out --ports. To move a node, add one with --add --port, and let the old one leave.");
+      }
+      if (ports.ports().size() != founders) {
         throw new UserMistake(
             "the cluster has "
-                + found.nodes()
+                + founders
                 + " nodes, but --ports lists "
                 + ports.ports().size()
                 + ".",
@@ -85,6 +91,7 @@ record ClusterPlan(
               + ", which can't change to "
               + asked
               + ".",
+          (option.equals("--nodes") ? "To add a node: ./apex up --add. " : "") +
           "Leave the option out, or make a new cluster without the old data: ./apex down --wipe,"
               + " then ./apex up.");
     }

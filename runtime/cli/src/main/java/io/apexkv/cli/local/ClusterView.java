@@ -1,5 +1,7 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.Address;
@@ -20,8 +22,9 @@ import java.util.TreeMap;
  * What is known of a cluster's nodes at one moment.
  *
  * @param nodes every node, ascending by its number
+ * @param map the newest map of those that serve; null if the cluster was never changed
  */
-public record ClusterView(List<NodeView> nodes) {
+public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
 
   /** How long a node may take to answer before it counts as silent. */
   static final Duration PATIENCE = Duration.ofMillis(800);
@@ -33,7 +36,15 @@ public record ClusterView(List<NodeView> nodes) {
     nodes = List.copyOf(nodes);
   }
 
-  /** Looks at the processes of a local cluster and asks every node. */
+  /** The view of a cluster that was never changed. */
+  ClusterView(List<NodeView> nodes) {
+    this(nodes, null);
+  }
+
+  /**
+   * Looks at the processes of a local cluster and asks every node. If some have left or are lost,
+   * this notes it in their directories, so that no later command starts them.
+   */
   public static ClusterView of(ClusterFiles files, LocalCluster cluster) throws IOException {
     return of(files, cluster, PATIENCE);
   }
@@ -43,15 +54,37 @@ public record ClusterView(List<NodeView> nodes) {
       throws IOException {
     List<NodeProbe.Answer> answers = NodeProbe.askAll(cluster.addresses(), patience);
     List<NodeView> nodes = new ArrayList<>();
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      nodes.add(
-          new NodeView(
-              node,
-              cluster.address(node),
-              files.pid(node).living(),
-              ofCluster(cluster.id(), answers.get(node - 1))));
+    for (int node : cluster.ids()) {
+      NodeProbe.Answer answer = ofCluster(cluster.id(), answers.get(nodes.size()));
+      nodes.add(new NodeView(node, cluster.address(node), files.pid(node).living(), answer));
     }
-    return new ClusterView(nodes);
+    ClusterView view = withMap(cluster.id(), nodes, patience);
+    cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
+    return view;
+  }
+
+  /** Asks for the map. Then it leaves out nodes that are gone, and asks those that are missing. */
+  private static ClusterView withMap(String cluster, List<NodeView> asked, Duration patience) {
+    List<String> serving = asked.stream().filter(NodeView::isServing).map(NodeView::address).toList();
+    ClusterMap map = NodeProbe.newestMap(serving, patience);
+    if (map == null) {
+      return new ClusterView(asked);
+    }
+    Map<Integer, NodeView> nodes = new TreeMap<>();
+    asked.stream().filter(one -> !map.isGone(one.node())).forEach(one -> nodes.put(one.node(), one));
+    List<ServerRow> others = map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
+    List<NodeProbe.Answer> answers =
+        NodeProbe.askAll(others.stream().map(ServerRow::address).toList(), patience);
+    for (int i = 0; i < others.size(); i++) {
+      ServerRow row = others.get(i);
+      nodes.put(row.id(), new NodeView(row.id(), row.address(), null, ofCluster(cluster, answers.get(i))));
+    }
+    for (ServerRow row : map.servers()) {
+      if (row.state() == ServerRow.State.LOST) { // another server may have its address
+        nodes.put(row.id(), new NodeView(row.id(), row.address(), null, new NodeProbe.Answer.Lost()));
+      }
+    }
+    return new ClusterView(List.copyOf(nodes.values()), map);
   }
 
   /**
@@ -87,7 +120,7 @@ public record ClusterView(List<NodeView> nodes) {
       NodeProbe.Answer answer = ofCluster(idOf(first), answers.get(i));
       nodes.put(member.node(), new NodeView(member.node(), member.address(), null, answer));
     }
-    return new ClusterView(List.copyOf(nodes.values()));
+    return withMap(idOf(first), List.copyOf(nodes.values()), PATIENCE);
   }
 
   /**
@@ -156,12 +189,27 @@ public record ClusterView(List<NodeView> nodes) {
     return serving;
   }
 
+  /** Which nodes are a majority of each group. */
+  Quorums quorums() {
+    return new Quorums(nodes.size(), map);
+  }
+
+  /** Whether a node belongs to the cluster, and was not declared lost. */
+  boolean expects(int number) {
+    return node(number) != null && !quorums().isLost(number);
+  }
+
+  /** Nodes whose process runs and is not paused, and those elsewhere that serve. */
+  List<Integer> running() {
+    return nodes.stream().filter(NodeView::isRunning).map(NodeView::node).toList();
+  }
+
   /** How the cluster is. Without a process that we know of, silent nodes may be out of reach. */
   public Health health() {
     boolean outside = nodes.stream().allMatch(node -> node.process() == null);
     return outside
-        ? Health.fromOutside(nodes.size(), serving())
-        : Health.of(nodes.size(), serving());
+        ? Health.fromOutside(quorums(), serving())
+        : Health.of(quorums(), serving());
   }
 
   /** Raft groups, as far as any node tells. */
@@ -177,22 +225,23 @@ public record ClusterView(List<NodeView> nodes) {
 
   /** The node that leads a group with a majority behind it; 0 if there is none. */
   public int leaderOf(long group) {
-    return Health.leaderOf(group, nodes.size(), serving());
+    return Health.leaderOf(group, quorums(), serving());
   }
 
   /**
    * Whether nodes take part: they serve, and all follow the leader of every group. Too few for a
-   * majority can only serve.
+   * majority can only serve. Nodes that have left or are lost do not count.
    */
   boolean takePart(Collection<Integer> numbers) {
+    List<Integer> expected = numbers.stream().filter(this::expects).toList();
     List<ClusterDescription> them = new ArrayList<>();
     for (ClusterDescription one : serving()) {
-      if (numbers.contains(one.node())) {
+      if (expected.contains(one.node())) {
         them.add(one);
       }
     }
-    return them.size() == numbers.size()
-        && (2 * them.size() <= nodes.size() || Health.allFollow(nodes.size(), them));
+    return them.size() == expected.size()
+        && (!quorums().isMajorityOfAll(expected) || Health.allFollow(quorums(), them));
   }
 
   /** Groups that a node calls itself the leader of. */

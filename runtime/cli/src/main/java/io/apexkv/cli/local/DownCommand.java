@@ -46,7 +46,6 @@ import picocli.CommandLine.Spec;
     })
 public final class DownCommand implements Callable<Integer> {
 
-  private static final int MOST_NODES = 9;
   private static final int MOST_SECONDS = 86_400;
 
   @Option(names = "--wipe", description = "Also deletes the cluster's data and logs.")
@@ -101,7 +100,7 @@ public final class DownCommand implements Callable<Integer> {
   }
 
   private void stop(ClusterFiles files, Screen screen) throws IOException {
-    List<Integer> nodes = IntStream.rangeClosed(1, MOST_NODES).boxed().toList();
+    List<Integer> nodes = files.nodeDirectories();
     List<NodeStopper.Stopped> stopped =
         new NodeStopper(files).stop(nodes, Duration.ofSeconds(timeoutSeconds));
     for (NodeStopper.Stopped node : stopped) {

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Whether a cluster serves, according to what its nodes say at about the same moment.
  *
- * <p>A group has a leader if a node calls itself the leader, and a majority follows it in the same
+ * <p>A group has a leader if a node calls itself the leader, and a majority of its voters follows it in the same
  * term. An old leader that does not know yet that it was replaced has no such majority.
  *
  * @param level the worst of all groups and nodes
@@ -54,27 +54,26 @@ public record Health(
   /**
    * Judges a cluster.
    *
-   * @param members nodes that it has
    * @param serving what those that serve said
    */
-  static Health of(int members, List<ClusterDescription> serving) {
+  static Health of(Quorums quorums, List<ClusterDescription> serving) {
     List<Long> leaderless = new ArrayList<>();
     List<Long> refusing = new ArrayList<>();
     Shortage shortage = null;
     int groups = serving.isEmpty() ? 0 : serving.getFirst().groups().size();
     for (long group = 1; group <= groups; group++) {
-      int leader = leaderOf(group, members, serving);
+      int leader = leaderOf(group, quorums, serving);
       if (leader == 0) {
         leaderless.add(group);
         continue;
       }
-      Shortage found = Shortage.of(group, saidBy(leader, serving), members, serving);
+      Shortage found = Shortage.of(group, saidBy(leader, serving), quorums, serving);
       if (found != null) {
         refusing.add(group);
         shortage = shortage == null ? found : shortage;
       }
     }
-    boolean whole = serving.size() == members && allFollow(members, serving);
+    boolean whole = serving.size() == quorums.members() && allFollow(quorums, serving);
     Level level;
     if (groups == 0) {
       level = Level.UNAVAILABLE;
@@ -84,7 +83,7 @@ public record Health(
     } else {
       level = Level.UNAVAILABLE;
     }
-    return new Health(level, members, serving.size(), whole, shortage, refusing, leaderless);
+    return new Health(level, quorums.members(), serving.size(), whole, shortage, refusing, leaderless);
   }
 
   private static ClusterDescription saidBy(int node, List<ClusterDescription> serving) {
@@ -95,16 +94,16 @@ public record Health(
    * The same from outside, where some nodes may be out of reach. If too few nodes answer to see a
    * majority, but they name a leader of every group, the health is unclear.
    */
-  static Health fromOutside(int members, List<ClusterDescription> serving) {
-    Health seen = of(members, serving);
+  static Health fromOutside(Quorums quorums, List<ClusterDescription> serving) {
+    Health seen = of(quorums, serving);
     boolean named =
         !serving.isEmpty()
-            && 2 * serving.size() <= members
+            && !quorums.isMajorityOfAll(serving.stream().map(ClusterDescription::node).toList())
             && seen.leaderless.stream().allMatch(group -> isNamed(group, serving));
     return seen.level == Level.UNAVAILABLE && named
         ? new Health(
             Level.UNCLEAR,
-            members,
+            seen.members,
             seen.serving,
             false,
             seen.shortage,
@@ -116,14 +115,13 @@ public record Health(
   /**
    * Whether every group has a leader that all of these nodes follow.
    *
-   * @param members nodes that the cluster has
    * @param serving what some of those that serve said
    */
-  static boolean allFollow(int members, List<ClusterDescription> serving) {
+  static boolean allFollow(Quorums quorums, List<ClusterDescription> serving) {
     int groups = serving.isEmpty() ? 0 : serving.getFirst().groups().size();
     for (long group = 1; group <= groups; group++) {
-      int leader = leaderOf(group, members, serving);
-      if (leader == 0 || followers(group, leader, serving) < serving.size()) {
+      int leader = leaderOf(group, quorums, serving);
+      if (leader == 0 || followers(group, leader, serving).size() < serving.size()) {
         return false;
       }
     }
@@ -136,10 +134,10 @@ public record Health(
   }
 
   /** The node that leads a group with a majority behind it; 0 if there is none. */
-  static int leaderOf(long group, int members, List<ClusterDescription> serving) {
+  static int leaderOf(long group, Quorums quorums, List<ClusterDescription> serving) {
     for (ClusterDescription one : serving) {
       GroupStatus status = statusOf(group, one);
-      if (status.role() == Role.LEADER && 2 * followers(group, one.node(), serving) > members) {
+      if (status.role() == Role.LEADER && quorums.isMajority(group, followers(group, one.node(), serving))) {
         return one.node();
       }
     }
@@ -147,18 +145,18 @@ public record Health(
   }
 
   /** Nodes, the leader among them, that follow it in its term. */
-  private static int followers(long group, int leader, List<ClusterDescription> serving) {
+  private static List<Integer> followers(long group, int leader, List<ClusterDescription> serving) {
     long term = 0;
     for (ClusterDescription one : serving) {
       if (one.node() == leader) {
         term = statusOf(group, one).term();
       }
     }
-    int followers = 0;
+    List<Integer> followers = new ArrayList<>();
     for (ClusterDescription one : serving) {
       GroupStatus status = statusOf(group, one);
       if (one.node() == leader || (status.leader() == leader && status.term() == term)) {
-        followers++;
+        followers.add(one.node());
       }
     }
     return followers;

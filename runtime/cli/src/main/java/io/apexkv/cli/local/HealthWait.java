@@ -75,7 +75,7 @@ final class HealthWait {
 
   private static @Nullable Started firstDead(List<Started> started) {
     for (Started one : started) {
-      if (!one.process().isAlive()) {
+      if (!one.process().isAlive() && !one.hasLeft()) {
         return one;
       }
     }
@@ -84,8 +84,7 @@ final class HealthWait {
 
   /** Whether too few nodes run for a majority. */
   private static boolean isHopeless(ClusterView view) {
-    long running = view.nodes().stream().filter(node -> node.process() != null).count();
-    return 2 * running <= view.nodes().size();
+    return !view.quorums().isMajorityOfAll(view.running());
   }
 
   private static String describe(ClusterView view, List<Started> started) {

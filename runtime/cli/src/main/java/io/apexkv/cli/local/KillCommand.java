@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import java.util.ArrayList;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.Version;
@@ -99,7 +100,7 @@ public final class KillCommand implements Callable<Integer> {
           "To see what runs: ./apex status" + dir.toPaste());
     }
     awaitEffect(files, nodes);
-    return awaitLeader(files, cluster, screen);
+    return awaitLeader(files, cluster, before, screen);
   }
 
   /** What a node was before the signal, in brackets; empty if it did not tell. */
@@ -114,7 +115,12 @@ public final class KillCommand implements Callable<Integer> {
       return " (leader of " + led + " of " + groups + " groups)";
     }
     return " ("
-        + (led == 1 ? "the leader" : "a follower")
+        + switch (told.groups().getFirst().role()) {
+ case LEADER -> "the leader";
+ case LEARNER -> "a learner";
+ case NO_REPLICA -> "no replica";
+ default -> "a follower";
+ }
         + ", term "
         + told.groups().getFirst().term()
         + ")";
@@ -140,20 +146,22 @@ public final class KillCommand implements Callable<Integer> {
     }
   }
 
-  private Integer awaitLeader(ClusterFiles files, LocalCluster cluster, Screen screen)
+  private Integer awaitLeader(ClusterFiles files, LocalCluster cluster, ClusterView before, Screen screen)
       throws IOException {
-    int running = 0;
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      NodeProcess process = files.pid(node).living();
-      if (process != null && process.state() == NodeProcess.State.RUNNING) {
-        running++;
+    List<Integer> running = new ArrayList<>();
+    for (NodeView node : before.nodes()) {
+      boolean isOurs = cluster.ids().contains(node.node());
+      NodeProcess process = files.pid(node.node()).living();
+      if (isOurs ? process != null && process.state() == NodeProcess.State.RUNNING : node.isServing()) {
+        running.add(node.node());
       }
     }
-    String rest = running + " of " + Amounts.count(cluster.nodes(), "node") + " running";
-    if (2 * running <= cluster.nodes()) {
+    String rest = running.size() + " of " + Amounts.count(before.nodes().size(), "node") + " running";
+    if (!before.quorums().isMajorityOfAll(running)) {
       screen.say(
           screen.paint(Style.WARNING, rest + ", no majority:")
-              + " nothing can be read or written. To start the others: "
+              + (before.map() == null ? " nothing can" : " not every key can")
+ + " be read or written. To start the others: "
               + ShellLine.apex("up")
               + dir.toPaste());
       return ExitCodes.OK;

@@ -1,5 +1,10 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.Member;
+import java.util.function.IntPredicate;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.SortedMap;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
 import java.io.IOException;
@@ -19,57 +24,103 @@ import java.util.stream.Stream;
  * The settings of a local cluster. {@code up} writes them, and the other commands read them.
  *
  * @param id the cluster's id as its data directories have it
- * @param ports the nodes' ports, of node 1 first
+ * @param ports the founders' ports, of node 1 first
  * @param groups Raft groups
  * @param nodeOptions options of the nodes ({@link NodeOptions}) that {@code up} was given; the
  *     others have their defaults
+ * @param joined the ports of the nodes that were added, by their ids
+ * @param out nodes that have left or are lost; not saved here, but in their directories
  */
-public record LocalCluster(String id, PortList ports, int groups, Map<String, String> nodeOptions) {
+public record LocalCluster(String id, PortList ports, int groups, Map<String, String> nodeOptions, Map<Integer, Integer> joined, Set<Integer> out) {
 
   static final String HOST = "127.0.0.1";
 
+  private static final String PORT_OF = "port-of-node-";
   private static final String HEADER = "# Made by './apex up'; read by every command.";
 
   public LocalCluster {
     nodeOptions = Collections.unmodifiableMap(new TreeMap<>(nodeOptions));
+    joined = Collections.unmodifiableMap(new TreeMap<>(joined));
+    out = Set.copyOf(out);
+  }
+
+  /** A new cluster. */
+  LocalCluster(String id, PortList ports, int groups, Map<String, String> nodeOptions) {
+    this(id, ports, groups, nodeOptions, Map.of(), Set.of());
   }
 
   /** How many nodes it has. */
   public int nodes() {
-    return ports.ports().size();
+    return ids().size();
+  }
+
+  /** The ids of its nodes, ascending. There are gaps where nodes have left. */
+  List<Integer> ids() {
+    List<Integer> ids = new ArrayList<>();
+    for (int node = 1; node <= ports.ports().size(); node++) {
+      ids.add(node);
+    }
+    ids.addAll(joined.keySet());
+    ids.removeAll(out);
+    return ids;
+  }
+
+  /** Whether nodes have come or gone. Then the cluster's map has their addresses. */
+  boolean hasChanged() {
+    return !joined.isEmpty() || !out.isEmpty();
+  }
+
+  int port(int node) {
+    Integer port = joined.get(node);
+    return port != null ? port : ports.ports().get(node - 1);
   }
 
   String address(int node) {
-    return HOST + ":" + ports.ports().get(node - 1);
+    return HOST + ":" + port(node);
   }
 
-  /** Addresses of all nodes, of node 1 first. */
+  /** Addresses of all nodes, in the order of their ids. */
   List<String> addresses() {
-    List<String> addresses = new ArrayList<>();
-    for (int node = 1; node <= nodes(); node++) {
-      addresses.add(address(node));
-    }
-    return addresses;
+    return ids().stream().map(this::address).toList();
   }
 
-  /** As the node's option has it: {@code host:port:id,...}. */
+  /** All nodes with their addresses. */
+  List<Member> members() {
+    return ids().stream().map(node -> new Member(node, address(node))).toList();
+  }
+
+  /** The founders, also those that have left, as the node's option has it: {@code host:port:id,...}. */
   String peers() {
     List<String> peers = new ArrayList<>();
-    for (int node = 1; node <= nodes(); node++) {
+    for (int node = 1; node <= ports.ports().size(); node++) {
       peers.add(address(node) + ":" + node);
     }
     return String.join(",", peers);
   }
 
   LocalCluster withPorts(PortList others) {
-    return new LocalCluster(id, others, groups, nodeOptions);
+    return new LocalCluster(id, others, groups, nodeOptions, joined, out);
+  }
+
+  /** The same with a node that has joined. */
+  LocalCluster with(int node, int port) {
+    Map<Integer, Integer> more = new TreeMap<>(joined);
+    more.put(node, port);
+    return new LocalCluster(id, ports, groups, nodeOptions, more, out);
+  }
+
+  /** The same with only some of its nodes. */
+  LocalCluster retain(IntPredicate stays) {
+    Set<Integer> more = new TreeSet<>(out);
+    ids().stream().filter(node -> !stays.test(node)).forEach(more::add);
+    return new LocalCluster(id, ports, groups, nodeOptions, joined, more);
   }
 
   /** The same with options of the nodes, which come before those that it had. */
   LocalCluster withNodeOptions(Map<String, String> given) {
     Map<String, String> all = new TreeMap<>(nodeOptions);
     all.putAll(given);
-    return new LocalCluster(id, ports, groups, all);
+    return new LocalCluster(id, ports, groups, all, joined, out);
   }
 
   /**
@@ -97,11 +148,19 @@ public record LocalCluster(String id, PortList ports, int groups, Map<String, St
     }
     settings.remove("partitions"); // earlier versions wrote their number, too
     try {
+      Map<Integer, Integer> joined = new TreeMap<>();
+      for (String name : List.copyOf(settings.keySet())) {
+        if (name.startsWith(PORT_OF)) {
+          joined.put(Integer.parseInt(name.substring(PORT_OF.length())), Integer.parseInt(take(settings, name)));
+        }
+      }
       return new LocalCluster(
           take(settings, "cluster"),
           PortList.parse(take(settings, "ports")),
           Integer.parseInt(take(settings, "groups")),
-          settings);
+          settings,
+          joined,
+          Set.of()).retain(node -> !files.isOut(node));
     } catch (IllegalArgumentException notOurs) {
       throw new UserMistake(
           ClusterFiles.shown(files.cluster()) + " is damaged (" + notOurs.getMessage() + ").",
@@ -132,6 +191,7 @@ public record LocalCluster(String id, PortList ports, int groups, Map<String, St
     settings.put("cluster", id);
     settings.put("ports", ports.toString());
     settings.put("groups", Integer.toString(groups));
+    joined.forEach((node, port) -> settings.put(PORT_OF + node, port.toString()));
     String text =
         settings.entrySet().stream()
             .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")

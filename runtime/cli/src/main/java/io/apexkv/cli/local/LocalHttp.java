@@ -26,10 +26,7 @@ final class LocalHttp {
   LocalHttp(LocalCluster cluster) {
     this.cluster = cluster;
     port = NodeOptions.of(cluster.nodeOptions()).http().port();
-    members =
-        IntStream.rangeClosed(1, cluster.nodes())
-            .mapToObj(node -> new Member(node, cluster.address(node)))
-            .toList();
+    members = cluster.members();
   }
 
   /**
@@ -49,7 +46,7 @@ final class LocalHttp {
   }
 
   private Optional<String> obstacle(Member member) {
-    return port.obstacle(cluster.ports().ports().get(member.node() - 1), members);
+    return port.obstacle(cluster.port(member.node()), members);
   }
 
   /** Lines for the user. They name only URLs at which the right node has just answered. */

@@ -97,17 +97,18 @@ public final class NewCluster {
    *
    * @throws UserMistake if one was
    */
-  static void requireData(ClusterFiles files, LocalCluster cluster) {
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      if (!Files.isDirectory(files.data(node))) {
+  static void requireData(ClusterFiles files, LocalCluster cluster, DirOption dir) {
+    for (int node : cluster.ids()) {
+      if (!files.hasData(node)) {
         throw new UserMistake(
             "node "
                 + node
                 + " has lost its data: "
                 + ClusterFiles.shown(files.data(node))
                 + " is gone, and a node without its data must not vote under its old id.",
-            "Put the directory back, or make a new cluster without the old data: ./apex down"
-                + " --wipe, then ./apex up.");
+            "Put the directory back, or replace the node while a majority runs: ./apex server replace "
+ + node + dir.toPaste() + ", then ./apex up --add" + dir.toPaste()
+ + ". Or begin again without the old data: ./apex down --wipe" + dir.toPaste());
       }
     }
   }

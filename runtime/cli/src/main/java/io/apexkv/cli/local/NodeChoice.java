@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import java.io.IOException;
@@ -33,7 +34,7 @@ sealed interface NodeChoice {
       return new Leader();
     }
     String number = word.startsWith("node-") ? word.substring("node-".length()) : word;
-    if (!number.matches("[1-9]")) {
+    if (!number.matches("[1-9][0-9]{0,4}")) {
       throw new UserMistake(
           "'" + text + "' is not a node: expected a node's number, 'leader' or 'all'.",
           "To see the nodes: ./apex status");
@@ -48,17 +49,11 @@ sealed interface NodeChoice {
    */
   default List<Integer> resolve(ClusterFiles files, LocalCluster cluster) throws IOException {
     return switch (this) {
-      case All() -> {
-        List<Integer> all = new ArrayList<>();
-        for (int node = 1; node <= cluster.nodes(); node++) {
-          all.add(node);
-        }
-        yield all;
-      }
+      case All() -> cluster.ids();
       case One(int node) -> {
-        if (node > cluster.nodes()) {
+        if (!cluster.ids().contains(node)) {
           throw new UserMistake(
-              "there is no node " + node + ": the cluster has nodes 1 to " + cluster.nodes() + ".",
+              "there is no node " + node + ": the local cluster has " + Amounts.numbered("node", cluster.ids()) + ".",
               "To see them: ./apex status");
         }
         yield List.of(node);
@@ -68,7 +63,7 @@ sealed interface NodeChoice {
   }
 
   private static int leaderOf(ClusterView view) {
-    int[] led = new int[view.nodes().size() + 1];
+    int[] led = new int[view.nodes().getLast().node() + 1];
     int most = 0;
     for (long group = 1; group <= view.groups(); group++) {
       int leader = view.leaderOf(group);

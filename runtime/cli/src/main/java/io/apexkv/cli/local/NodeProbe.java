@@ -1,5 +1,11 @@
 package io.apexkv.cli.local;
 
+import java.util.function.Function;
+import java.util.Optional;
+import java.util.Comparator;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.client.core.ClusterDescription;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,6 +31,9 @@ final class NodeProbe {
     /** A node of another cluster told. */
     record Foreign(ClusterDescription description) implements Answer {}
 
+    /** The node was declared lost, so it was not asked. */
+    record Lost() implements Answer {}
+
     /** Nobody listens at the address. */
     record Refused() implements Answer {}
 
@@ -38,17 +47,39 @@ final class NodeProbe {
 
   /** Asks all addresses at once; answers stand in the same order. */
   static List<Answer> askAll(List<String> addresses, Duration limit) {
+    return atOnce(addresses, address -> ask(address, limit));
+  }
+
+  /** The newest map that these nodes have; null if the cluster was never changed, or none tells. */
+  static @Nullable ClusterMap newestMap(List<String> addresses, Duration limit) {
+    return atOnce(addresses, address -> askForMap(address, limit)).stream()
+        .flatMap(Optional::stream)
+        .filter(report -> report.version() > 0)
+        .max(Comparator.comparingLong(MapReport::version))
+        .map(MapReport::map)
+        .orElse(null);
+  }
+
+  private static Optional<MapReport> askForMap(String address, Duration limit) {
+    try (NodeConnection node = new NodeConnection(address, limit)) {
+      return Optional.of(node.map());
+    } catch (IOException failed) {
+      return Optional.empty();
+    }
+  }
+
+  private static <T> List<T> atOnce(List<String> addresses, Function<String, T> question) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Answer>> asked = new ArrayList<>();
+      List<Future<T>> asked = new ArrayList<>();
       for (String address : addresses) {
-        asked.add(threads.submit(() -> ask(address, limit)));
+        asked.add(threads.submit(() -> question.apply(address)));
       }
-      List<Answer> answers = new ArrayList<>();
-      for (Future<Answer> future : asked) {
+      List<T> answers = new ArrayList<>();
+      for (Future<T> future : asked) {
         answers.add(future.get());
       }
       return answers;
-    } catch (Exception impossible) { // ask throws nothing that is not a bug
+    } catch (Exception impossible) { // a question throws nothing that is not a bug
       throw new IllegalStateException(impossible);
     }
   }

@@ -56,7 +56,13 @@ final class NodeStarter {
    *
    * @param began how long its log was then
    */
-  record Started(int node, Process process, LastWords.Mark began) {}
+  record Started(int node, Process process, LastWords.Mark began) {
+
+    /** Whether it has ended because it is no longer a server of the cluster. */
+    boolean hasLeft() {
+      return !process.isAlive() && process.exitValue() == ExitCodes.REMOVED;
+    }
+  }
 
   /**
    * Starts a node that does not run, and saves its process id.
@@ -143,15 +149,16 @@ final class NodeStarter {
             "--bind",
             LocalCluster.HOST,
             "--port",
-            cluster.ports().ports().get(node - 1).toString(),
-            "--peers",
-            cluster.peers(),
+            Integer.toString(cluster.port(node)),
             "--data-dir",
             files.data(node).toString(),
             "--log-file",
             files.log(node).toString(),
             "--pid-file", // written here too; but this process may be killed before it does
             files.pid(node).file().toString()));
+    if (!cluster.joined().containsKey(node)) {
+      command.addAll(List.of("--peers", cluster.peers()));
+    }
     command.addAll(NodeOptions.arguments(cluster.nodeOptions()));
     command.addAll(recording.arguments(node));
     return command;

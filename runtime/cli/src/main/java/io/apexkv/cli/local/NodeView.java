@@ -30,6 +30,8 @@ public record NodeView(
     SILENT,
     /** Another node, or a node of another cluster, answers at its address. */
     FOREIGN,
+    /** It was declared lost, and groups still count it. */
+    LOST,
     /** There is no process, or nobody listens. */
     DOWN;
 
@@ -53,6 +55,9 @@ public record NodeView(
         case STOPPING -> Condition.STOPPING;
         case OTHER -> Condition.OTHER;
       };
+    }
+    if (answer instanceof NodeProbe.Answer.Lost) {
+      return Condition.LOST;
     }
     if (answer instanceof NodeProbe.Answer.Described
         || answer instanceof NodeProbe.Answer.Foreign) {
@@ -90,6 +95,10 @@ public record NodeView(
       }
     }
     return "";
+  }
+
+  boolean isRunning() {
+    return process == null ? isServing() : process.state() == NodeProcess.State.RUNNING;
   }
 
   boolean isServing() {

@@ -55,7 +55,7 @@ final class Ports {
    * @throws UserMistake if it is used
    */
   static void requireFree(ClusterFiles files, LocalCluster cluster, int node) {
-    int port = cluster.ports().ports().get(node - 1);
+    int port = cluster.port(node);
     if (isFree(port)) {
       return;
     }

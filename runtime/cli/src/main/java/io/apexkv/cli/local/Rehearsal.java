@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.text.Amounts;
@@ -23,12 +24,10 @@ final class Rehearsal {
    * @throws UserMistake if a node would refuse its settings
    */
   static void requireStart(ClusterFiles files, LocalCluster cluster) {
-    List<Member> members = new ArrayList<>();
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      members.add(new Member(node, cluster.address(node)));
-    }
-    int port = cluster.ports().ports().getFirst();
-    NodeSettings plain = NodeSettings.of(1, LocalCluster.HOST, port, members, files.data(1));
+    List<Member> members = cluster.members();
+    members = members.subList(0, Math.min(members.size(), Config.MAX_FOUNDERS));
+    int node = members.getFirst().node();
+    NodeSettings plain = NodeSettings.of(node, LocalCluster.HOST, cluster.port(node), members, files.data(node));
     NodeSettings settings = NodeOptions.of(cluster.nodeOptions()).applyTo(plain);
     ClusterId id = ClusterId.parse(cluster.id());
     try {

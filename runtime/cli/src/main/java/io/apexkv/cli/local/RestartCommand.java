@@ -70,10 +70,11 @@ public final class RestartCommand implements Callable<Integer> {
     ClusterFiles files = dir.files();
     LocalCluster cluster = LocalCluster.read(files);
     try (ClusterLock lock = ClusterLock.take(files)) {
-      NewCluster.requireData(files, cluster);
+      ClusterView view = ClusterView.of(files, cluster, LOOK_PATIENCE);
+      cluster = cluster.retain(view::expects);
+      NewCluster.requireData(files, cluster, dir);
       Rehearsal.requireStart(files, cluster);
       List<Integer> chosen = NodeChoice.parse(choice).resolve(files, cluster);
-      ClusterView view = ClusterView.of(files, cluster, LOOK_PATIENCE);
       Set<Integer> expected = new TreeSet<>(); // who has to serve after each step
       view.serving().forEach(told -> expected.add(told.node()));
       List<List<Integer>> steps = RestartOrder.steps(view, chosen);
@@ -81,8 +82,10 @@ public final class RestartCommand implements Callable<Integer> {
         List<Integer> later =
             steps.subList(i + 1, steps.size()).stream().flatMap(List::stream).toList();
         expected.addAll(steps.get(i));
-        requireMajority(steps.get(i), ClusterView.of(files, cluster, LOOK_PATIENCE));
-        restart(files, cluster, steps.get(i), expected, later, screen);
+        ClusterView now = ClusterView.of(files, cluster, LOOK_PATIENCE);
+        List<Integer> step = steps.get(i).stream().filter(now::expects).toList();
+        requireMajority(step, now);
+        restart(files, cluster, step, expected, later, screen);
       }
     }
     return ExitCodes.OK;
@@ -98,7 +101,7 @@ public final class RestartCommand implements Callable<Integer> {
               + (missing.size() == 1 ? " does" : " do")
               + " not serve, so without node "
               + step.getFirst()
-              + " nothing could be read or written. It was not restarted.",
+              + " keys could not be read or written. It was not restarted.",
           "Use 'all', which first starts the nodes that do not serve: ./apex restart all"
               + dir.toPaste());
     }
@@ -147,7 +150,7 @@ public final class RestartCommand implements Callable<Integer> {
       throws IOException {
     CatchUp catchUp = new CatchUp(nodes);
     Duration limit = Duration.ofSeconds(timeoutSeconds);
-    if (!wait.await(started, limit, view -> catchUp.isDone(view.serving())).reached()) {
+    if (!wait.await(started, limit, view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving())).reached()) {
       throw new UserMistake(
           ExitCodes.FAILED,
           Amounts.numbered("node", nodes)

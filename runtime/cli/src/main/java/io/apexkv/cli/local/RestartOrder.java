@@ -24,7 +24,7 @@ final class RestartOrder {
     List<Integer> idle = new ArrayList<>();
     List<NodeView> serving = new ArrayList<>();
     for (NodeView node : view.nodes()) {
-      if (!chosen.contains(node.node())) {
+      if (!chosen.contains(node.node()) || !view.expects(node.node())) {
         continue;
       }
       if (node.isServing()) {
@@ -49,22 +49,20 @@ final class RestartOrder {
 
   /**
    * Nodes that must come back before {@code node} can restart without an outage: the nodes that
-   * serve now are no majority without it.
+   * serve now are no majority of some group without it.
    *
    * @return empty if the cluster goes on without {@code node}, does not serve anyway, or has too
    *     few nodes to spare one
    */
   static List<Integer> missingFor(int node, ClusterView view) {
-    int members = view.nodes().size();
     List<Integer> missing = new ArrayList<>();
-    int serving = 0;
+    List<Integer> serving = new ArrayList<>();
     for (NodeView other : view.nodes()) {
-      if (other.node() != node && other.isServing()) {
-        serving++;
-      } else if (other.node() != node) {
-        missing.add(other.node());
+      if (other.node() != node && view.expects(other.node())) {
+        (other.isServing() ? serving : missing).add(other.node());
       }
     }
-    return view.health().isAvailable() && 2 * serving <= members ? missing : List.of();
+    boolean isNeeded = view.health().isAvailable() && !view.quorums().isMajorityOfAll(serving);
+    return isNeeded ? missing : List.of();
   }
 }

@@ -33,28 +33,26 @@ enum Shortage {
    * Why a group refuses writes; null if nothing says that it does.
    *
    * @param leader of the group
-   * @param members nodes that the cluster has
    * @param serving what those that serve said
    */
   static @Nullable Shortage of(
-      long group, ClusterDescription leader, int members, List<ClusterDescription> serving) {
+      long group, ClusterDescription leader, Quorums quorums, List<ClusterDescription> serving) {
     if (leader.logBytes() >= leader.logBudgetBytes()) {
       return LOG;
     }
     boolean anyFull = serving.stream().anyMatch(Shortage::isDiskFull);
-    boolean mostHaveRoom = isMajority(one -> !isDiskFull(one), members, serving);
+    boolean mostHaveRoom = quorums.isMajority(group, nodes(serving, one -> !isDiskFull(one)));
     if (isDiskFull(leader) || (anyFull && !mostHaveRoom)) {
       return DISK;
     }
     GroupStatus status = Health.statusOf(group, leader);
     boolean mostStalled =
-        isMajority(one -> Health.statusOf(group, one).stalled(), members, serving);
+        quorums.isMajority(group, nodes(serving, one -> Health.statusOf(group, one).stalled()));
     return status.refusing() || status.stalled() || mostStalled ? MEMORY : null;
   }
 
-  private static boolean isMajority(
-      Predicate<ClusterDescription> are, int members, List<ClusterDescription> serving) {
-    return 2 * serving.stream().filter(are).count() > members;
+  private static List<Integer> nodes(List<ClusterDescription> serving, Predicate<ClusterDescription> test) {
+    return serving.stream().filter(test).map(ClusterDescription::node).toList();
   }
 
   /** Whether a node can add nothing to its log because its disk is full. */

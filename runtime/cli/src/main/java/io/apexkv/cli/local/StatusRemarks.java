@@ -1,5 +1,7 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.local.NodeView.Condition;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
@@ -38,6 +40,7 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(view.health()));
     remarks.addAll(durability(view, screen));
+    remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
     view.serving().stream()
         .filter(told -> told.snapshotBytes() > 0)
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
@@ -98,6 +101,25 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
               + (view.health().isAvailable()
                   ? "; a leader sends what is missing"
                   : "; an election needs all nodes, or a majority without doubt"));
+    }
+    return remarks;
+  }
+
+  /** Which nodes leave, and how many groups move; mostly nothing. */
+  static List<String> moves(ClusterView view, String toPaste) {
+    ClusterMap map = view.map();
+    if (map == null) {
+      return List.of();
+    }
+    List<String> remarks = new ArrayList<>();
+    for (ServerRow server : map.servers()) {
+      if (server.state() == ServerRow.State.LEAVING) {
+        remarks.add("node " + server.id() + " is leaving");
+      }
+    }
+    long moving = map.partitions().stream().filter(one -> !one.isSettled()).count();
+    if (moving > 0) {
+      remarks.add("moving replicas of " + Amounts.count(moving, "group") + ": ./apex ring" + toPaste);
     }
     return remarks;
   }
@@ -191,7 +213,10 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
   private String trouble(NodeView node) {
     return switch (node.condition()) {
       case SERVING, DOWN -> "";
-      case RECOVERING -> "is reading its log; it takes part once that is done";
+      case RECOVERING -> "is reading its log, or waits for the map; then it takes part";
+      case LOST ->
+          "was declared lost; it disappears when other nodes have its replicas. If there are too few, add one: "
+              + (local ? "./apex up --add" + toPaste : "./apex format --join");
       case STOPPING -> "is stopping";
       case OTHER -> "is in a state that this version does not know: update this program";
       case PAUSED ->

@@ -103,13 +103,13 @@ public final class StatusTable {
     return switch (node.condition()) {
       case SERVING -> Style.GOOD;
       case RECOVERING, STOPPING, OTHER, PAUSED -> Style.WARNING;
-      case SILENT, FOREIGN, DOWN -> Style.BAD;
+      case SILENT, FOREIGN, LOST, DOWN -> Style.BAD;
     };
   }
 
   private Cell role(ClusterDescription told) {
     if (told.groups().size() != 1) {
-      return Cell.of("leads " + ClusterView.ledBy(told).size() + " of " + told.groups().size());
+      return Cell.of(leads(told));
     }
     GroupStatus group = told.groups().getFirst();
     return switch (group.role()) {
@@ -122,8 +122,15 @@ public final class StatusTable {
                       ? "follower"
                       : "follower of " + group.leader());
       case CANDIDATE, PRE_CANDIDATE -> new Cell(word(group.role()), Style.WARNING);
-      case OTHER -> Cell.of(word(group.role()));
+      case LEARNER, OTHER -> Cell.of(word(group.role()));
+      case NO_REPLICA -> Cell.of("no replica");
     };
+  }
+
+  /** How many of its replicas a node leads. */
+  static String leads(ClusterDescription told) {
+    long replicas = told.groups().stream().filter(group -> group.role() != Role.NO_REPLICA).count();
+    return replicas == 0 ? "no replica" : "leads " + ClusterView.ledBy(told).size() + " of " + replicas;
   }
 
   static String word(Role role) {
@@ -145,7 +152,7 @@ public final class StatusTable {
 
   /** Entries that some node knows to be committed, and this replica has not applied. */
   private long behind(GroupStatus replica) {
-    return Math.max(0, commitOf(replica.group()) - replica.applied());
+    return replica.role() == Role.NO_REPLICA ? 0 : Math.max(0, commitOf(replica.group()) - replica.applied());
   }
 
   private long commitOf(long group) {

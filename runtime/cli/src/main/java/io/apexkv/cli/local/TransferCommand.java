@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.OptionRange;
 import io.apexkv.cli.UserMistake;
@@ -52,7 +53,7 @@ public final class TransferCommand implements Callable<Integer> {
   /** More groups than this are counted, not listed. */
   private static final int MOST_LISTED = 8;
 
-  @Parameters(paramLabel = "GROUP", description = "Numbers of groups. Default: all.")
+  @Parameters(paramLabel = "GROUP", description = "Numbers of groups. Default: all in which the next leader votes.")
   private List<Long> groups = List.of();
 
   @Option(
@@ -89,8 +90,11 @@ public final class TransferCommand implements Callable<Integer> {
     Reachable nodes =
         servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
+    int target = target(cluster);
+    Quorums quorums =
+        new Quorums(cluster.members().size(), NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
     List<Move> moves =
-        new LeaderMoves(chosen(cluster), target(cluster), Duration.ofSeconds(timeoutSeconds))
+        new LeaderMoves(withVoteOf(target, quorums, chosen(cluster)), target, Duration.ofSeconds(timeoutSeconds))
             .run(nodes.addresses());
     Screen screen = Screen.of(spec);
     if (json) {
@@ -130,6 +134,19 @@ public final class TransferCommand implements Callable<Integer> {
       }
     }
     return groups.isEmpty() ? all : groups;
+  }
+
+  /** Only a voter can lead. Without a list of groups, the others are left as they are. */
+  private List<Long> withVoteOf(int target, Quorums quorums, List<Long> chosen) {
+    List<Long> possible =
+        chosen.stream().filter(group -> target == 0 || quorums.votes(group, target)).toList();
+    if (possible.isEmpty() || possible.size() < groups.size()) {
+      List<Long> others = chosen.stream().filter(group -> !possible.contains(group)).toList();
+      throw new UserMistake(
+          "node " + target + " has no vote in " + named(others) + ", so it can't lead there.",
+          "Choose another node; 'apex ring' shows where the replicas are.");
+    }
+    return possible;
   }
 
   private int target(ClusterDescription cluster) {

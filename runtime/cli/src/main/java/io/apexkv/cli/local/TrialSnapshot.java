@@ -59,8 +59,8 @@ public record TrialSnapshot(
         serving.add(answer);
       }
     }
-    int members = processes.size();
-    int leader = Health.leaderOf(GROUP, members, serving);
+    Quorums quorums = Quorums.ofAll(processes.size());
+    int leader = Health.leaderOf(GROUP, quorums, serving);
     long term = 0;
     List<State> nodes = new ArrayList<>(processes);
     for (ClusterDescription one : serving) {
@@ -69,6 +69,6 @@ public record TrialSnapshot(
       }
       nodes.set(one.node() - 1, one.node() == leader ? State.LEADER : State.FOLLOWER);
     }
-    return new TrialSnapshot(asOfNanos, nodes, leader, term, Health.of(members, serving).whole());
+    return new TrialSnapshot(asOfNanos, nodes, leader, term, Health.of(quorums, serving).whole());
   }
 }

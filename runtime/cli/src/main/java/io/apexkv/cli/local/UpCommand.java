@@ -34,7 +34,10 @@ import picocli.CommandLine.Spec;
       "",
       "Node options, such as --memory, are saved for every later start, in the file 'cluster' in"
           + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"
-          + " --groups can't change."
+          + " --groups can't change.",
+      "",
+      "--add makes a new node join the cluster. It gets its share of the replicas in the background;"
+          + " 'apex ring' shows that. To remove a node: ./apex server leave ID"
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -50,11 +53,13 @@ import picocli.CommandLine.Spec;
       "  ./apex up",
       "  ./apex up --nodes 5 --groups 4",
       "  ./apex up --ports 7101,7102,7103",
+      "  ./apex up --add --zone b",
       "  ./apex up --memory 2g --log-level debug"
     })
 public final class UpCommand implements Callable<Integer> {
 
   private static final int MOST_SECONDS = 86_400;
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   @Option(
       names = "--nodes",
@@ -84,6 +89,7 @@ public final class UpCommand implements Callable<Integer> {
       description = "How long to wait until the cluster is healthy. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
+  @Mixin private AddOptions add;
   @Mixin private DirOption dir;
 
   @SuppressWarnings("UnusedVariable") // declares the options; NodeOptions.given reads them
@@ -101,27 +107,34 @@ public final class UpCommand implements Callable<Integer> {
     ClusterFiles files = dir.files();
     ClusterPlan plan = new ClusterPlan(nodes, ports, groups, NodeOptions.given(spec));
     recording.requireDirectory();
+    add.requirePossible(spec);
     if (!files.hasCluster()) {
       ClusterLock.requireDirectory(files);
       requirePossible(files, plan, plan.make()); // so that what is refused leaves nothing behind
     }
     try (ClusterLock lock = ClusterLock.take(files)) {
-      LocalCluster before = files.hasCluster() ? LocalCluster.read(files) : null;
+      LocalCluster before = files.hasCluster() ? readAndAsk(files) : null;
       LocalCluster cluster =
           before == null ? plan.make() : plan.applyTo(before, isRunning(files, before));
       requirePossible(files, plan, cluster);
       save(files, before, cluster, screen);
+      boolean hasNewSettings = before != null && !before.equals(cluster);
       List<Started> started = startMissing(files, cluster, screen);
-      HealthWait.Result result =
-          new HealthWait(files, cluster, screen)
-              .await(started, Duration.ofSeconds(timeoutSeconds), view -> view.health().whole());
-      if (!result.reached()) {
-        SavedSettings settings = new SavedSettings(files, before, cluster);
-        throw new FailedStart(files, dir, settings).explain(started, result, timeoutSeconds);
+      ClusterView view = await(files, cluster, started, new SavedSettings(files, before, cluster));
+      boolean allStarted = started.size() == cluster.nodes();
+      cluster = cluster.retain(view::expects);
+      stopThoseOut(files);
+      NewCluster.requireData(files, cluster, dir); // only now: replacing a node needs the others
+      for (int i = 0; i < add.count(); i++) {
+        cluster = add.join(files, cluster, view);
+        int node = cluster.ids().getLast();
+        screen.say("node " + node + " has joined, at " + cluster.address(node));
+        started.add(new NodeStarter(files, cluster, recording).start(node));
+        view = await(files, cluster, List.of(started.getLast()), (result, available) -> "");
       }
-      new Welcome(files, dir, screen)
-          .print(cluster, result.view(), started.size(), System.nanoTime() - began);
-      if (before != null && !before.equals(cluster) && started.size() < cluster.nodes()) {
+      int startedNodes = (int) started.stream().map(Started::node).filter(view::expects).count();
+      new Welcome(files, dir, screen).print(cluster, view, startedNodes, System.nanoTime() - began);
+      if (hasNewSettings && !allStarted) {
         screen.say("");
         String kept =
             "The new settings apply to nodes that start from now on. To apply them to all:"
@@ -131,6 +144,35 @@ public final class UpCommand implements Callable<Integer> {
       }
       return ExitCodes.OK;
     }
+  }
+
+  /** The saved cluster, without the nodes that have left by what the running ones say. */
+  private static LocalCluster readAndAsk(ClusterFiles files) throws IOException {
+    LocalCluster saved = LocalCluster.read(files);
+    return isRunning(files, saved) ? saved.retain(ClusterView.of(files, saved)::expects) : saved;
+  }
+
+  /** Waits until all nodes take part that have their data. */
+  private ClusterView await(
+      ClusterFiles files, LocalCluster cluster, List<Started> started, FailedStart.TakeBack takeBack)
+      throws IOException {
+    List<Integer> nodes = cluster.ids().stream().filter(files::hasData).toList();
+    boolean isComplete = nodes.size() == cluster.nodes();
+    HealthWait.Result result =
+        new HealthWait(files, cluster, Screen.of(spec))
+            .await(
+                started,
+                Duration.ofSeconds(timeoutSeconds),
+                view -> view.takePart(nodes) && (!isComplete || view.health().isAvailable()));
+    if (!result.reached()) {
+      throw new FailedStart(files, dir, takeBack).explain(started, result, timeoutSeconds);
+    }
+    return result.view();
+  }
+
+  /** A node that left while it was down may never hear of it, because nobody dials it any more. */
+  private static void stopThoseOut(ClusterFiles files) throws IOException {
+    new NodeStopper(files).stop(files.nodeDirectories().stream().filter(files::isOut).toList(), STOP_LIMIT);
   }
 
   /**
@@ -145,7 +187,7 @@ public final class UpCommand implements Callable<Integer> {
     if (plan.nodeOptions().containsKey("memory")) {
       Rehearsal.requireMemory(cluster);
     }
-    for (int node = 1; node <= cluster.nodes(); node++) {
+    for (int node : cluster.ids()) {
       if (files.pid(node).living() == null) {
         Ports.requireFree(files, cluster, node);
       }
@@ -162,7 +204,6 @@ public final class UpCommand implements Callable<Integer> {
           "Making a cluster of " + cluster.nodes() + " in " + ClusterFiles.shown(files.root()));
       return;
     }
-    NewCluster.requireData(files, cluster);
     if (cluster.equals(before)) {
       return;
     }
@@ -181,7 +222,7 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private static boolean isRunning(ClusterFiles files, LocalCluster cluster) throws IOException {
-    for (int node = 1; node <= cluster.nodes(); node++) {
+    for (int node : cluster.ids()) {
       if (files.pid(node).living() != null) {
         return true;
       }
@@ -193,11 +234,11 @@ public final class UpCommand implements Callable<Integer> {
       throws IOException {
     NodeStarter starter = new NodeStarter(files, cluster, recording);
     List<Started> started = new ArrayList<>();
-    for (int node = 1; node <= cluster.nodes(); node++) {
+    for (int node : cluster.ids()) {
       NodeProcess process = files.pid(node).living();
-      if (process == null) {
+      if (process == null && files.hasData(node)) {
         started.add(starter.start(node));
-      } else if (process.state() == NodeProcess.State.PAUSED) {
+      } else if (process != null && process.state() == NodeProcess.State.PAUSED) {
         process.signal(Signal.CONT);
         screen.say("node " + node + " was paused and goes on");
       }

@@ -31,14 +31,15 @@ final class Welcome {
     screen.say(
         verdict(view)
             + ": "
-            + Amounts.count(cluster.nodes(), "node")
+            + Amounts.count(view.nodes().size(), "node")
             + ", "
             + Amounts.count(cluster.groups(), "group")
             + "; "
             + how);
     StatusRemarks.durability(view, screen).forEach(screen::say);
+    StatusRemarks.moves(view, dir.toPaste()).forEach(screen::say);
     screen.say("");
-    table(view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
+    table(cluster, view).lines(screen.colour(), TerminalWidth.of(screen)).forEach(screen::say);
     screen.say("");
     List<String> http = new LocalHttp(cluster).lines(dir);
     for (int i = 0; i < http.size(); i++) {
@@ -65,7 +66,7 @@ final class Welcome {
     screen.say("%-15s  %s".formatted(what, screen.paint(Style.BOLD, line)));
   }
 
-  private Table table(ClusterView view) {
+  private Table table(LocalCluster cluster, ClusterView view) {
     Table table = new Table().right("NODE").left("ROLE").left("ADDRESS").right("PID").needed();
     table.left("DATA");
     for (NodeView node : view.nodes()) {
@@ -74,19 +75,23 @@ final class Welcome {
       table.row(
           List.of(
               Cell.of(node.node()),
-              told == null ? Cell.of("") : role(told),
+              told == null ? Cell.of(node.condition().word()) : role(told),
               Cell.of(node.address()),
               Cell.of(process == null ? "" : Long.toString(process.pid())),
-              Cell.of(ClusterFiles.shown(files.data(node.node())))));
+              Cell.of(cluster.ids().contains(node.node()) ? ClusterFiles.shown(files.data(node.node())) : "")));
     }
     return table;
   }
 
   private static Cell role(ClusterDescription told) {
-    int led = ClusterView.ledBy(told).size();
     if (told.groups().size() > 1) {
-      return Cell.of("leads " + led + " of " + told.groups().size());
+      return Cell.of(StatusTable.leads(told));
     }
-    return led == 1 ? new Cell("leader", Style.BOLD) : Cell.of("follower");
+    return switch (told.groups().getFirst().role()) {
+      case LEADER -> new Cell("leader", Style.BOLD);
+      case LEARNER -> Cell.of("learner");
+      case NO_REPLICA -> Cell.of("no replica");
+      default -> Cell.of("follower");
+    };
   }
 }

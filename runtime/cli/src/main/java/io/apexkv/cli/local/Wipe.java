@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class Wipe {
 
   private static final Pattern OURS =
-      Pattern.compile("data|pid(\\.new)?|log(\\.\\d+)?|stderr(\\.1)?");
+      Pattern.compile("data|out|pid(\\.new)?|log(\\.\\d+)?|stderr(\\.1)?");
 
   private Wipe() {}
 
@@ -36,12 +36,13 @@ final class Wipe {
     if (files.hasCluster() && LocalCluster.isOurs(files.cluster())) {
       targets.add(files.cluster());
     }
-    try (DirectoryStream<Path> nodes = Files.newDirectoryStream(files.root(), "node-[1-9]")) {
-      for (Path node : nodes) {
-        if (isOurs(node)) {
-          targets.add(node);
-        }
+    for (int node : files.nodeDirectories()) {
+      if (isOurs(files.node(node))) {
+        targets.add(files.node(node));
       }
+    }
+    if (!targets.isEmpty() && Files.exists(files.joining())) {
+      targets.add(files.joining());
     }
     return targets;
   }

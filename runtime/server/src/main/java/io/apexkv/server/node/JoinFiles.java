@@ -33,7 +33,7 @@ public final class JoinFiles implements Closeable {
   private static final String JOINING = "joining";
   private static final String SERVERS = "servers";
   private static final String SUPERBLOCK = FileNames.of(Superblock.FILE);
-  private static final String LOCK = "lock";
+  private static final String LOCK = DirectoryLock.FILE_NAME;
 
   private final Path directory;
   private final DirectoryLock lock;
