@@ -23,6 +23,9 @@ public record Refusal(int code, String sentence) {
   /** The sender runs on an older copy of its disk: its kernel is told, and halts. */
   public static final int OLDER_DISK = 6;
 
+  /** The sender has left the cluster, or was replaced: its kernel is told, and halts. */
+  public static final int REMOVED = 7;
+
   /** Most bytes of a sentence. */
   public static final int MAX_SENTENCE_BYTES = 1024;
 

@@ -1,12 +1,21 @@
 package io.apexkv.cli;
 
+import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.client.core.Address;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,15 +27,29 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes the data directory of one node. Run it once for each node.",
       "",
+      "For a founder of a new cluster, give --cluster and --id. For a server that joins a running"
+          + " cluster, give --join and --address: the cluster chooses the id. If a join is"
+          + " interrupted, repeat it; that adds no second server.",
+      "",
       "A node never makes its own data directory: after the loss of its disk it could vote twice"
           + " under its old id. 'apex up' formats the nodes of its local cluster by itself."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT, ExitCodes.BUG_TEXT},
-    footerHeading = "%nExample:%n",
-    footer = "  ./apex format --cluster 5eed --id 1 /var/lib/apexkv/node1")
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      "1:The cluster did not confirm the join in time. Repeat the command.",
+      "3:No node answers at the address of --join.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  ./apex format --cluster 5eed --id 1 /var/lib/apexkv/node1",
+      "  ./apex format --join 10.0.0.1:7001 --address 10.0.0.4:7001 /var/lib/apexkv"
+    })
 public final class FormatCommand implements Callable<Integer> {
 
   /** The highest id of a node. */
@@ -34,15 +57,13 @@ public final class FormatCommand implements Callable<Integer> {
 
   @Option(
       names = "--cluster",
-      required = true,
       paramLabel = "ID",
       converter = ClusterIdConverter.class,
       description = "The cluster's id, the same for all its nodes: 1 to 32 hex digits.")
-  private ClusterId cluster;
+  private @Nullable ClusterId cluster;
 
   @Option(
       names = "--id",
-      required = true,
       paramLabel = "N",
       description = "The node's id, 1 to 65535. Never give it to another node.")
   private int node;
@@ -56,6 +77,21 @@ public final class FormatCommand implements Callable<Integer> {
               + " Default: ${DEFAULT-VALUE}.")
   private int groups;
 
+  @Option(
+      names = "--join",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "Joins the cluster of these nodes; one that answers is enough.")
+  private List<String> join = List.of();
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description = "With --join: where clients and other servers will reach the new server.")
+  private String address = "";
+
+  @Mixin private LabelOptions labels;
+
   @Parameters(
       index = "0",
       paramLabel = "DIR",
@@ -65,29 +101,69 @@ public final class FormatCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() {
-    check(node >= 1 && node <= MAX_NODE, "--id is " + node + ", expected 1 to " + MAX_NODE + ".");
-    check(
-        groups >= 1 && groups <= Config.MAX_GROUPS,
-        "--groups is " + groups + ", expected 1 to " + Config.MAX_GROUPS + ".");
-    try {
-      DataDirectory.format(directory, cluster, node, groups);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
-    }
+  public Integer call() throws IOException {
+    Superblock made = join.isEmpty() ? found() : join();
     spec.commandLine()
         .getOut()
         .println(
             "formatted "
                 + directory
                 + " for node "
-                + node
+                + made.node()
                 + " of cluster "
-                + cluster
+                + made.cluster()
                 + ", "
-                + groups
-                + (groups == 1 ? " group" : " groups"));
+                + Amounts.count(made.groups(), "group"));
+    if (!join.isEmpty()) {
+      spec.commandLine()
+          .getOut()
+          .println(
+              "to start it: " + ShellLine.apex("node", "--data-dir", ShellLine.file(directory)));
+    }
     return ExitCodes.OK;
+  }
+
+  private Superblock found() {
+    refuse("is only for --join.", "--address", "--zone", "--virtual-nodes");
+    if (cluster == null || !isGiven("--id")) {
+      throw new UserMistake(
+          "Missing required options: a founder needs --cluster and --id.",
+          "Give both, or join a running cluster with --join and --address.");
+    }
+    check(node >= 1 && node <= MAX_NODE, "--id is " + node + ", expected 1 to " + MAX_NODE + ".");
+    check(
+        groups >= 1 && groups <= Config.MAX_GROUPS,
+        "--groups is " + groups + ", expected 1 to " + Config.MAX_GROUPS + ".");
+    Superblock first = Superblock.formatted(cluster, node, groups);
+    try {
+      DataDirectory.format(directory, first, () -> {});
+    } catch (StartRefused refused) {
+      throw new UserMistake(refused.problem(), refused.remedy());
+    }
+    return first;
+  }
+
+  private Superblock join() throws IOException {
+    refuse("does not go with --join: the cluster decides it.", "--cluster", "--id", "--groups");
+    String problem = address.isEmpty() ? "--join needs --address" : Address.problem(address);
+    if (problem != null) {
+      throw new UserMistake(
+          problem + ".", "Give the new server's own address, for example --address 10.0.0.4:7001.");
+    }
+    labels.requireValid();
+    return Joining.run(directory, Reachable.at(join).addresses(), address, labels.labels());
+  }
+
+  private void refuse(String reason, String... options) {
+    for (String option : options) {
+      if (isGiven(option)) {
+        throw new UserMistake(option + " " + reason, "Leave it out.");
+      }
+    }
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
   }
 
   private static void check(boolean holds, String problem) {

@@ -2,12 +2,14 @@ package io.apexkv.cli;
 
 import io.apexkv.cli.local.PidFile;
 import io.apexkv.cli.log.Logs;
+import io.apexkv.client.core.Address;
 import io.apexkv.http.HttpFront;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
+import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MutantInFront;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
@@ -34,6 +36,8 @@ import picocli.CommandLine.Spec;
       "Runs one server in the foreground. It writes messages to standard output, one JSON object"
           + " per line.",
       "",
+      "A founder needs --id, --port and --peers. A server that joined needs only --data-dir.",
+      "",
       "SIGTERM stops it cleanly: it answers pending requests for at most 5 s, and exits with 0."
     },
     mixinStandardHelpOptions = true,
@@ -52,6 +56,8 @@ import picocli.CommandLine.Spec;
       NodeCommand.DAMAGE + ":Data on disk is damaged. The message says where.",
       NodeCommand.DISK_FAILURE + ":The disk failed, or has no room for the first log segment.",
       NodeCommand.OUT_OF_MEMORY + ":The data does not fit into --memory.",
+      ExitCodes.REMOVED
+          + ":The server has left the cluster, or was replaced. Do not start it again.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
@@ -71,14 +77,18 @@ final class NodeCommand implements Callable<Integer> {
   static final int DISK_FAILURE = 5;
   static final int OUT_OF_MEMORY = 6;
 
-  @Option(names = "--id", required = true, paramLabel = "N", description = "This node's id.")
+  @Option(
+      names = "--id",
+      paramLabel = "N",
+      description = "This node's id. Default: the one that it got when it joined.")
   private int node;
 
   @Option(
       names = "--port",
-      required = true,
       paramLabel = "PORT",
-      description = "Port to listen on, for clients and other servers.")
+      description =
+          "Port to listen on, for clients and other servers. Default: that of the address it joined"
+              + " with.")
   private int port;
 
   @Option(
@@ -87,8 +97,9 @@ final class NodeCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT:ID",
       converter = MemberConverter.class,
       description =
-          "The other servers, separated by commas. You may list this one too, with the address that"
-              + " clients can reach.")
+          "The other founders, separated by commas; always the same ids, also after some have left."
+              + " You may list this one too, with the address that clients can reach. For a server"
+              + " that joined: new addresses of older servers.")
   private List<Member> peers = new ArrayList<>();
 
   @Option(
@@ -108,10 +119,10 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
-      defaultValue = "127.0.0.1",
       description =
-          "Address to listen on. There is no authentication yet. Default: ${DEFAULT-VALUE}.")
-  private String bind;
+          "Address to listen on. There is no authentication yet. Default: 127.0.0.1, or the host of"
+              + " the address it joined with.")
+  private String bind = "127.0.0.1";
 
   @Option(
       names = "--log-file",
@@ -215,21 +226,61 @@ final class NodeCommand implements Callable<Integer> {
       case DAMAGE -> DAMAGE;
       case DISK_FAILURE -> DISK_FAILURE;
       case OUT_OF_MEMORY -> OUT_OF_MEMORY;
-      case REMOVED -> 0;
+      case REMOVED -> ExitCodes.REMOVED;
     };
   }
 
   private NodeSettings settings() {
+    List<Member> joinedWith = joinedWith();
+    List<Member> members = joinedWith.isEmpty() ? founders() : adopt(joinedWith);
     if (port < 1 || port > 65_535) {
       throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
     }
     NodeSettings settings =
-        NodeSettings.of(node, bind, port, members(), dataDirectory).withCluster(cluster);
+        NodeSettings.of(node, bind, port, members, dataDirectory).withCluster(cluster);
     return recording.applyTo(options.applyTo(settings));
   }
 
-  /** All servers, this one included, ascending by id. */
-  private List<Member> members() {
+  private List<Member> joinedWith() {
+    try {
+      return JoinFiles.servers(dataDirectory);
+    } catch (StartRefused refused) {
+      throw new UserMistake(refused.problem(), refused.remedy());
+    }
+  }
+
+  /** Takes from the join what the user did not give, and answers the servers. */
+  private List<Member> adopt(List<Member> joinedWith) {
+    Member self = joinedWith.getLast();
+    Address address = Address.parse(self.address());
+    node = isGiven("--id") ? node : self.node();
+    port = isGiven("--port") ? port : address.port();
+    bind = isGiven("--bind") ? bind : address.host();
+    List<Member> members = new ArrayList<>(joinedWith);
+    for (Member peer : peers) {
+      members.replaceAll(member -> member.node() == peer.node() ? peer : member);
+      if (!members.contains(peer)) {
+        throw new UserMistake(
+            "--peers has " + peer + ", but this server joined with " + joinedWith + ".",
+            "Leave that one out: servers that came later connect by themselves.");
+      }
+    }
+    return members;
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  /** All founders, this one included, ascending by id. */
+  private List<Member> founders() {
+    if (!isGiven("--id") || !isGiven("--port")) {
+      throw new UserMistake(
+          "'"
+              + dataDirectory
+              + "' was not made by 'apex format --join', so --id and --port are required.",
+          "Give both, and the other founders with --peers.");
+    }
     List<Member> members = new ArrayList<>(peers);
     if (peers.stream().noneMatch(member -> member.node() == node)) {
       if (bind.equals("0.0.0.0") || bind.equals("::")) {

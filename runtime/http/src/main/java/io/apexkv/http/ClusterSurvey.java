@@ -42,7 +42,9 @@ final class ClusterSurvey {
   /** The servers in this node's map. If it does not answer, those that it was started with. */
   List<Member> members() {
     return own()
-        .map(told -> told.members().stream().map(one -> new Member(one.node(), one.address())).toList())
+        .map(
+            told ->
+                told.members().stream().map(one -> new Member(one.node(), one.address())).toList())
         .orElse(node.settings().members());
   }
 

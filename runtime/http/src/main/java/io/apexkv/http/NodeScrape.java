@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import java.util.EnumSet;
 import static io.apexkv.http.HttpCall.label;
 
 import io.apexkv.client.core.ClusterDescription;
@@ -25,6 +24,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;

@@ -50,7 +50,8 @@ class NewServersTest {
     world.advance(400 * MILLI);
     assertTrue(
         world.sent.stream()
-            .anyMatch(sent -> sent.command() == ClientCommand.GET && sent.address().equals(address)),
+            .anyMatch(
+                sent -> sent.command() == ClientCommand.GET && sent.address().equals(address)),
         world.sent::toString);
   }
 }

@@ -13,8 +13,9 @@ public final class Damage {
   public static final String ADVICE =
       "Leave this node down: the others serve without it as long as they are a majority. Do not"
           + " start it with an older copy of its directory, nor with a newly formatted one:"
-          + " acknowledged writes could be lost. To replace it, run 'apex server replace' with its id, and add a new"
- + " server with 'apex format --join'. See 'A damaged node' in docs/runtime.md.";
+          + " acknowledged writes could be lost. To replace it, run 'apex server replace' with its"
+          + " id, and add a new server with 'apex format --join'. See 'A damaged node' in"
+          + " docs/runtime.md.";
 
   /** Behind what was found, where recovery or a read found it. */
   static final String WHAT_TO_DO = "nothing was changed. " + ADVICE;

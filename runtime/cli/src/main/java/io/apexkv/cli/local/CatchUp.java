@@ -1,8 +1,8 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

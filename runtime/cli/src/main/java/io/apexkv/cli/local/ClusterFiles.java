@@ -1,14 +1,14 @@
 package io.apexkv.cli.local;
 
-import java.util.Collections;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.file.DirectoryStream;
 import io.apexkv.sim.cli.shell.FileName;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The files of a local cluster:

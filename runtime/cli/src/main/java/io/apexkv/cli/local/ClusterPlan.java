@@ -60,7 +60,8 @@ record ClusterPlan(
       if (found.hasChanged()) {
         throw new UserMistake(
             "nodes have joined or left, so the cluster's map has fixed the ports.",
-            "Leave out --ports. To move a node, add one with --add --port, and let the old one leave.");
+            "Leave out --ports. To move a node, add one with --add --port, and let the old one"
+                + " leave.");
       }
       if (ports.ports().size() != founders) {
         throw new UserMistake(
@@ -91,9 +92,9 @@ record ClusterPlan(
               + ", which can't change to "
               + asked
               + ".",
-          (option.equals("--nodes") ? "To add a node: ./apex up --add. " : "") +
-          "Leave the option out, or make a new cluster without the old data: ./apex down --wipe,"
-              + " then ./apex up.");
+          (option.equals("--nodes") ? "To add a node: ./apex up --add. " : "")
+              + "Leave the option out, or make a new cluster without the old data: ./apex down"
+              + " --wipe, then ./apex up.");
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.Address;
@@ -10,6 +8,8 @@ import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,23 +65,30 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
 
   /** Asks for the map. Then it leaves out nodes that are gone, and asks those that are missing. */
   private static ClusterView withMap(String cluster, List<NodeView> asked, Duration patience) {
-    List<String> serving = asked.stream().filter(NodeView::isServing).map(NodeView::address).toList();
+    List<String> serving =
+        asked.stream().filter(NodeView::isServing).map(NodeView::address).toList();
     ClusterMap map = NodeProbe.newestMap(serving, patience);
     if (map == null) {
       return new ClusterView(asked);
     }
     Map<Integer, NodeView> nodes = new TreeMap<>();
-    asked.stream().filter(one -> !map.isGone(one.node())).forEach(one -> nodes.put(one.node(), one));
-    List<ServerRow> others = map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
+    asked.stream()
+        .filter(one -> !map.isGone(one.node()))
+        .forEach(one -> nodes.put(one.node(), one));
+    List<ServerRow> others =
+        map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
     List<NodeProbe.Answer> answers =
         NodeProbe.askAll(others.stream().map(ServerRow::address).toList(), patience);
     for (int i = 0; i < others.size(); i++) {
       ServerRow row = others.get(i);
-      nodes.put(row.id(), new NodeView(row.id(), row.address(), null, ofCluster(cluster, answers.get(i))));
+      nodes.put(
+          row.id(),
+          new NodeView(row.id(), row.address(), null, ofCluster(cluster, answers.get(i))));
     }
     for (ServerRow row : map.servers()) {
       if (row.state() == ServerRow.State.LOST) { // another server may have its address
-        nodes.put(row.id(), new NodeView(row.id(), row.address(), null, new NodeProbe.Answer.Lost()));
+        nodes.put(
+            row.id(), new NodeView(row.id(), row.address(), null, new NodeProbe.Answer.Lost()));
       }
     }
     return new ClusterView(List.copyOf(nodes.values()), map);
@@ -207,9 +214,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
   /** How the cluster is. Without a process that we know of, silent nodes may be out of reach. */
   public Health health() {
     boolean outside = nodes.stream().allMatch(node -> node.process() == null);
-    return outside
-        ? Health.fromOutside(quorums(), serving())
-        : Health.of(quorums(), serving());
+    return outside ? Health.fromOutside(quorums(), serving()) : Health.of(quorums(), serving());
   }
 
   /** Raft groups, as far as any node tells. */

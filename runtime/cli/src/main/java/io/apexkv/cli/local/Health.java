@@ -10,8 +10,9 @@ import java.util.List;
 /**
  * Whether a cluster serves, according to what its nodes say at about the same moment.
  *
- * <p>A group has a leader if a node calls itself the leader, and a majority of its voters follows it in the same
- * term. An old leader that does not know yet that it was replaced has no such majority.
+ * <p>A group has a leader if a node calls itself the leader, and a majority of its voters follows
+ * it in the same term. An old leader that does not know yet that it was replaced has no such
+ * majority.
  *
  * @param level the worst of all groups and nodes
  * @param members nodes that the cluster has
@@ -83,7 +84,8 @@ public record Health(
     } else {
       level = Level.UNAVAILABLE;
     }
-    return new Health(level, quorums.members(), serving.size(), whole, shortage, refusing, leaderless);
+    return new Health(
+        level, quorums.members(), serving.size(), whole, shortage, refusing, leaderless);
   }
 
   private static ClusterDescription saidBy(int node, List<ClusterDescription> serving) {
@@ -137,7 +139,8 @@ public record Health(
   static int leaderOf(long group, Quorums quorums, List<ClusterDescription> serving) {
     for (ClusterDescription one : serving) {
       GroupStatus status = statusOf(group, one);
-      if (status.role() == Role.LEADER && quorums.isMajority(group, followers(group, one.node(), serving))) {
+      if (status.role() == Role.LEADER
+          && quorums.isMajority(group, followers(group, one.node(), serving))) {
         return one.node();
       }
     }

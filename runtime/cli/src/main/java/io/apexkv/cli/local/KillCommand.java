@@ -1,6 +1,5 @@
 package io.apexkv.cli.local;
 
-import java.util.ArrayList;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.Version;
@@ -13,6 +12,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -116,11 +116,11 @@ public final class KillCommand implements Callable<Integer> {
     }
     return " ("
         + switch (told.groups().getFirst().role()) {
- case LEADER -> "the leader";
- case LEARNER -> "a learner";
- case NO_REPLICA -> "no replica";
- default -> "a follower";
- }
+          case LEADER -> "the leader";
+          case LEARNER -> "a learner";
+          case NO_REPLICA -> "no replica";
+          default -> "a follower";
+        }
         + ", term "
         + told.groups().getFirst().term()
         + ")";
@@ -146,22 +146,26 @@ public final class KillCommand implements Callable<Integer> {
     }
   }
 
-  private Integer awaitLeader(ClusterFiles files, LocalCluster cluster, ClusterView before, Screen screen)
+  private Integer awaitLeader(
+      ClusterFiles files, LocalCluster cluster, ClusterView before, Screen screen)
       throws IOException {
     List<Integer> running = new ArrayList<>();
     for (NodeView node : before.nodes()) {
       boolean isOurs = cluster.ids().contains(node.node());
       NodeProcess process = files.pid(node.node()).living();
-      if (isOurs ? process != null && process.state() == NodeProcess.State.RUNNING : node.isServing()) {
+      if (isOurs
+          ? process != null && process.state() == NodeProcess.State.RUNNING
+          : node.isServing()) {
         running.add(node.node());
       }
     }
-    String rest = running.size() + " of " + Amounts.count(before.nodes().size(), "node") + " running";
+    String rest =
+        running.size() + " of " + Amounts.count(before.nodes().size(), "node") + " running";
     if (!before.quorums().isMajorityOfAll(running)) {
       screen.say(
           screen.paint(Style.WARNING, rest + ", no majority:")
               + (before.map() == null ? " nothing can" : " not every key can")
- + " be read or written. To start the others: "
+              + " be read or written. To start the others: "
               + ShellLine.apex("up")
               + dir.toPaste());
       return ExitCodes.OK;

@@ -1,12 +1,8 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.Member;
-import java.util.function.IntPredicate;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.SortedMap;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.kernel.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +30,13 @@ import java.util.stream.Stream;
  * @param joined the ports of the nodes that were added, by their ids
  * @param out nodes that have left or are lost; not saved here, but in their directories
  */
-public record LocalCluster(String id, PortList ports, int groups, Map<String, String> nodeOptions, Map<Integer, Integer> joined, Set<Integer> out) {
+public record LocalCluster(
+    String id,
+    PortList ports,
+    int groups,
+    Map<String, String> nodeOptions,
+    Map<Integer, Integer> joined,
+    Set<Integer> out) {
 
   static final String HOST = "127.0.0.1";
 
@@ -89,7 +94,9 @@ public record LocalCluster(String id, PortList ports, int groups, Map<String, St
     return ids().stream().map(node -> new Member(node, address(node))).toList();
   }
 
-  /** The founders, also those that have left, as the node's option has it: {@code host:port:id,...}. */
+  /**
+   * The founders, also those that have left, as the node's option has it: {@code host:port:id,...}.
+   */
   String peers() {
     List<String> peers = new ArrayList<>();
     for (int node = 1; node <= ports.ports().size(); node++) {
@@ -151,16 +158,19 @@ public record LocalCluster(String id, PortList ports, int groups, Map<String, St
       Map<Integer, Integer> joined = new TreeMap<>();
       for (String name : List.copyOf(settings.keySet())) {
         if (name.startsWith(PORT_OF)) {
-          joined.put(Integer.parseInt(name.substring(PORT_OF.length())), Integer.parseInt(take(settings, name)));
+          joined.put(
+              Integer.parseInt(name.substring(PORT_OF.length())),
+              Integer.parseInt(take(settings, name)));
         }
       }
       return new LocalCluster(
-          take(settings, "cluster"),
-          PortList.parse(take(settings, "ports")),
-          Integer.parseInt(take(settings, "groups")),
-          settings,
-          joined,
-          Set.of()).retain(node -> !files.isOut(node));
+              take(settings, "cluster"),
+              PortList.parse(take(settings, "ports")),
+              Integer.parseInt(take(settings, "groups")),
+              settings,
+              joined,
+              Set.of())
+          .retain(node -> !files.isOut(node));
     } catch (IllegalArgumentException notOurs) {
       throw new UserMistake(
           ClusterFiles.shown(files.cluster()) + " is damaged (" + notOurs.getMessage() + ").",

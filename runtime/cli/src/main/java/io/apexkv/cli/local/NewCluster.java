@@ -106,9 +106,14 @@ public final class NewCluster {
                 + " has lost its data: "
                 + ClusterFiles.shown(files.data(node))
                 + " is gone, and a node without its data must not vote under its old id.",
-            "Put the directory back, or replace the node while a majority runs: ./apex server replace "
- + node + dir.toPaste() + ", then ./apex up --add" + dir.toPaste()
- + ". Or begin again without the old data: ./apex down --wipe" + dir.toPaste());
+            "Put the directory back, or replace the node while a majority runs: ./apex server"
+                + " replace "
+                + node
+                + dir.toPaste()
+                + ", then ./apex up --add"
+                + dir.toPaste()
+                + ". Or begin again without the old data: ./apex down --wipe"
+                + dir.toPaste());
       }
     }
   }

@@ -59,7 +59,10 @@ final class NewNode {
   /** Above all that the cluster ever had, so that nobody mistakes the node for an earlier one. */
   private static int nextFreePort(LocalCluster cluster) {
     int port =
-        1 + Collections.max(Stream.concat(cluster.ports().ports().stream(), cluster.joined().values().stream()).toList());
+        1
+            + Collections.max(
+                Stream.concat(cluster.ports().ports().stream(), cluster.joined().values().stream())
+                    .toList());
     while (port < LAST_PORT && !Ports.isFree(port)) {
       port++;
     }

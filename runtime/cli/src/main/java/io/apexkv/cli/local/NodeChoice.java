@@ -1,10 +1,9 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Amounts;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -53,7 +52,11 @@ sealed interface NodeChoice {
       case One(int node) -> {
         if (!cluster.ids().contains(node)) {
           throw new UserMistake(
-              "there is no node " + node + ": the local cluster has " + Amounts.numbered("node", cluster.ids()) + ".",
+              "there is no node "
+                  + node
+                  + ": the local cluster has "
+                  + Amounts.numbered("node", cluster.ids())
+                  + ".",
               "To see them: ./apex status");
         }
         yield List.of(node);

@@ -3,6 +3,8 @@ package io.apexkv.cli.local;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -12,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** A blocking connection to one node, for one request at a time. */
@@ -22,7 +25,15 @@ public final class NodeConnection implements AutoCloseable {
    *
    * @param code one of {@link ClientAnswer}
    */
-  public record AnswerFrame(int code, ByteBuffer payload) {}
+  public record AnswerFrame(int code, ByteBuffer payload) {
+
+    /** The message if this is an ERROR; else what it is. */
+    public String message() {
+      return code == ClientAnswer.ERROR
+          ? StandardCharsets.US_ASCII.decode(payload.duplicate().position(Integer.BYTES)).toString()
+          : "this version does not understand the node's answer";
+    }
+  }
 
   private final Socket socket = new Socket();
   private int sequence;
@@ -41,10 +52,16 @@ public final class NodeConnection implements AutoCloseable {
 
   /** Sends a command whose payload is a row of u64, and waits for the answer. */
   public AnswerFrame ask(int command, long... fields) throws IOException {
-    int payloadBytes = fields.length * Long.BYTES;
-    ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payloadBytes);
-    ClientFrame.header(request, 0, command, 0, 0, payloadBytes, ++sequence);
-    request.position(ClientFrame.HEADER_BYTES).asLongBuffer().put(fields);
+    ByteBuffer payload = ByteBuffer.allocate(fields.length * Long.BYTES);
+    payload.asLongBuffer().put(fields);
+    return ask(command, payload);
+  }
+
+  /** Sends a command with the remaining bytes of a buffer, and waits for the answer. */
+  public AnswerFrame ask(int command, ByteBuffer payload) throws IOException {
+    ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
+    ClientFrame.header(request, 0, command, 0, 0, payload.remaining(), ++sequence);
+    request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
     socket.getOutputStream().write(request.array());
 
     ByteBuffer header = read(ClientFrame.HEADER_BYTES);
@@ -66,6 +83,19 @@ public final class NodeConnection implements AutoCloseable {
       throw new ProtocolException("this version does not understand the node's answer");
     }
     return description;
+  }
+
+  /** Asks for the newest map that the node has. */
+  public MapReport map() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_MAP);
+    MapReport report =
+        answer.code() == ClientAnswer.MAP
+            ? MapCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
   }
 
   private ByteBuffer read(int length) throws IOException {

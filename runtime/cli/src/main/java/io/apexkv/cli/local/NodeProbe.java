@@ -1,21 +1,21 @@
 package io.apexkv.cli.local;
 
-import java.util.function.Function;
-import java.util.Optional;
-import java.util.Comparator;
-import io.apexkv.kernel.map.MapReport;
-import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapReport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /** Asks one node for its state, on a separate connection. */
 final class NodeProbe {

@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Which nodes are a majority of each group, as far as a command can know it. The map may be one step
- * behind a group's own log.
+ * Which nodes are a majority of each group, as far as a command can know it. The map may be one
+ * step behind a group's own log.
  *
  * @param members nodes that the cluster has
  * @param map null if the cluster was never changed, or no node tells: then all vote in all groups

@@ -1,16 +1,15 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.Config;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Checks that the nodes of a local cluster could start, before any settings are saved. */
@@ -27,7 +26,8 @@ final class Rehearsal {
     List<Member> members = cluster.members();
     members = members.subList(0, Math.min(members.size(), Config.MAX_FOUNDERS));
     int node = members.getFirst().node();
-    NodeSettings plain = NodeSettings.of(node, LocalCluster.HOST, cluster.port(node), members, files.data(node));
+    NodeSettings plain =
+        NodeSettings.of(node, LocalCluster.HOST, cluster.port(node), members, files.data(node));
     NodeSettings settings = NodeOptions.of(cluster.nodeOptions()).applyTo(plain);
     ClusterId id = ClusterId.parse(cluster.id());
     try {

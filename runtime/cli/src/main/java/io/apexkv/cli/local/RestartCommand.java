@@ -150,7 +150,11 @@ public final class RestartCommand implements Callable<Integer> {
       throws IOException {
     CatchUp catchUp = new CatchUp(nodes);
     Duration limit = Duration.ofSeconds(timeoutSeconds);
-    if (!wait.await(started, limit, view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving())).reached()) {
+    if (!wait.await(
+            started,
+            limit,
+            view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving()))
+        .reached()) {
       throw new UserMistake(
           ExitCodes.FAILED,
           Amounts.numbered("node", nodes)

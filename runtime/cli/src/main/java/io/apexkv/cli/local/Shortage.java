@@ -51,7 +51,8 @@ enum Shortage {
     return status.refusing() || status.stalled() || mostStalled ? MEMORY : null;
   }
 
-  private static List<Integer> nodes(List<ClusterDescription> serving, Predicate<ClusterDescription> test) {
+  private static List<Integer> nodes(
+      List<ClusterDescription> serving, Predicate<ClusterDescription> test) {
     return serving.stream().filter(test).map(ClusterDescription::node).toList();
   }
 

@@ -1,13 +1,13 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.map.ServerRow;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.local.NodeView.Condition;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,7 +119,8 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     }
     long moving = map.partitions().stream().filter(one -> !one.isSettled()).count();
     if (moving > 0) {
-      remarks.add("moving replicas of " + Amounts.count(moving, "group") + ": ./apex ring" + toPaste);
+      remarks.add(
+          "moving replicas of " + Amounts.count(moving, "group") + ": ./apex ring" + toPaste);
     }
     return remarks;
   }
@@ -215,7 +216,8 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
       case SERVING, DOWN -> "";
       case RECOVERING -> "is reading its log, or waits for the map; then it takes part";
       case LOST ->
-          "was declared lost; it disappears when other nodes have its replicas. If there are too few, add one: "
+          "was declared lost; it disappears when other nodes have its replicas. If there are too"
+              + " few, add one: "
               + (local ? "./apex up --add" + toPaste : "./apex format --join");
       case STOPPING -> "is stopping";
       case OTHER -> "is in a state that this version does not know: update this program";

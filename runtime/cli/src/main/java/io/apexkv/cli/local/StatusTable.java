@@ -130,7 +130,9 @@ public final class StatusTable {
   /** How many of its replicas a node leads. */
   static String leads(ClusterDescription told) {
     long replicas = told.groups().stream().filter(group -> group.role() != Role.NO_REPLICA).count();
-    return replicas == 0 ? "no replica" : "leads " + ClusterView.ledBy(told).size() + " of " + replicas;
+    return replicas == 0
+        ? "no replica"
+        : "leads " + ClusterView.ledBy(told).size() + " of " + replicas;
   }
 
   static String word(Role role) {
@@ -152,7 +154,9 @@ public final class StatusTable {
 
   /** Entries that some node knows to be committed, and this replica has not applied. */
   private long behind(GroupStatus replica) {
-    return replica.role() == Role.NO_REPLICA ? 0 : Math.max(0, commitOf(replica.group()) - replica.applied());
+    return replica.role() == Role.NO_REPLICA
+        ? 0
+        : Math.max(0, commitOf(replica.group()) - replica.applied());
   }
 
   private long commitOf(long group) {

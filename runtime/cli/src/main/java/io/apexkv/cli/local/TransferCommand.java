@@ -1,6 +1,5 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.OptionRange;
 import io.apexkv.cli.UserMistake;
@@ -53,7 +52,9 @@ public final class TransferCommand implements Callable<Integer> {
   /** More groups than this are counted, not listed. */
   private static final int MOST_LISTED = 8;
 
-  @Parameters(paramLabel = "GROUP", description = "Numbers of groups. Default: all in which the next leader votes.")
+  @Parameters(
+      paramLabel = "GROUP",
+      description = "Numbers of groups. Default: all in which the next leader votes.")
   private List<Long> groups = List.of();
 
   @Option(
@@ -92,9 +93,13 @@ public final class TransferCommand implements Callable<Integer> {
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
     int target = target(cluster);
     Quorums quorums =
-        new Quorums(cluster.members().size(), NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
+        new Quorums(
+            cluster.members().size(), NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
     List<Move> moves =
-        new LeaderMoves(withVoteOf(target, quorums, chosen(cluster)), target, Duration.ofSeconds(timeoutSeconds))
+        new LeaderMoves(
+                withVoteOf(target, quorums, chosen(cluster)),
+                target,
+                Duration.ofSeconds(timeoutSeconds))
             .run(nodes.addresses());
     Screen screen = Screen.of(spec);
     if (json) {

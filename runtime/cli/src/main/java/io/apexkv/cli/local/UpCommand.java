@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
           + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"
           + " --groups can't change.",
       "",
-      "--add makes a new node join the cluster. It gets its share of the replicas in the background;"
-          + " 'apex ring' shows that. To remove a node: ./apex server leave ID"
+      "--add makes a new node join the cluster. It gets its share of the replicas in the"
+          + " background; 'apex ring' shows that. To remove a node: ./apex server leave ID"
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -154,7 +154,10 @@ public final class UpCommand implements Callable<Integer> {
 
   /** Waits until all nodes take part that have their data. */
   private ClusterView await(
-      ClusterFiles files, LocalCluster cluster, List<Started> started, FailedStart.TakeBack takeBack)
+      ClusterFiles files,
+      LocalCluster cluster,
+      List<Started> started,
+      FailedStart.TakeBack takeBack)
       throws IOException {
     List<Integer> nodes = cluster.ids().stream().filter(files::hasData).toList();
     boolean isComplete = nodes.size() == cluster.nodes();
@@ -172,7 +175,8 @@ public final class UpCommand implements Callable<Integer> {
 
   /** A node that left while it was down may never hear of it, because nobody dials it any more. */
   private static void stopThoseOut(ClusterFiles files) throws IOException {
-    new NodeStopper(files).stop(files.nodeDirectories().stream().filter(files::isOut).toList(), STOP_LIMIT);
+    new NodeStopper(files)
+        .stop(files.nodeDirectories().stream().filter(files::isOut).toList(), STOP_LIMIT);
   }
 
   /**

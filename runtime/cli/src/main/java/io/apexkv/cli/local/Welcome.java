@@ -78,7 +78,10 @@ final class Welcome {
               told == null ? Cell.of(node.condition().word()) : role(told),
               Cell.of(node.address()),
               Cell.of(process == null ? "" : Long.toString(process.pid())),
-              Cell.of(cluster.ids().contains(node.node()) ? ClusterFiles.shown(files.data(node.node())) : "")));
+              Cell.of(
+                  cluster.ids().contains(node.node())
+                      ? ClusterFiles.shown(files.data(node.node()))
+                      : "")));
     }
     return table;
   }

@@ -83,19 +83,23 @@ record FileExplanation(boolean isIntact, Facts facts) {
                     new Facts()
                         .add("group", row.group())
                         .add("term", row.term())
-                        .add("votedFor", row.votedFor()))
+                        .add("votedFor", row.votedFor())
+                        .add("replica", LogFileExplanation.replica(row.life())))
             .toList();
     Facts facts =
         new Facts()
             .add("kind", "superblock")
-            .add("formatVersion", Superblock.VERSION)
+            .add("formatVersion", newest.version())
             .add("cluster", newest.cluster())
             .add("node", newest.node())
             .add("bootCounter", newest.bootCounter())
             .add("runsUnsafe", newest.has(Superblock.RUNS_UNSAFE))
             .add("inDoubt", newest.has(Superblock.IN_DOUBT))
             .add("refused", newest.has(Superblock.REFUSED))
-            .add("voters", newest.voters().stream().map(Superblock.Voter::node).toList())
+            .add("joined", newest.has(Superblock.JOINED))
+            .add("voters", servers(newest, false))
+            .add("laterServers", servers(newest, true))
+            .add("mapCommitIndex", newest.mapCommitIndex())
             .add("groups", newest.groups())
             .add("firstSegment", newest.log().first())
             .add("segments", newest.log().segments())
@@ -103,6 +107,13 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("sequence", newest.sequence())
             .add("hardStates", hardStates);
     return new FileExplanation(isIntact(file.even()) && isIntact(file.odd()), facts);
+  }
+
+  private static List<Long> servers(Superblock superblock, boolean cameLater) {
+    return superblock.voters().stream()
+        .filter(voter -> voter.cameLater() == cameLater)
+        .map(Superblock.Voter::node)
+        .toList();
   }
 
   private static boolean isIntact(SuperblockSlot slot) {

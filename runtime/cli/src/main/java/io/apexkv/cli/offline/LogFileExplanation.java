@@ -2,6 +2,7 @@ package io.apexkv.cli.offline;
 
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.LogFileScan;
 import io.apexkv.kernel.store.wal.LogFiles;
 import io.apexkv.kernel.store.wal.LogVisitor;
@@ -121,6 +122,22 @@ final class LogFileExplanation implements LogVisitor {
   @Override
   public void hardState(long group, long term, long votedFor) {
     record(group).add("term", term).add("votedFor", votedFor);
+  }
+
+  @Override
+  public void life(long group, long life) {
+    if (life != Life.FIRST) {
+      record(group).add("replica", replica(life));
+    }
+  }
+
+  /** Which replica a server has in a life, for a person. */
+  static String replica(long life) {
+    if (life == Life.FIRST) {
+      return "as formatted";
+    }
+    long replica = Life.replica(life, 0);
+    return replica == 0 ? "dropped" : Long.toString(replica);
   }
 
   @Override

@@ -13,7 +13,9 @@ class HealthTest {
   @Test
   void aClusterIsHealthyIfAllFollowTheLeader() {
     Health health =
-        Health.of(Quorums.ofAll(3), List.of(one(1, Role.LEADER, 1, 4), follower(2, 1, 4), follower(3, 1, 4)));
+        Health.of(
+            Quorums.ofAll(3),
+            List.of(one(1, Role.LEADER, 1, 4), follower(2, 1, 4), follower(3, 1, 4)));
     assertEquals(Health.Level.HEALTHY, health.level());
     assertEquals(3, health.serving());
   }
@@ -25,13 +27,17 @@ class HealthTest {
         Health.of(Quorums.ofAll(3), List.of(one(1, Role.LEADER, 1, 4), follower(2, 1, 4))).level());
     assertEquals(
         Health.Level.DEGRADED,
-        Health.of(Quorums.ofAll(3), List.of(one(1, Role.LEADER, 1, 4), follower(2, 1, 4), follower(3, 0, 4)))
+        Health.of(
+                Quorums.ofAll(3),
+                List.of(one(1, Role.LEADER, 1, 4), follower(2, 1, 4), follower(3, 0, 4)))
             .level());
   }
 
   @Test
   void itIsUnavailableWithoutALeaderThatAMajorityFollows() {
-    Health nobody = Health.of(Quorums.ofAll(3), List.of(follower(1, 0, 4), follower(2, 0, 4), follower(3, 0, 4)));
+    Health nobody =
+        Health.of(
+            Quorums.ofAll(3), List.of(follower(1, 0, 4), follower(2, 0, 4), follower(3, 0, 4)));
     assertEquals(Health.Level.UNAVAILABLE, nobody.level());
     assertEquals(List.of(1L), nobody.leaderless());
     assertEquals(Health.Level.UNAVAILABLE, Health.of(Quorums.ofAll(3), List.of()).level());

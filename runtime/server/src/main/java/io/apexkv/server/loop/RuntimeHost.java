@@ -104,6 +104,9 @@ public final class RuntimeHost extends DiskHost {
     if (event == Trace.DRAINED) {
       drained = true;
     }
+    if (event == Trace.SERVER_GONE) {
+      transport.serverGone((int) first);
+    }
     meters.traced(event);
     traces.trace(event, group, first, second);
   }

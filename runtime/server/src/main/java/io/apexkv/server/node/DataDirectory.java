@@ -1,6 +1,5 @@
 package io.apexkv.server.node;
 
-import java.util.Set;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
@@ -19,6 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 
 /**
  * A node's data directory. It is formatted once, for one node of one cluster, and never again. A
@@ -29,7 +29,8 @@ public final class DataDirectory implements Closeable {
 
   private static final String LOST =
       "If it did, find its directory: with a new one, acknowledged writes could be lost. If the"
- + " directory is lost, run 'apex server replace', and join as a new server with 'apex format --join'.";
+          + " directory is lost, run 'apex server replace', and join as a new server with 'apex"
+          + " format --join'.";
 
   /** What a new directory has besides its superblock. */
   public interface FirstFiles {
@@ -228,8 +229,10 @@ public final class DataDirectory implements Closeable {
                   + path
                   + "' has disk format version "
                   + found.otherVersion()
-                  + ", but this program reads version "
+                  + ", but this program reads versions "
                   + Superblock.VERSION
+                  + " and "
+                  + Superblock.VERSION_WITH_MAP
                   + ".",
               "Run the version of ApexKV that wrote it.")
           : new StartRefused(

@@ -58,7 +58,8 @@ public final class JoinFiles implements Closeable {
       lock = DirectoryLock.take(directory);
     } catch (DirectoryLock.HeldException held) {
       throw new StartRefused(
-          "'" + directory + "' is in use by " + held.getMessage() + ".", "Wait until it has ended.");
+          "'" + directory + "' is in use by " + held.getMessage() + ".",
+          "Wait until it has ended.");
     }
     try {
       refuseOtherFiles(directory); // another join may have ended meanwhile
@@ -152,7 +153,8 @@ public final class JoinFiles implements Closeable {
     try {
       for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
         int colon = line.lastIndexOf(':');
-        servers.add(new Member(Integer.parseInt(line.substring(colon + 1)), line.substring(0, colon)));
+        servers.add(
+            new Member(Integer.parseInt(line.substring(colon + 1)), line.substring(0, colon)));
       }
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException unreadable) {
       throw new StartRefused(

@@ -202,12 +202,19 @@ public final class Node {
 
   private static Layout layout(Config config) {
     int[] nodes = config.members().stream().mapToInt(Member::node).toArray();
-    return new Layout(config.groups(), nodes);
+    return config.joined()
+        ? Layout.joined(config.groups(), nodes)
+        : new Layout(config.groups(), nodes);
   }
 
   private static Config config(NodeSettings settings, DataDirectory directory) throws StartRefused {
     Superblock superblock = directory.superblock();
-    return config(settings, superblock.cluster(), superblock.groups(), directory.mode().words());
+    return config(
+        settings,
+        superblock.cluster(),
+        superblock.groups(),
+        directory.mode().words(),
+        superblock.has(Superblock.JOINED));
   }
 
   /**
@@ -217,11 +224,12 @@ public final class Node {
    */
   public static void rehearse(NodeSettings settings, ClusterId cluster, int groups)
       throws StartRefused {
-    config(settings, cluster, groups, "");
+    config(settings, cluster, groups, "", false);
   }
 
   private static Config config(
-      NodeSettings settings, ClusterId cluster, int groups, String diskMode) throws StartRefused {
+      NodeSettings settings, ClusterId cluster, int groups, String diskMode, boolean joined)
+      throws StartRefused {
     int members = settings.members().size();
     int leastChunks = MemoryPools.leastChunks(groups, members, settings.limits(), CHUNK_BYTES);
     long leastBytes = (long) leastChunks * CHUNK_BYTES;
@@ -247,7 +255,8 @@ public final class Node {
           settings.limits(),
           new DirectMemory(CHUNK_BYTES, settings.memoryBytes()),
           settings.durability(),
-          diskMode);
+          diskMode,
+          joined);
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new StartRefused(
           "invalid settings: " + wrong.getMessage() + ".",

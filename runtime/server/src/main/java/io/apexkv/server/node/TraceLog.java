@@ -3,6 +3,8 @@ package io.apexkv.server.node;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.server.loop.RuntimeHost;
+import java.util.EnumSet;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -14,6 +16,24 @@ import org.slf4j.event.Level;
 public final class TraceLog implements RuntimeHost.Traces {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.kernel");
+
+  /** Elections and the like. With group 0 they are about the map's group, not the whole node. */
+  private static final Set<Trace> OF_A_GROUP =
+      EnumSet.of(
+          Trace.FOLLOWER,
+          Trace.PRE_CANDIDATE,
+          Trace.CANDIDATE,
+          Trace.LEADER,
+          Trace.QUORUM_LOST,
+          Trace.TRUNCATED,
+          Trace.SNAPSHOT_WRITTEN,
+          Trace.SNAPSHOT_LOADED,
+          Trace.SNAPSHOT_FETCHED,
+          Trace.LOG_GIVEN_UP,
+          Trace.HANDS_OVER,
+          Trace.HAND_OVER_FAILED,
+          Trace.LEADER_DISCONNECTED,
+          Trace.CONFIGURATION);
 
   /** By group: the term that a pre-vote was last asked for. */
   private final LongLongMap askedTerms = new LongLongMap(0);
@@ -62,6 +82,11 @@ public final class TraceLog implements RuntimeHost.Traces {
       case LEADER_DISCONNECTED -> say(Level.INFO, event, group, "term", first, "leader", second);
       case IN_DOUBT -> say(Level.WARN, event, group, "term", first, "lastIndex", second);
       case DOUBT_ENDED -> say(Level.INFO, event, group, "term", first, "index", second);
+      case CONFIGURATION -> say(Level.INFO, event, group, "index", first, "voters", second);
+      case REPLICA_CREATED, REPLICA_DROPPED ->
+          say(Level.INFO, event, group, "replica", first, "", 0);
+      case MAP_CHANGED -> say(Level.INFO, event, group, "version", first, "servers", second);
+      case SERVER_GONE -> say(Level.INFO, event, group, "server", first, "version", second);
       case PEER_OUTDATED -> say(Level.WARN, event, group, "peer", first, "itsBoot", second);
     }
   }
@@ -83,7 +108,7 @@ public final class TraceLog implements RuntimeHost.Traces {
       return;
     }
     var line = LOG.atLevel(level);
-    if (group != 0) {
+    if (group != 0 || OF_A_GROUP.contains(event)) {
       line = line.addKeyValue("group", group);
     }
     if (!firstName.isEmpty()) {

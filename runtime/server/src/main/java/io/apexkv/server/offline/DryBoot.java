@@ -53,7 +53,10 @@ final class DryBoot {
     List<Member> members =
         superblock.voters().isEmpty()
             ? List.of(member(node))
-            : superblock.voters().stream().map(voter -> member((int) voter.node())).toList();
+            : superblock.voters().stream()
+                .filter(voter -> !voter.cameLater())
+                .map(voter -> member((int) voter.node()))
+                .toList();
     int segmentBytes = segmentBytes(files, superblock.groups());
     Limits limits =
         Limits.forMemory(0)
@@ -72,7 +75,8 @@ final class DryBoot {
         limits,
         new DirectMemory(Node.CHUNK_BYTES, chunks * Node.CHUNK_BYTES),
         DurabilityMode.DURABLE,
-        "");
+        "",
+        superblock.has(Superblock.JOINED));
   }
 
   private static Member member(int node) {

@@ -1,6 +1,5 @@
 package io.apexkv.server.offline;
 
-import io.apexkv.server.node.JoinFiles;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Nullable;
@@ -9,6 +8,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.Closeable;
 import java.io.IOException;

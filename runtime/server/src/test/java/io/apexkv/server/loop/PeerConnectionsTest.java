@@ -2,10 +2,12 @@ package io.apexkv.server.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
@@ -13,6 +15,7 @@ import io.apexkv.server.net.NetBounds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
@@ -200,6 +203,25 @@ class PeerConnectionsTest {
         peer.close();
       }
     }
+  }
+
+  @Test
+  void aServerThatIsGoneKeepsItsConnectionButIsNotDialledAgain() throws Exception {
+    try (RawPeer gone = acceptThird()) {
+      gone.readHello();
+      gone.sayHello(ToyNode.CLUSTER, 3, 2, 13);
+      node.kernel.await("up 3 boot 13");
+      ByteBuffer frame = ByteBuffer.allocate(64).putInt(0, 64);
+      node.kernel.post(
+          host -> {
+            host.trace(Trace.SERVER_GONE, 0, 3, 9);
+            host.send(3, frame, 0, 64);
+          });
+      assertEquals(frame, gone.read());
+    }
+    node.kernel.await("down 3");
+    third.setSoTimeout(200); // ten times the first wait of a dialler
+    assertThrows(SocketTimeoutException.class, third::accept);
   }
 
   @Test
