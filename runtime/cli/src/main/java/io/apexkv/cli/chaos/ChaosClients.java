@@ -1,11 +1,13 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
+import io.apexkv.client.ApexClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGeneratorFactory;
 
@@ -22,6 +24,7 @@ final class ChaosClients {
   private final List<ByteString> keys;
   private final ClientPool pool;
   private final UnaryOperator<Invoker> manner;
+  private final IntFunction<ApexClient> connections;
   private final MixedScript.Seen seen;
 
   ChaosClients(ChaosPlan plan, List<ByteString> keys, ClientPool pool) {
@@ -33,6 +36,24 @@ final class ChaosClients {
    */
   ChaosClients(
       ChaosPlan plan, List<ByteString> keys, ClientPool pool, UnaryOperator<Invoker> manner) {
+    this(
+        plan,
+        keys,
+        pool,
+        manner,
+        number -> number % 4 == 3 ? pool.withoutSessions() : pool.withSessions());
+  }
+
+  /**
+   * @param connections makes the connection with a number, in place of the usual mix
+   */
+  ChaosClients(
+      ChaosPlan plan,
+      List<ByteString> keys,
+      ClientPool pool,
+      UnaryOperator<Invoker> manner,
+      IntFunction<ApexClient> connections) {
+    this.connections = connections;
     this.plan = plan;
     this.keys = keys;
     this.pool = pool;
@@ -67,8 +88,7 @@ final class ChaosClients {
   }
 
   private Invoker connection(int number) {
-    boolean plain = number % 4 == 3;
-    return new SafeInvoker(plain ? pool.withoutSessions() : pool.withSessions());
+    return new SafeInvoker(connections.apply(number));
   }
 
   private Invoker buggy(BooleanSupplier over) {

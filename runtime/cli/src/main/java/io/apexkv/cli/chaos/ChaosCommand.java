@@ -35,6 +35,10 @@ import picocli.CommandLine.Spec;
       "It uses its own directory and ports, apart from the cluster of './apex up', and leaves no"
           + " process behind. See also docs/chaos.md.",
       "",
+      "With --membership two servers join, one leaves, one is killed and replaced, and all restart"
+          + " in turn. No request may fail, and each server must end with its share of the"
+          + " replicas.",
+      "",
       "With --servers it writes to a cluster that runs already, and you break it: kill, pause and"
           + " restart nodes as you like. At the end it verifies every acknowledged write. Ctrl-C"
           + " ends it early, with a verdict."
@@ -55,6 +59,7 @@ import picocli.CommandLine.Spec;
       "  ./apex chaos",
       "  ./apex chaos --seconds 600 --history long.jsonl && ./apex check long.jsonl",
       "  ./apex chaos --nodes 5 --seed 7 --json",
+      "  ./apex chaos --membership --seconds 300",
       "  ./apex chaos --servers 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003",
       "  ./apex chaos --seconds 20 --client-bug retry-under-new-session    must fail"
     })
@@ -66,7 +71,8 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final long HISTORY_BYTES_AN_OPERATION = 400;
 
   /** Options that are only for a cluster that this command starts. */
-  private static final List<String> OF_OWN_CLUSTER = List.of("--nodes", "--keep", "--client-bug");
+  private static final List<String> OF_OWN_CLUSTER =
+      List.of("--nodes", "--keep", "--client-bug", "--membership");
 
   private static final int MOST_SECONDS = 3600;
   private static final int MOST_RATE = 5_000;
@@ -80,6 +86,11 @@ public final class ChaosCommand implements Callable<Integer> {
           "Nodes of a running cluster, separated by commas; one that answers is enough. Writes to"
               + " that cluster, and kills nothing.")
   private List<String> servers = List.of();
+
+  @Option(
+      names = "--membership",
+      description = "Changes the servers instead of killing leaders. All clients use sessions.")
+  private boolean membership;
 
   @Option(
       names = "--seconds",
@@ -176,12 +187,34 @@ public final class ChaosCommand implements Callable<Integer> {
       return witness(new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, null), screen);
     }
     ChaosPlan plan = new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, bug);
+    if (membership) {
+      return changeServers(plan, screen);
+    }
     RunDirectory directory = RunDirectory.make("chaos", dir, history, plan.diskBytes());
     ChaosResult result = new ChaosRun(plan, directory, screen).run(keep);
     if (json) {
       screen.say(ChaosJson.of(result, directory));
     } else {
       new ChaosTable(result, directory, screen).print();
+    }
+    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private int changeServers(ChaosPlan plan, Screen screen)
+      throws IOException, InterruptedException {
+    if (bug != null) {
+      throw new UserMistake(
+          "--client-bug needs the failovers of a run without --membership.",
+          "Leave out one of the two.");
+    }
+    RunDirectory directory =
+        RunDirectory.make("chaos", dir, history, ChaosPlan.diskBytes(nodes + MembershipRun.JOINS));
+    MembershipResult result = new MembershipRun(plan, directory, screen).run(keep);
+    MembershipReport report = new MembershipReport(result, directory);
+    if (json) {
+      screen.say(report.json());
+    } else {
+      report.print(screen);
     }
     return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }

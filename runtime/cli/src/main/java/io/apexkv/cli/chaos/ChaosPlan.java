@@ -1,7 +1,10 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.checker.history.ByteString;
 import io.apexkv.kernel.base.Nullable;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The settings of a run.
@@ -29,6 +32,11 @@ record ChaosPlan(
 
   /** The log, with the segments that it may exceed its budget by, and snapshots. */
   private static final long DISK_BYTES_OF_A_NODE = 64 << 20;
+
+  /** The keys that the clients share. */
+  List<ByteString> keyNames() {
+    return IntStream.rangeClosed(1, keys).mapToObj(key -> ByteString.of("key-" + key)).toList();
+  }
 
   /** What the run may take of the disk. */
   long diskBytes() {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -65,10 +64,7 @@ final class ChaosRun {
 
   private ChaosResult run(TrialCluster cluster, ProgressLine progress)
       throws IOException, InterruptedException {
-    List<ByteString> keys = new ArrayList<>();
-    for (int key = 1; key <= plan.keys(); key++) {
-      keys.add(ByteString.of("key-" + key));
-    }
+    List<ByteString> keys = plan.keyNames();
     RunCounts counts;
     Fall fall;
     boolean healed;

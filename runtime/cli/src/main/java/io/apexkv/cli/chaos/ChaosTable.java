@@ -2,6 +2,7 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.cli.chaos.FailoverMeter.Failover;
 import io.apexkv.cli.local.ClusterFiles;
+import io.apexkv.cli.local.TrialCluster.Fall;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
@@ -9,6 +10,7 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +35,7 @@ final class ChaosTable {
     screen.say("");
     machine();
     result.check().tell(directory.history(), screen);
-    verdict();
+    verdict(result.problems(), result.fall(), directory, screen);
   }
 
   private Table counts() {
@@ -50,12 +52,12 @@ final class ChaosTable {
     return table;
   }
 
-  private static void row(Table table, String what, long count, long floor) {
+  static void row(Table table, String what, long count, long floor) {
     Cell cell = new Cell(number(count), count < floor ? Style.BAD : Style.PLAIN);
     table.row(List.of(Cell.of(what), cell, Cell.of(number(floor))));
   }
 
-  private static void row(Table table, String what, long count) {
+  static void row(Table table, String what, long count) {
     table.row(List.of(Cell.of(what), Cell.of(number(count)), Cell.of("")));
   }
 
@@ -116,8 +118,9 @@ final class ChaosTable {
                 : String.format(Locale.ROOT, " at load %.1f", result.loadAverage())));
   }
 
-  private void verdict() {
-    List<String> problems = result.problems();
+  /** Says whether a run has passed, and else why not. */
+  static void verdict(
+      List<String> problems, @Nullable Fall fall, RunDirectory directory, Screen screen) {
     if (problems.isEmpty()) {
       screen.say("verdict: " + screen.paint(Style.GOOD, "passed") + ", linearizable");
       return;
@@ -125,8 +128,8 @@ final class ChaosTable {
     String verdict =
         "verdict: " + screen.paint(Style.BAD, "failed") + ": " + String.join("; ", problems);
     Paragraph.lines(verdict, TerminalWidth.of(screen)).forEach(screen::say);
-    if (result.fall() != null) {
-      result.fall().lastWords().forEach(line -> screen.say("  " + line));
+    if (fall != null) {
+      fall.lastWords().forEach(line -> screen.say("  " + line));
     }
     screen.say(
         "the nodes' data and logs: "

@@ -46,6 +46,11 @@ final class ClientPool implements AutoCloseable {
             .build());
   }
 
+  /** A client as a user gets it: under sessions, and with the default patience. */
+  ApexClient withDefaults() {
+    return add(ApexClient.builder(seeds).build());
+  }
+
   /** Writes without sessions: sent once, and UNKNOWN if the answer is lost. */
   ApexClient withoutSessions() {
     return add(

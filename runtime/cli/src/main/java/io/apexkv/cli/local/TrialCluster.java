@@ -1,6 +1,7 @@
 package io.apexkv.cli.local;
 
 import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.LabelOptions.Labels;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.local.NodeStarter.Started;
 import io.apexkv.cli.local.TrialSnapshot.State;
@@ -17,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster for one command, which may do anything to its nodes. They are real processes on free
- * ports, in their own directory, apart from the cluster of {@code up}. There is one Raft group.
+ * ports, in their own directory, apart from the cluster of {@code up}. {@link TrialChanges} changes
+ * its servers.
  *
  * <p>{@link #close} kills every node, and no node can start after that. For use by several threads.
  */
@@ -26,13 +28,12 @@ public final class TrialCluster implements AutoCloseable {
   private static final long POLL_MILLIS = 20;
 
   private final ClusterFiles files;
-  private final LocalCluster cluster;
   private final ClusterLock lock;
-  private final NodeStarter starter;
 
   /** Of node 1 first. */
   private final List<Member> members = new ArrayList<>();
 
+  private volatile LocalCluster cluster;
   private boolean closed;
 
   /** A node's process, and what was done to it. */
@@ -40,6 +41,7 @@ public final class TrialCluster implements AutoCloseable {
     @Nullable Started started;
     boolean killed;
     boolean paused;
+    boolean isLeaving;
 
     @Nullable
     Process process() {
@@ -58,15 +60,20 @@ public final class TrialCluster implements AutoCloseable {
     this.files = files;
     this.cluster = cluster;
     this.lock = lock;
-    starter = new NodeStarter(files, cluster);
     for (int node = 1; node <= cluster.nodes(); node++) {
       members.add(new Member());
     }
   }
 
-  /** One whose nodes have no options. */
+  /** One with one group, whose nodes have no options. */
   public static TrialCluster make(Path root, int nodes) throws IOException {
     return make(root, nodes, Map.of());
+  }
+
+  /** One with one group. */
+  public static TrialCluster make(Path root, int nodes, Map<String, String> nodeOptions)
+      throws IOException {
+    return make(root, nodes, 1, nodeOptions);
   }
 
   /**
@@ -77,7 +84,7 @@ public final class TrialCluster implements AutoCloseable {
    * @param nodeOptions options of {@code apex node}, by name without the dashes
    * @throws UserMistake if there is a cluster, or no such cluster is possible
    */
-  public static TrialCluster make(Path root, int nodes, Map<String, String> nodeOptions)
+  public static TrialCluster make(Path root, int nodes, int groups, Map<String, String> nodeOptions)
       throws IOException {
     ClusterFiles files = new ClusterFiles(root.toAbsolutePath().normalize());
     ClusterLock lock = ClusterLock.take(files);
@@ -87,7 +94,8 @@ public final class TrialCluster implements AutoCloseable {
             "there is a cluster in " + ClusterFiles.shown(files.root()) + " already.",
             "Give --dir a new directory.");
       }
-      LocalCluster cluster = new ClusterPlan(nodes, Ports.someFree(nodes), 1, nodeOptions).make();
+      LocalCluster cluster =
+          new ClusterPlan(nodes, Ports.someFree(nodes), groups, nodeOptions).make();
       NewCluster.format(files, cluster);
       return new TrialCluster(files, cluster, lock);
     } catch (IOException | RuntimeException failed) {
@@ -125,7 +133,7 @@ public final class TrialCluster implements AutoCloseable {
   public synchronized void start(int node) throws IOException {
     Member member = members.get(node - 1);
     if (!closed && (member.started == null || member.killed)) {
-      member.started = starter.start(node);
+      member.started = new NodeStarter(files, cluster).start(node);
       member.killed = false;
       member.paused = false;
     }
@@ -140,6 +148,53 @@ public final class TrialCluster implements AutoCloseable {
       process.destroyForcibly();
       awaitEnd(process);
     }
+  }
+
+  /** Stops a node with SIGTERM, and waits until it is gone. */
+  void stop(int node) {
+    Process process;
+    synchronized (this) {
+      Member member = members.get(node - 1);
+      process = member.process();
+      if (process == null || !process.isAlive()) {
+        return;
+      }
+      member.killed = true;
+    }
+    process.destroy();
+    awaitEnd(process);
+  }
+
+  /**
+   * Makes a new node join, and starts it.
+   *
+   * @param predecessor a lost node whose port it takes; 0 for a new port
+   */
+  int add(int predecessor) throws IOException {
+    int port = predecessor == 0 ? 0 : cluster.port(predecessor);
+    LocalCluster larger = NewNode.join(files, cluster, view().answering(), port, Labels.DEFAULT);
+    synchronized (this) {
+      cluster = larger;
+      members.add(new Member());
+      start(members.size());
+      return members.size();
+    }
+  }
+
+  /** From now on a node may end because it has left. */
+  synchronized void expectToLeave(int node) {
+    members.get(node - 1).isLeaving = true;
+  }
+
+  /** Whether a node has ended because it has left. */
+  synchronized boolean hasLeft(int node) {
+    Started started = members.get(node - 1).started;
+    return started != null && started.hasLeft();
+  }
+
+  /** What the nodes and the map say now. */
+  ClusterView view() throws IOException {
+    return ClusterView.of(files, cluster);
   }
 
   /** Makes a node stand still, as a machine that hangs. */
@@ -169,7 +224,10 @@ public final class TrialCluster implements AutoCloseable {
     for (int node = 1; node <= members.size(); node++) {
       Member member = members.get(node - 1);
       Started started = member.started;
-      if (started != null && !member.killed && !started.process().isAlive()) {
+      if (started != null
+          && !member.killed
+          && !started.process().isAlive()
+          && !(member.isLeaving && started.hasLeft())) {
         List<String> words = LastWords.since(started.began(), files, node);
         return new Fall(node, started.process().exitValue(), words);
       }
