@@ -56,7 +56,13 @@ final class NodeStarter {
    *
    * @param began how long its log was then
    */
-  record Started(int node, Process process, LastWords.Mark began) {}
+  record Started(int node, Process process, LastWords.Mark began) {
+
+    /** Whether it has ended because it is no longer a server of the cluster. */
+    boolean hasLeft() {
+      return !process.isAlive() && process.exitValue() == ExitCodes.REMOVED;
+    }
+  }
 
   /**
    * Starts a node that does not run, and saves its process id.
@@ -70,6 +76,7 @@ final class NodeStarter {
     } catch (IOException refused) {
       throw notWritten(node, refused, "was not started");
     }
+    LocalKey.makeIfMissing(files);
     Path stderr = files.stderr(node);
     if (LogTail.size(stderr) > LONGEST_STDERR_BYTES) {
       Files.move(stderr, stderr.resolveSibling("stderr.1"), StandardCopyOption.REPLACE_EXISTING);
@@ -138,20 +145,23 @@ final class NodeStarter {
             "node",
             "--cluster",
             cluster.id(),
+            "--cluster-key",
+            files.key().toString(),
             "--id",
             Integer.toString(node),
             "--bind",
             LocalCluster.HOST,
             "--port",
-            cluster.ports().ports().get(node - 1).toString(),
-            "--peers",
-            cluster.peers(),
+            Integer.toString(cluster.port(node)),
             "--data-dir",
             files.data(node).toString(),
             "--log-file",
             files.log(node).toString(),
             "--pid-file", // written here too; but this process may be killed before it does
             files.pid(node).file().toString()));
+    if (!cluster.joined().containsKey(node)) {
+      command.addAll(List.of("--peers", cluster.peers()));
+    }
     command.addAll(NodeOptions.arguments(cluster.nodeOptions()));
     command.addAll(recording.arguments(node));
     return command;

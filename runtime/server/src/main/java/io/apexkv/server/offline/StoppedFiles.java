@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.Closeable;
 import java.io.IOException;
@@ -62,6 +63,7 @@ public final class StoppedFiles implements FileImage, Closeable {
 
   /** The same with an opener: a test plays a device that can't read everything. */
   static StoppedFiles open(Path directory, Opener opener) throws StartRefused, IOException {
+    JoinFiles.refuseIfInterrupted(directory);
     if (!Files.exists(directory.resolve(FileNames.of(Superblock.FILE)))) {
       throw new StartRefused(
           "'"
