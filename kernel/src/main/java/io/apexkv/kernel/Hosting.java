@@ -2,6 +2,7 @@ package io.apexkv.kernel;
 
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
@@ -58,7 +59,10 @@ final class Hosting {
     if (!map.hasEnded(id, replica)) {
       return false;
     }
-    if (wal.beginLife(id, Life.after(replica))) {
+    GroupView view = group.view();
+    // Term and vote outlive the replica, and only what is durable of them is taken over.
+    boolean isSaved = view.term() == view.durableTerm() && view.votedFor() == view.durableVote();
+    if (isSaved && wal.beginLife(id, Life.after(replica))) {
       kernel.vacate(group);
       kernel.traces().add(Trace.REPLICA_DROPPED, id, replica, 0);
     }

@@ -125,6 +125,16 @@ final class NodeLinks {
     connect(link, nowNanos);
   }
 
+  /** Begins to connect to every seed that is not among some links, unless it rests. */
+  void connectSeedsBut(List<NodeLink> known, long nowNanos) {
+    for (int i = 0; i < links.size(); i++) {
+      NodeLink link = links.get(i);
+      if (link.isSeed && link.isUsable(nowNanos) && !known.contains(link)) {
+        connect(link, nowNanos);
+      }
+    }
+  }
+
   /** Looks whether a leader that is out of reach can be reached by now. */
   void probe(@Nullable NodeLink leader, long nowNanos) {
     if (leader != null && leader.isToBeProbed(nowNanos)) {

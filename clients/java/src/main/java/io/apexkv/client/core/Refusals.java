@@ -60,6 +60,7 @@ final class Refusals {
       case NO_LEADER, RECOVERING, STOPPING -> {
         leadsNot(call, link);
         core.pause(call, message);
+        topology.lookElsewhere(nowNanos);
       }
       case BUSY -> core.pause(call, message);
       case LOG_FULL -> {

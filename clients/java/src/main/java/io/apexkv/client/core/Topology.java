@@ -163,6 +163,16 @@ final class Topology {
     }
   }
 
+  /**
+   * A node knows no leader. It may have left the cluster unawares, and all members that it has
+   * described too. So the other seeds are asked: their greetings may tell of newer servers.
+   */
+  void lookElsewhere(long nowNanos) {
+    if (tellsAddresses) {
+      links.connectSeedsBut(members, nowNanos);
+    }
+  }
+
   /** Forgets the cluster. */
   void forget() {
     placement = null;

@@ -42,6 +42,18 @@ class NewServersTest {
     awaitGetAt(N5);
   }
 
+  @Test
+  void aServerThatHasLeftUnawaresDoesNotHideTheOtherSeeds() {
+    ScriptedWorld fresh = new ScriptedWorld();
+    fresh.submit(ClientRequest.get(bytes("k")));
+    SentFrame greeting = fresh.next(ClientCommand.DESCRIBE, N1);
+    fresh.deliver(
+        greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, List.of(N1)));
+    fresh.error(fresh.next(ClientCommand.GET, N1), "NO_LEADER: group 1 has no leader here");
+    assertTrue(
+        fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);
+  }
+
   private void describe(SentFrame frame, int node, List<String> members) {
     world.deliver(frame, AnswerFrames.description(frame.sequence(), node, 16, 1, 0, members));
   }
