@@ -1,5 +1,6 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.cli.text.Amounts;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.chaos.ServerChanges.ServerChange;
 import io.apexkv.cli.local.TrialCluster.Fall;
@@ -75,9 +76,7 @@ record MembershipResult(
     }
     long failures = counts.failed() + counts.unknown();
     if (failures > 0) {
-      problems.add(
-          String.format(
-              Locale.ROOT, "%,d requests failed, the first with '%s'", failures, firstFailure));
+      problems.add(Amounts.count(failures, "request") + " failed, the first with '" + firstFailure + "'");
     }
     for (ServerShare server : servers) {
       if (!server.isFair()) {

@@ -1,0 +1,75 @@
+package io.apexkv.cli.local;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.server.node.JoinFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of an operator, while a real cluster moves from its founder to a new node. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
+class NewNodesEndToEndTest {
+  @TempDir private Path directory;
+
+  @AfterEach
+  void stopEverything() {
+    ApexRun.on(files().root(), "down", "--timeout", "1");
+  }
+
+  @Test
+  void theCommandsFollowAClusterWhoseFounderLeaves() throws Exception {
+    List<Integer> ports = Ports.someFree(2).ports();
+    List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
+    apex("up", "--ports", ports.getFirst().toString(), "--groups", "2", "--segment-bytes", "3m", "--http", "off");
+    apex("cli", "-c", "PUT a 1", "-c", "PUT b 2", "-c", "PUT c 3", "-c", "PUT d 4");
+    MapClient cluster = new MapClient(addresses, Duration.ofMinutes(2));
+    cluster.change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 300_000)));
+    try (JoinFiles interrupted = JoinFiles.begin(files().joining())) {
+      cluster.change(new MapChange.Join(addresses.getLast(), "b", 150, interrupted.token()));
+    }
+    String added = apex("up", "--add", "--port", ports.getLast().toString(), "--zone", "b");
+    assertTrue(added.contains("node 2 has joined"), added);
+
+    cluster.await("share the groups", map -> map.isSettled() && map.hasPartitionOn(2));
+    String status = ApexRun.on(files().root(), "status", "--json").out();
+    assertEquals(3, status.split("no-replica", -1).length, status);
+    String saved = apex("backup", directory.resolve("backup").toString());
+    assertTrue(saved.contains("4 keys"), saved);
+
+    cluster.change(new MapChange.Leave(1));
+    cluster.await("remove the founder", map -> map.isGone(1));
+    apex("down");
+    ApexRun verify = ApexRun.of(List.of("verify", files().data(2).toString()));
+    assertEquals(0, verify.exitCode(), verify::toString);
+    String up = apex("up");
+    assertTrue(up.contains("healthy: 1 node, 2 groups"), up);
+    assertNull(files().pid(1).living());
+    assertEquals(List.of(2), LocalCluster.read(files()).ids());
+    assertEquals("1\n4\n", apex("cli", "-c", "GET a", "-c", "GET d"));
+    assertFalse(apex("status").contains(addresses.getFirst()));
+  }
+
+  private ClusterFiles files() {
+    return new ClusterFiles(directory.resolve("apex"));
+  }
+
+  /** The output of a command that has to succeed. */
+  private String apex(String... arguments) {
+    ApexRun run = ApexRun.on(files().root(), arguments);
+    assertEquals(0, run.exitCode(), run::toString);
+    return run.out();
+  }
+}
