@@ -54,7 +54,8 @@ class NodeCommandTest {
   void aJoinTakesAnAddressAndNothingThatTheClusterDecides() {
     mistake("--join needs --address", "format", "--join", "h:1", "d");
     mistake("--id does not go with --join", "format", "--join", "h:1", "--id", "4", "d");
-    mistake("--zone is only for --join", "format", "--cluster", "1", "--id", "1", "--zone", "a", "d");
+    mistake(
+        "--zone is only for --join", "format", "--cluster", "1", "--id", "1", "--zone", "a", "d");
     mistake("--id and --port are required", "node", "--data-dir", "d");
     mistake("--zone is for a new node, but --add is missing", "up", "--zone", "a");
   }

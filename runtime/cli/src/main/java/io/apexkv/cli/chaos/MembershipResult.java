@@ -1,9 +1,9 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.text.Amounts;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.chaos.ServerChanges.ServerChange;
 import io.apexkv.cli.local.TrialCluster.Fall;
+import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
@@ -11,7 +11,6 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Shares;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The result of a run with {@code --membership}.
@@ -76,7 +75,8 @@ record MembershipResult(
     }
     long failures = counts.failed() + counts.unknown();
     if (failures > 0) {
-      problems.add(Amounts.count(failures, "request") + " failed, the first with '" + firstFailure + "'");
+      problems.add(
+          Amounts.count(failures, "request") + " failed, the first with '" + firstFailure + "'");
     }
     for (ServerShare server : servers) {
       if (!server.isFair()) {

@@ -18,17 +18,23 @@ class MembershipResultTest {
   @Test
   void oneRequestWithoutADefiniteAnswerFailsTheRun() {
     assertEquals(
-        List.of("1 request failed, the first with 'TIMEOUT'"), problems(FAIR, 1, "", Verdict.LINEARIZABLE));
+        List.of("1 request failed, the first with 'TIMEOUT'"),
+        problems(FAIR, 1, "", Verdict.LINEARIZABLE));
   }
 
   @Test
   void soDoAWholeReplicaBesideTheShareAFailedChangeAndAWrongHistory() {
     assertEquals(
-        List.of("the history is not linearizable", "server 1 did not leave", "server 4 is not within one replica of its share"),
-        problems(new ServerShare(4, 5, 6_000), 0, "server 1 did not leave", Verdict.NOT_LINEARIZABLE));
+        List.of(
+            "the history is not linearizable",
+            "server 1 did not leave",
+            "server 4 is not within one replica of its share"),
+        problems(
+            new ServerShare(4, 5, 6_000), 0, "server 1 did not leave", Verdict.NOT_LINEARIZABLE));
   }
 
-  private static List<String> problems(ServerShare server, long unknown, String change, Verdict verdict) {
+  private static List<String> problems(
+      ServerShare server, long unknown, String change, Verdict verdict) {
     return new MembershipResult(
             new ChaosPlan(60, 3, 100, 16, 800, 42, null),
             List.of(),

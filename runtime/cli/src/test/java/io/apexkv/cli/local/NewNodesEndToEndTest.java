@@ -33,7 +33,16 @@ class NewNodesEndToEndTest {
   void theCommandsFollowAClusterWhoseFounderLeaves() throws Exception {
     List<Integer> ports = Ports.someFree(2).ports();
     List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-    apex("up", "--ports", ports.getFirst().toString(), "--groups", "2", "--segment-bytes", "3m", "--http", "off");
+    apex(
+        "up",
+        "--ports",
+        ports.getFirst().toString(),
+        "--groups",
+        "2",
+        "--segment-bytes",
+        "3m",
+        "--http",
+        "off");
     apex("cli", "-c", "PUT a 1", "-c", "PUT b 2", "-c", "PUT c 3", "-c", "PUT d 4");
     MapClient cluster = new MapClient(addresses, Duration.ofMinutes(2));
     cluster.change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 300_000)));

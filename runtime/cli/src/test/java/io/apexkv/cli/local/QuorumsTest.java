@@ -46,9 +46,11 @@ class QuorumsTest {
   }
 
   private static Quorums quorums(Row... rows) {
-    List<Member> servers = IntStream.rangeClosed(1, 5).mapToObj(id -> new Member(id, "h:" + id)).toList();
+    List<Member> servers =
+        IntStream.rangeClosed(1, 5).mapToObj(id -> new Member(id, "h:" + id)).toList();
     ClusterMap map = ClusterMap.ofFounders(servers, 1);
-    return new Quorums(5, map.with(map.assignment(1).withReported(new Configuration(9, List.of(rows)))));
+    return new Quorums(
+        5, map.with(map.assignment(1).withReported(new Configuration(9, List.of(rows)))));
   }
 
   private static ClusterDescription told(int node, Role role) {

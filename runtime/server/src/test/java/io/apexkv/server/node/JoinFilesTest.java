@@ -17,7 +17,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class JoinFilesTest {
-  private static final List<Member> SERVERS = List.of(new Member(1, "a:7001"), new Member(4, "[::1]:7004"));
+  private static final List<Member> SERVERS =
+      List.of(new Member(1, "a:7001"), new Member(4, "[::1]:7004"));
   private static final Superblock FIRST = Superblock.joined(new ClusterId(1, 2), 4, 8);
 
   @TempDir private Path directory;
