@@ -1,5 +1,6 @@
 package io.apexkv.kernel.map;
 
+import io.apexkv.kernel.swim.Opinion;
 import java.util.List;
 
 /**
@@ -8,10 +9,19 @@ import java.util.List;
  * @param version the index of the entry of group 0 that wrote the map; 0 if it is implied
  * @param mapLeader the server that leads group 0; 0 if the node knows none
  * @param connected the servers to which the node has a connection, ascending
+ * @param opinions what its gossip says of each server, ascending; none if it has no gossip that
+ *     works
  */
-public record MapReport(long version, int mapLeader, List<Integer> connected, ClusterMap map) {
+public record MapReport(
+    long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions) {
 
   public MapReport {
     connected = List.copyOf(connected);
+    opinions = List.copyOf(opinions);
+  }
+
+  /** The report of a node without gossip. */
+  public MapReport(long version, int mapLeader, List<Integer> connected, ClusterMap map) {
+    this(version, mapLeader, connected, map, List.of());
   }
 }

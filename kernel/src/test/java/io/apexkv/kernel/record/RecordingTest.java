@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
@@ -27,7 +28,7 @@ final class RecordingTest {
           2,
           List.of(new Member(1, "höst:1"), new Member(2, ""), new Member(9, "c:3")),
           7,
-          new Timing(100, 10),
+          new Timing(100, 10, new GossipTiming(30, 7, 61, 62)),
           Limits.DEFAULT
               .but()
               .maxValueBytes(1)

@@ -35,6 +35,9 @@ final class Wipe {
     }
     if (files.hasCluster() && LocalCluster.isOurs(files.cluster())) {
       targets.add(files.cluster());
+      if (Files.exists(files.key())) {
+        targets.add(files.key());
+      }
     }
     for (int node : files.nodeDirectories()) {
       if (isOurs(files.node(node))) {
