@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.SnapshotScan;
@@ -99,7 +100,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("joined", newest.has(Superblock.JOINED))
             .add("voters", servers(newest, false))
             .add("laterServers", servers(newest, true))
-            .add("mapCommitIndex", newest.mapCommitIndex())
+            .add("mapCommit", newest.mapCommitIndex())
             .add("groups", newest.groups())
             .add("firstSegment", newest.log().first())
             .add("segments", newest.log().segments())
@@ -148,7 +149,21 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("digest", Long.toHexString(header.digest()))
             .add("fetched", header.isFetched())
             .add("whole", problem == null);
+    Configuration configuration = header.configuration();
+    if (configuration.index() > 0) {
+      facts
+          .add("configurationIndex", configuration.index())
+          .add("replicas", configuration.rows().stream().map(FileExplanation::replica).toList());
+    }
     return new FileExplanation(problem == null || !isNewest, facts);
+  }
+
+  private static Facts replica(Configuration.Row row) {
+    return new Facts()
+        .add("server", row.server())
+        .add("replica", row.replica())
+        .add("votes", row.votes())
+        .add("votedBefore", row.votedBefore());
   }
 
   private static Facts item(ByteBuffer buffer, int item) {

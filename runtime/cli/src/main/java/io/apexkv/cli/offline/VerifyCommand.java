@@ -11,6 +11,7 @@ import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -118,7 +119,11 @@ public final class VerifyCommand implements Callable<Integer> {
           + " would start, because it does not need these bytes. But the device that lost them may"
           + " lose others: copy the directory to another one.";
     }
-    long keys = check.snapshots().stream().mapToLong(SnapshotHeader::items).sum();
+    long keys =
+        check.snapshots().stream()
+            .filter(snapshot -> snapshot.group() != ClusterMap.GROUP)
+            .mapToLong(SnapshotHeader::items)
+            .sum();
     String snapshots =
         keys == 0 ? "" : String.format(Locale.ROOT, ", its snapshots %,d keys", keys);
     return screen.paint(Style.GOOD, "Intact: ")

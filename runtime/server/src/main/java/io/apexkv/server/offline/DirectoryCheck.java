@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.DamagedRange;
+import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -30,6 +31,10 @@ public final class DirectoryCheck {
   private final StoppedFiles files;
   private final List<DamagedRange> damages = new ArrayList<>();
   private final List<SnapshotHeader> snapshots = new ArrayList<>();
+
+  /** By group: the highest {@link Life} on the disk. */
+  private final Map<Long, Long> lives = new TreeMap<>();
+
   private @Nullable Superblock superblock;
   private long batches;
   private long entries;
@@ -86,6 +91,7 @@ public final class DirectoryCheck {
       refusal = "the superblock has no intact copy. " + Damage.ADVICE;
       return;
     }
+    newest.hardStates().forEach(row -> lives.put(row.group(), row.life()));
     checkLog(newest);
     checkSnapshots(newest);
     String atBoot = DryBoot.refusal(files, newest);
@@ -107,6 +113,11 @@ public final class DirectoryCheck {
               long group, long first, int count, ByteBuffer buffer, int offset, int length) {
             entries += count;
           }
+
+          @Override
+          public void life(long group, long life) {
+            lives.merge(group, life, Math::max);
+          }
         };
     LogCheck log = new LogCheck(newest, files, counter);
     log.run();
@@ -121,7 +132,7 @@ public final class DirectoryCheck {
         checkSectors(newest, file);
         SnapshotScan scan = new SnapshotScan(files, newest, file);
         SnapshotHeader header = scan.header();
-        if (header != null) {
+        if (header != null && !isDropped(header.group())) {
           newestOfGroups.merge(
               header.group(),
               scan,
@@ -130,6 +141,12 @@ public final class DirectoryCheck {
       }
     }
     newestOfGroups.values().forEach(this::checkContent);
+  }
+
+  /** The node deletes what a dropped replica has left, and never reads it. */
+  private boolean isDropped(long group) {
+    long life = lives.getOrDefault(group, Life.FIRST);
+    return life != Life.FIRST && Life.replica(life, 0) == 0;
   }
 
   private void checkSectors(Superblock newest, FileId file) {

@@ -38,7 +38,7 @@ public final class SnapshotScan {
             && files.read(file, 0, block, 0, Sectors.BLOCK_BYTES)
             && sectors.classify(file, 0, block, 0) == Sectors.Kind.VALID
             && Sectors.number(block, 0) == 0;
-    header = isThere ? SnapshotHeader.decode(block, 0) : null;
+    header = isThere ? SnapshotHeader.decodeSector(block, 0) : null;
     sequence = Sectors.sequence(block, 0);
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
@@ -47,7 +48,8 @@ class BackupFileTest {
       for (int group = 1; group <= 2; group++) {
         ByteBuffer payload = ByteBuffer.allocate(30).putInt(0, group);
         int crc = new Crc().of(payload, 0, 30);
-        SnapshotHeader header = new SnapshotHeader(group, 9, 4, 0, 0, 1, 30, 0, 0, crc, false);
+        SnapshotHeader header =
+            new SnapshotHeader(group, 9, 4, 0, 0, 1, 30, 0, 0, crc, false, Configuration.FIRST);
         writer.beginGroup();
         writer.add(ByteBuffer.allocate(500));
         assertFalse(writer.endGroup(header));
