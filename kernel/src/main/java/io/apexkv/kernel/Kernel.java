@@ -22,9 +22,11 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A whole server as one state machine: Raft groups over one log, their contents, and their clients.
@@ -382,9 +384,9 @@ public final class Kernel implements Inputs, RaftListener {
     return service.sessions(group).size();
   }
 
-  /** Which servers seem alive to this node. */
-  public Gossip gossip() {
-    return gossip;
+  /** Which servers seem alive to this node; empty if its gossip is off or does not work. */
+  public List<Opinion> opinions() {
+    return gossip.opinions(nowNanos);
   }
 
   /** What the node is doing. */
@@ -430,6 +432,10 @@ public final class Kernel implements Inputs, RaftListener {
 
   long wallMillis() {
     return wallMillis;
+  }
+
+  Gossip gossip() {
+    return gossip;
   }
 
   Groups groups() {

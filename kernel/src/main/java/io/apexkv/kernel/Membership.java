@@ -63,7 +63,7 @@ final class Membership implements MapService.Owner {
 
   @Override
   public List<Opinion> opinions() {
-    return kernel.gossip().opinions(kernel.nowNanos());
+    return kernel.opinions();
   }
 
   /** Gossip begins. */

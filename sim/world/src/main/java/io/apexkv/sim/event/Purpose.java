@@ -57,7 +57,9 @@ public enum Purpose {
   /** How old a copy of a disk is. */
   OLD_DISK,
   /** How a cluster is changed, and which node its administrator asks. */
-  MEMBERSHIP;
+  MEMBERSHIP,
+  /** What happens to a datagram. */
+  DATAGRAM;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

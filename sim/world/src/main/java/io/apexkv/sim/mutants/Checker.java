@@ -28,6 +28,7 @@ public enum Checker {
   /** Needs to be told what is committed. */
   HOSTING("hosting", false, Set.of("canonical-history"), Set.of()),
   PLACEMENT("placement", false, Set.of(), Set.of()),
+  FALSE_DEATH("false-death", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of());
 
   private final String check;

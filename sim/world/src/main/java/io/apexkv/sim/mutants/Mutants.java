@@ -25,6 +25,7 @@ public final class Mutants {
               RingMutants.ALL,
               TransferMutants.ALL,
               LossMutants.ALL,
+              GossipMutants.ALL,
               PrototypeMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

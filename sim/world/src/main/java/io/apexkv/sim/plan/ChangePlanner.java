@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.base.Prng;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,9 @@ final class ChangePlanner {
 
   /** The map of so many servers and of eight groups fits into a value of this length. */
   private static final int LEAST_VALUE_BYTES = 2048;
+
+  /** So quick that the usual faults last long enough for a server to be taken for dead. */
+  private static final GossipTiming GOSSIP = GossipTiming.every(50 * MILLI);
 
   private enum Beginning {
     /** One founder becomes three servers. */
@@ -98,11 +102,12 @@ final class ChangePlanner {
     return faults;
   }
 
-  /** The cluster with the servers that {@link #plan} has used. */
+  /** The cluster with the servers that {@link #plan} has used. Most of these clusters gossip. */
   Cluster cluster() {
     int valueBytes = Math.max(LEAST_VALUE_BYTES, usual.limits().maxValueBytes());
     return usual
         .withServers(nodes, nodes - founders)
+        .with(prng.chance(1, 8) ? GossipTiming.OFF : GOSSIP)
         .with(usual.limits().but().maxValueBytes(valueBytes).build());
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.sim.plan;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Timing;
@@ -11,7 +12,7 @@ import io.apexkv.kernel.wire.Placement;
  *
  * @param nodes servers, 1 to 9, spare ones included
  * @param groups Raft groups, each with one partition of the keys
- * @param timing Raft's clocks
+ * @param timing the clocks of Raft and of gossip
  * @param limits small, so that every bound is reached
  * @param chunkBytes size of a chunk of memory
  * @param memoryChunks budget of a kernel
@@ -49,6 +50,12 @@ public record Cluster(
   /** The same cluster with other limits. */
   public Cluster with(Limits other) {
     return new Cluster(nodes, groups, timing, other, chunkBytes, memoryChunks, durability, spares);
+  }
+
+  /** The same cluster with other clocks of gossip. */
+  public Cluster with(GossipTiming gossip) {
+    return new Cluster(
+        nodes, groups, timing.with(gossip), limits, chunkBytes, memoryChunks, durability, spares);
   }
 
   /** How many servers the cluster begins with. They have the lowest ids. */

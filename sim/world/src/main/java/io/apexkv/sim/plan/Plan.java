@@ -139,6 +139,9 @@ public record Plan(
             + seconds(cluster.timing().electionTimeoutNanos())
             + ", heartbeat "
             + seconds(cluster.timing().heartbeatNanos()));
+    if (cluster.timing().gossip().isOn()) {
+      line(text, "gossip", "every " + seconds(cluster.timing().gossip().intervalNanos()));
+    }
     line(
         text,
         "memory",

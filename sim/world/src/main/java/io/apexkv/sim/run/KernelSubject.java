@@ -9,6 +9,7 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.Lateness;
@@ -16,6 +17,7 @@ import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The kernel in a simulated world: the same classes that a real server runs. */
 public final class KernelSubject implements Subject {
@@ -75,6 +77,11 @@ public final class KernelSubject implements Subject {
   @Override
   public int firstGroup() {
     return kernel.hasMapGroup() ? 0 : 1;
+  }
+
+  @Override
+  public List<Opinion> opinions() {
+    return kernel.opinions();
   }
 
   @Override

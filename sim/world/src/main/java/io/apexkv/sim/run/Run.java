@@ -21,6 +21,7 @@ import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.oracle.RightOpinions;
 import io.apexkv.sim.oracle.SettledPlacement;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -151,6 +152,7 @@ public final class Run {
     try {
       live();
       judge();
+      new RightOpinions(world, off).judge();
     } catch (Violation violation) {
       failure = failure(violation.check(), String.valueOf(violation.getMessage()));
     } catch (EndlessRun endless) {

@@ -1,6 +1,7 @@
 package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.client.Values;
@@ -53,6 +54,8 @@ final class Settings {
       duration("election", 150 * MILLI, plan -> plan.cluster().timing().electionTimeoutNanos());
   private static final Setting<Long> HEARTBEAT =
       duration("heartbeat", 30 * MILLI, plan -> plan.cluster().timing().heartbeatNanos());
+  private static final Setting<Long> GOSSIP =
+      duration("gossip", 0, plan -> plan.cluster().timing().gossip().intervalNanos());
   private static final Setting<Integer> CHUNK =
       bytes("chunk", 64 << 10, plan -> plan.cluster().chunkBytes());
   private static final Setting<Integer> CHUNKS =
@@ -379,7 +382,7 @@ final class Settings {
         new Cluster(
             get(NODES),
             get(GROUPS),
-            new Timing(get(ELECTION), get(HEARTBEAT)),
+            new Timing(get(ELECTION), get(HEARTBEAT), GossipTiming.every(get(GOSSIP))),
             limits,
             get(CHUNK),
             get(CHUNKS),

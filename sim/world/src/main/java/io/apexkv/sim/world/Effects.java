@@ -143,7 +143,10 @@ final class Effects implements Host {
   @Override
   public void datagram(int peer, ByteBuffer payload, int offset, int length) {
     owes(length <= 1400, "a datagram is at most 1,400 bytes");
-    happens(2, peer, payload, offset, length); // nobody listens to datagrams yet
+    owes(peer >= 1 && peer <= world.size() && peer != node.id(), "datagrams go to peers");
+    if (happens(2, peer, payload, offset, length)) {
+      world.datagrams().send(startNanos, node.id(), peer, payload, offset, length);
+    }
   }
 
   @Override

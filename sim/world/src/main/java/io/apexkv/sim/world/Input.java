@@ -28,6 +28,7 @@ record Input(
   static final int PEER_DOWN = 4;
   static final int SEND_SPACE = 5;
   static final int MESSAGE = 6;
+  static final int DATAGRAM = 7;
   static final int CONNECTION_OPENED = 8;
   static final int CONNECTION_CLOSED = 9;
   static final int REQUEST = 10;

@@ -321,6 +321,7 @@ final class Process implements DiskListener, Lateness {
         kernel.sendSpace(now, (int) input.number(), (int) input.argument());
       }
       case Input.MESSAGE -> kernel.message(now, (int) input.number(), frame, 0, bytes.length);
+      case Input.DATAGRAM -> kernel.datagram(now, (int) input.number(), frame, 0, bytes.length);
       case Input.CONNECTION_OPENED -> kernel.connectionOpened(now, input.number());
       case Input.CONNECTION_CLOSED -> {
         if (connections.remove(input.number()) != null) {

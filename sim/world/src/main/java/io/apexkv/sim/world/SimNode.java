@@ -7,12 +7,13 @@ import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.network.ClientConnection;
+import io.apexkv.sim.network.DatagramNetwork;
 import io.apexkv.sim.network.PeerPort;
 import io.apexkv.sim.network.ServerPort;
 import java.util.List;
 
 /** A machine: a disk and a clock that outlive the processes that run on it, one at a time. */
-public final class SimNode implements PeerPort, ServerPort {
+public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Receiver {
 
   private static final int HALF = Luck.MILLION / 2;
 
@@ -292,6 +293,14 @@ public final class SimNode implements PeerPort, ServerPort {
     Process running = process;
     if (running != null) {
       running.arrived(Input.MESSAGE, peer, 0, frame);
+    }
+  }
+
+  @Override
+  public void datagram(int peer, byte[] payload) {
+    Process running = process;
+    if (running != null) {
+      running.arrived(Input.DATAGRAM, peer, 0, payload);
     }
   }
 

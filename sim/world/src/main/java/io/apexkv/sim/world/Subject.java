@@ -2,6 +2,8 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.swim.Opinion;
+import java.util.List;
 
 /** A kernel under test: its inputs, and what may be seen of it. */
 public interface Subject {
@@ -18,6 +20,11 @@ public interface Subject {
   /** 0 once the node has a replica of the group that holds the map; until then 1. */
   default int firstGroup() {
     return 1;
+  }
+
+  /** What its gossip says of the servers. */
+  default List<Opinion> opinions() {
+    return List.of();
   }
 
   /** The newest map that the node has. */

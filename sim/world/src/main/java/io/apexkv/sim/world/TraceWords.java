@@ -43,6 +43,7 @@ public final class TraceWords {
       case Input.PEER_DOWN -> "peer-down " + number;
       case Input.SEND_SPACE -> "send-space to peer " + number + ", " + argument + " bytes";
       case Input.MESSAGE -> "message from peer " + number + ": " + message(head, b, length);
+      case Input.DATAGRAM -> "datagram from peer " + number + ": " + bytes(b, length);
       case Input.CONNECTION_OPENED -> "connection-opened " + number;
       case Input.CONNECTION_CLOSED -> "connection-closed " + number;
       case Input.REQUEST -> "request on connection " + a + ": " + bytes(b, length);

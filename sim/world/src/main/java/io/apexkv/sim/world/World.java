@@ -11,6 +11,7 @@ import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientNetwork;
+import io.apexkv.sim.network.DatagramNetwork;
 import io.apexkv.sim.network.FrameListener;
 import io.apexkv.sim.network.Noise;
 import io.apexkv.sim.network.PeerNetwork;
@@ -43,6 +44,7 @@ public final class World {
 
   private final SimNode[] nodes;
   private final PeerNetwork peers;
+  private final DatagramNetwork datagrams;
   private final ClientNetwork clients;
   private final FaultDirector faults;
   private final RarePathDetector lookout;
@@ -86,6 +88,7 @@ public final class World {
     this.noise = new Noise();
     noise.declare(plan.strikes());
     this.peers = new PeerNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
+    this.datagrams = new DatagramNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.clients = new ClientNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.lookout = new RarePathDetector(this);
     this.changes = new ChangeDetector(this);
@@ -229,6 +232,10 @@ public final class World {
 
   PeerNetwork peers() {
     return peers;
+  }
+
+  DatagramNetwork datagrams() {
+    return datagrams;
   }
 
   SubjectFactory factory() {
