@@ -16,6 +16,8 @@ import io.apexkv.cli.offline.InspectCommand;
 import io.apexkv.cli.offline.VerifyCommand;
 import io.apexkv.cli.repl.CliArguments;
 import io.apexkv.cli.repl.CliCommand;
+import io.apexkv.cli.server.RingCommand;
+import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.text.ByteWriter;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
@@ -118,6 +120,8 @@ public final class Main {
   /** Listed last, after those of {@link MoreCommands}. */
   private static final List<Class<?>> LAST =
       List.of(
+          ServerCommand.class,
+          RingCommand.class,
           TransferCommand.class,
           BackupCommand.class,
           RestoreCommand.class,

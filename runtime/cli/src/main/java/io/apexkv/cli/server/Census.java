@@ -1,0 +1,180 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.NodeConnection;
+import io.apexkv.cli.local.Reachable;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.Configuration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What the servers of a cluster said a moment ago.
+ *
+ * @param voices at least one
+ */
+record Census(List<Voice> voices) implements Liveness.Seen {
+
+  /** What one server said. */
+  record Voice(String address, ClusterDescription description, MapReport report) {
+
+    private boolean isInClusterOf(Voice other) {
+      return description.clusterHigh() == other.description.clusterHigh()
+          && description.clusterLow() == other.description.clusterLow();
+    }
+  }
+
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+
+  Census {
+    voices = List.copyOf(voices);
+  }
+
+  /**
+   * Asks some nodes, and then the other servers of their map.
+   *
+   * @throws UserMistake if none of them has a map
+   */
+  static Census take(List<String> addresses) {
+    List<Voice> voices = ask(addresses);
+    if (voices.isEmpty()) {
+      throw new UserMistake(
+          Reachable.CANNOT_CONNECT,
+          "no node at " + String.join(", ", addresses) + " answers with the cluster's map.",
+          "A node that has just started needs a moment. Check the nodes with 'apex status'.");
+    }
+    Voice first = voices.getFirst();
+    voices.removeIf(voice -> !voice.isInClusterOf(first));
+    return new Census(voices).completed(addresses);
+  }
+
+  /** Asks the same cluster again. Empty if no server answers now. */
+  Optional<Census> again() {
+    List<String> addresses = new ArrayList<>(voices.stream().map(Voice::address).toList());
+    addresses.addAll(missing(addresses));
+    List<Voice> now = ask(addresses);
+    now.removeIf(voice -> !voice.isInClusterOf(voices.getFirst()));
+    return now.isEmpty() ? Optional.empty() : Optional.of(new Census(now));
+  }
+
+  private Census completed(List<String> asked) {
+    List<Voice> all = new ArrayList<>(voices);
+    ask(missing(asked)).stream().filter(voices.getFirst()::isInClusterOf).forEach(all::add);
+    return new Census(all);
+  }
+
+  /** The addresses of servers that have not been heard. A lost one would only cost time. */
+  private List<String> missing(List<String> asked) {
+    return map().servers().stream()
+        .filter(server -> voice(server.id()) == null && server.state() != ServerRow.State.LOST)
+        .map(ServerRow::address)
+        .filter(address -> !asked.contains(address))
+        .toList();
+  }
+
+  private static List<Voice> ask(Collection<String> addresses) {
+    List<CompletableFuture<Optional<Voice>>> questions =
+        addresses.stream()
+            .map(one -> CompletableFuture.supplyAsync(() -> ask(one), Thread::startVirtualThread))
+            .toList();
+    List<Voice> voices = new ArrayList<>();
+    questions.forEach(question -> question.join().ifPresent(voices::add));
+    return voices;
+  }
+
+  private static Optional<Voice> ask(String address) {
+    try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+      return Optional.of(new Voice(address, node.describe(), node.map()));
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
+  }
+
+  /** The report with the newest map. */
+  MapReport report() {
+    return voices.stream()
+        .map(Voice::report)
+        .max(Comparator.comparingLong(MapReport::version))
+        .orElseThrow();
+  }
+
+  ClusterMap map() {
+    return report().map();
+  }
+
+  /** Where servers answered. */
+  List<String> addresses() {
+    return voices.stream().map(Voice::address).toList();
+  }
+
+  /** What a server said, or null if it did not answer. */
+  @Nullable
+  Voice voice(int server) {
+    return voices.stream().filter(one -> one.description.node() == server).findAny().orElse(null);
+  }
+
+  /**
+   * How a server seems from here. Only the leader of group 0 knows how long one has been silent.
+   */
+  @Override
+  public Liveness of(int server) {
+    Voice voice = voice(server);
+    if (voice == null) {
+      boolean isHeard = voices.stream().anyMatch(one -> one.report.connected().contains(server));
+      return isHeard && isOutOfReach() ? Liveness.READY : Liveness.SILENT;
+    }
+    boolean isFull =
+        voice.description.diskMode().startsWith("full")
+            || voice.description.groups().stream().anyMatch(one -> one.stalled() || one.refusing());
+    return isFull ? Liveness.FULL : Liveness.READY;
+  }
+
+  /** Whether no server answered at its own address, as through a tunnel. Then others must tell. */
+  private boolean isOutOfReach() {
+    return map().servers().stream().noneMatch(server -> addresses().contains(server.address()));
+  }
+
+  /** What a server said of its replica of a partition; empty if it did not answer. */
+  Optional<GroupStatus> status(int server, long group) {
+    return groups(server).stream().filter(status -> status.group() == group).findAny();
+  }
+
+  /** The partitions that a server says it leads. */
+  long leads(int server) {
+    return groups(server).stream()
+        .filter(status -> status.role() == ClusterDescription.Role.LEADER)
+        .count();
+  }
+
+  private List<GroupStatus> groups(int server) {
+    Voice voice = voice(server);
+    return voice == null ? List.of() : voice.description.groups();
+  }
+
+  /** The replicas that the partitions have reported on a server. */
+  long replicas(int server) {
+    return map().partitions().stream()
+        .map(Assignment::reported)
+        .filter(reported -> reported.onServer(server) != null)
+        .count();
+  }
+
+  /** Whether a server votes in group 0. */
+  boolean votesOnMap(int server) {
+    Configuration.Row row = map().assignment(ClusterMap.GROUP).reported().onServer(server);
+    return row != null && row.votes();
+  }
+}

@@ -1,0 +1,163 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.OptionRange;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.local.DirOption;
+import io.apexkv.cli.local.MapClient;
+import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.Table;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * What all commands of this package share: how they find the cluster, change it, wait and print.
+ */
+@Command(
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    footerHeading = HelpText.EXAMPLES)
+abstract class MapCommand implements Callable<Integer> {
+
+  static final String NO_ANSWER_TEXT = "3:No node answers.";
+  static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
+  static final String REFUSED_TEXT = "64:Invalid option, or the cluster refuses the change.";
+
+  private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final int MOST_SECONDS = 86_400;
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
+              + " local cluster.")
+  private List<String> servers = List.of();
+
+  @Option(names = "--json", description = "Writes one JSON object.")
+  private boolean json;
+
+  @Mixin private DirOption dir;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public final Integer call() throws IOException {
+    checkOptions();
+    Reachable nodes =
+        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+    run(Census.take(nodes.addresses()));
+    return ExitCodes.OK;
+  }
+
+  /** Refuses what is wrong whatever the cluster is like. */
+  void checkOptions() {}
+
+  abstract void run(Census census);
+
+  static void checkTimeout(int seconds) {
+    OptionRange.require("--timeout", seconds, 1, MOST_SECONDS);
+  }
+
+  /** Commits a change, and returns a census whose map shows it. */
+  final Census change(Census before, MapChange change, Predicate<ClusterMap> showsIt) {
+    new MapClient(before.addresses(), CHANGE_TIME).change(change);
+    return await(
+        before.again().orElse(before),
+        now -> showsIt.test(now.map()),
+        now -> "waiting for a map that shows the change",
+        (int) CHANGE_TIME.toSeconds());
+  }
+
+  /**
+   * Asks the cluster again and again, and shows the progress.
+   *
+   * @throws UserMistake if it is not done in time
+   */
+  final Census await(
+      Census first, Predicate<Census> isDone, Function<Census, String> progress, int seconds) {
+    Census census = first;
+    try (ProgressLine line = new ProgressLine(Screen.of(spec))) {
+      while (!isDone.test(census)) {
+        if (line.elapsedSeconds() >= seconds) {
+          throw new UserMistake(
+              ExitCodes.FAILED,
+              "not done after "
+                  + seconds
+                  + " s. "
+                  + String.join(" ", new Outlook(census).sentences()),
+              "The cluster goes on by itself. To watch it: ./apex ring" + whichCluster());
+        }
+        line.show(progress.apply(census));
+        LockSupport.parkNanos(PAUSE.toNanos());
+        census = census.again().orElse(census);
+      }
+    }
+    return census;
+  }
+
+  /** A line to paste that means the same cluster. */
+  final String pasted(String words) {
+    return ShellLine.apex() + " " + words + whichCluster();
+  }
+
+  private String whichCluster() {
+    return servers.isEmpty() ? dir.toPaste() : " --servers " + String.join(",", servers);
+  }
+
+  /** Says how to add a server to this cluster. */
+  final String howToAddServer() {
+    return servers.isEmpty()
+        ? "To add one: " + pasted("up --add")
+        : "To add one, use 'apex format --join " + servers.getFirst() + "'.";
+  }
+
+  /** Writes a result: the facts for programs, or else the sentences. */
+  final void say(Facts facts, List<String> sentences) {
+    if (json) {
+      screen().say(facts.json());
+    } else {
+      int columns = TerminalWidth.of(screen());
+      sentences.forEach(sentence -> Paragraph.lines(sentence, columns).forEach(screen()::say));
+    }
+  }
+
+  /** Writes a table, for people only. */
+  final void show(Table table) {
+    show(table.lines(screen().colour(), TerminalWidth.of(screen())));
+  }
+
+  /** Writes lines and an empty one, for people only. */
+  final void show(List<String> lines) {
+    if (!json) {
+      lines.forEach(screen()::say);
+      screen().say("");
+    }
+  }
+
+  final Screen screen() {
+    return Screen.of(spec);
+  }
+}

@@ -1,0 +1,113 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.ring.Rebalancer;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Says what a cluster is doing about its map, and what it waits for. */
+final class Outlook {
+
+  private static final int MOST_MOVES = 8;
+
+  private final Census census;
+  private final ClusterMap map;
+
+  Outlook(Census census) {
+    this.census = census;
+    this.map = census.map();
+  }
+
+  /** Whether nothing moves, nothing is going to, and nothing is in the way. */
+  boolean isAtRest() {
+    return obstacles().isEmpty() && !isBusy();
+  }
+
+  /** The rebalancer runs only once the map has been changed, which gives it a version. */
+  private boolean isBusy() {
+    return census.report().version() > 0
+        && (!map.isSettled() || !Rebalancer.next(map, census).equals(map));
+  }
+
+  /** The moves and the obstacles; at least one sentence. */
+  List<String> sentences() {
+    List<RunningMove> moves = RunningMove.all(census);
+    List<String> sentences = new ArrayList<>();
+    moves.stream().limit(MOST_MOVES).map(RunningMove::sentence).forEach(sentences::add);
+    if (moves.size() > MOST_MOVES) {
+      sentences.add("And " + Amounts.count(moves.size() - MOST_MOVES, "more move") + ": --json.");
+    }
+    sentences.addAll(obstacles());
+    if (sentences.isEmpty()) {
+      sentences.add(isBusy() ? "The cluster is planning its next step." : "Nothing moves.");
+    }
+    return sentences;
+  }
+
+  /** What keeps the cluster from its goals. */
+  List<String> obstacles() {
+    List<String> obstacles = new ArrayList<>();
+    for (ServerRow server : map.servers()) {
+      String obstacle = obstacle(server);
+      if (!obstacle.isEmpty()) {
+        obstacles.add("Server " + server.id() + " " + obstacle);
+      }
+    }
+    List<Long> stuck =
+        map.partitions().stream().filter(this::lacksMajority).map(Assignment::group).toList();
+    if (!stuck.isEmpty()) {
+      obstacles.add(
+          "Most voters of "
+              + (stuck.size() > MOST_MOVES
+                  ? Amounts.count(stuck.size(), "partition")
+                  : Amounts.numbered("partition", stuck))
+              + " do not answer. A partition can't serve or move without them.");
+    }
+    if (Rebalancer.isPaused(map, census)) {
+      obstacles.add("No move begins while a third of the members do not answer.");
+    }
+    return obstacles;
+  }
+
+  private String obstacle(ServerRow server) {
+    int id = server.id();
+    if (!server.isMember()) {
+      return needsSuccessor(id)
+          ? (server.state() == ServerRow.State.LOST ? "is lost" : "leaves")
+              + ", but no other server can take its replicas. They move when a server joins."
+          : "";
+    }
+    if (census.of(id) == Liveness.FULL) {
+      return "is short of memory or disk space, so it gets no more replicas.";
+    }
+    if (census.of(id).answers() || !map.hasPartitionOn(id)) {
+      return "";
+    }
+    String after = Millis.text(map.policy().deadAfterMillis());
+    return "does not answer. "
+        + (needsSuccessor(id)
+            ? "No other server can take its replicas."
+            : "Its replicas are rebuilt elsewhere when it has been silent for " + after + ".");
+  }
+
+  /** Whether a server has a replica that is needed, and that no member could take. */
+  boolean needsSuccessor(int server) {
+    return map.partitions().stream()
+        .filter(one -> one.isSettled() && one.hasServer(server))
+        .filter(one -> one.target().size() <= map.policy().copies())
+        .anyMatch(
+            one ->
+                map.servers().stream().allMatch(row -> !row.isMember() || one.hasServer(row.id())));
+  }
+
+  private boolean lacksMajority(Assignment partition) {
+    List<Row> voters = partition.reported().rows().stream().filter(Row::votes).toList();
+    return 2 * voters.stream().filter(row -> census.of(row.server()).answers()).count()
+        <= voters.size();
+  }
+}

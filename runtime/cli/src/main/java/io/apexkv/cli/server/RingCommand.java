@@ -1,0 +1,100 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.ring.Shares;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code apex ring}: where the partitions are, and what moves. */
+@Command(
+    name = "ring",
+    description = {
+      "Shows each server's share of the partitions, and what moves.",
+      "REPLICAS is what a server has, of its share. LEADS is what it leads, of what it shall lead."
+    },
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      "1:With --wait: the cluster did not come to rest in time.",
+      MapCommand.NO_ANSWER_TEXT,
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footer = {"  ./apex ring", "  ./apex ring --wait --json", "  ./apex ring --why 12"})
+public final class RingCommand extends MapCommand {
+
+  @Option(names = "--why", paramLabel = "GROUP", description = "Explains where one partition is.")
+  private @Nullable Integer why;
+
+  @Option(names = "--points", description = "Lists all points and partitions, clockwise.")
+  private boolean listsPoints;
+
+  @Option(
+      names = "--wait",
+      description =
+          "First waits until nothing is left to move, and all servers with replicas answer.")
+  private boolean waits;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "3600",
+      description = "How long --wait waits. Default: ${DEFAULT-VALUE}.")
+  private int timeoutSeconds;
+
+  @Override
+  void checkOptions() {
+    checkTimeout(timeoutSeconds);
+    if (listsPoints && why != null) {
+      throw new UserMistake("--points and --why show different things.", "Give one of them.");
+    }
+  }
+
+  @Override
+  void run(Census first) {
+    int partitions = first.map().partitions().size();
+    if (why != null && (why < 1 || why > partitions)) {
+      throw new UserMistake(
+          "there is no partition " + why + "; expected 1 to " + partitions + ".",
+          "Give a number in that range.");
+    }
+    Census census =
+        waits
+            ? await(
+                first, now -> new Outlook(now).isAtRest(), RingCommand::progress, timeoutSeconds)
+            : first;
+    RingTable ring = new RingTable(census);
+    if (why != null) {
+      PartitionStory story = new PartitionStory(census.map().assignment(why), census);
+      say(story.facts(), story.sentences());
+    } else if (listsPoints) {
+      show(ring.points());
+      say(ring.pointsAsFacts(), List.of("A partition prefers the servers that come next."));
+    } else {
+      show(ring.table());
+      if (ring.hasPicture()) {
+        show(ring.picture(screen().colour()));
+      }
+      say(ring.facts(), new Outlook(census).sentences());
+    }
+  }
+
+  private static String progress(Census census) {
+    List<String> obstacles = new Outlook(census).obstacles();
+    if (!obstacles.isEmpty()) {
+      return obstacles.getFirst();
+    }
+    Shares shares = Shares.of(census.map(), census);
+    long missing = 0;
+    for (ServerRow server : census.map().servers()) {
+      long whole = shares.ofServer(server.id()) / Shares.ONE;
+      missing += Math.max(0, whole - census.replicas(server.id()));
+    }
+    return missing == 0
+        ? "waiting for the last changes"
+        : "the servers lack " + Amounts.count(missing, "replica") + " of their shares";
+  }
+}

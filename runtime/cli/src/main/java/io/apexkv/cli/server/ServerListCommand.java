@@ -1,0 +1,27 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code apex server list}. */
+@Command(
+    name = "list",
+    description = {
+      "Shows the servers, what they hold, and whether they reach each other.",
+      "MAP is a server's role in group 0, which holds the cluster's map."
+    },
+    exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
+    footer = {"  ./apex server list", "  ./apex server list --servers 10.0.0.1:7001 --json"})
+final class ServerListCommand extends MapCommand {
+
+  @Override
+  void run(Census census) {
+    ServerTable servers = new ServerTable(census);
+    List<String> sentences = new ArrayList<>(new Outlook(census).obstacles());
+    sentences.add(ServerTable.sentence(census.map().policy()));
+    show(servers.table());
+    say(servers.facts(), sentences);
+  }
+}

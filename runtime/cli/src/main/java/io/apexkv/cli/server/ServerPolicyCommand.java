@@ -1,0 +1,72 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.OptionRange;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code apex server policy}. */
+@Command(
+    name = "policy",
+    description = {
+      "Shows or sets the number of copies, and when a server counts as dead.",
+      "Without options it changes nothing."
+    },
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      MapCommand.NOT_CHANGED_TEXT,
+      MapCommand.NO_ANSWER_TEXT,
+      MapCommand.REFUSED_TEXT
+    },
+    footer = {"  ./apex server policy", "  ./apex server policy --copies 5 --dead-after 30m"})
+final class ServerPolicyCommand extends MapCommand {
+
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description =
+          "Replicas of each partition, 1 to 9. Of an even number, one has no vote. A cluster begins"
+              + " with 3, or with its number of servers if that is higher.")
+  private @Nullable Integer copies;
+
+  @Option(
+      names = "--dead-after",
+      paramLabel = "TIME",
+      converter = Millis.class,
+      description =
+          "How long a server may be silent before its replicas are rebuilt elsewhere, such as 30s,"
+              + " 10m or 2h. A cluster begins with 5m.")
+  private @Nullable Long deadAfterMillis;
+
+  @Override
+  void checkOptions() {
+    if (copies != null) {
+      OptionRange.require("--copies", copies, 1, Policy.MAX_COPIES);
+    }
+  }
+
+  @Override
+  void run(Census census) {
+    Policy old = census.map().policy();
+    Policy policy =
+        new Policy(
+            copies == null ? old.copies() : copies,
+            deadAfterMillis == null ? old.deadAfterMillis() : deadAfterMillis);
+    if (copies != null || deadAfterMillis != null) {
+      change(census, new MapChange.SetPolicy(policy), map -> map.policy().equals(policy));
+    }
+    List<String> sentences = new ArrayList<>(List.of(ServerTable.sentence(policy)));
+    if (census.map().servers().stream().filter(ServerRow::isMember).count() < policy.copies()) {
+      sentences.add("The cluster has too few servers for that. " + howToAddServer());
+    } else if (policy.copies() <= 2) {
+      sentences.add("Each partition has only one voter, and stops when that server fails.");
+    }
+    say(ServerTable.facts(policy), sentences);
+  }
+}

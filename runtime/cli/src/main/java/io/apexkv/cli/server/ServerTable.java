@@ -1,0 +1,99 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.Table;
+import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The output of {@code apex server list}. */
+record ServerTable(Census census) {
+
+  Table table() {
+    Table table = new Table().right("SERVER").left("ZONE").left("STATE").left("ADDRESS").needed();
+    table.right("REPLICAS").right("LEADS").left("CONNECTED").left("MAP");
+    for (ServerRow server : census.map().servers()) {
+      int id = server.id();
+      table.row(
+          List.of(
+              Cell.of(id),
+              Cell.of(server.zone()),
+              new Cell(state(server), server.isMember() ? Style.PLAIN : Style.WARNING),
+              Cell.of(server.address()),
+              Cell.of(census.replicas(id)),
+              Cell.of(census.voice(id) == null ? "" : Long.toString(census.leads(id))),
+              connections(id),
+              Cell.of(roleInMap(id))));
+    }
+    return table;
+  }
+
+  private Cell connections(int id) {
+    Census.Voice voice = census.voice(id);
+    if (voice == null) {
+      return new Cell("no answer", Style.BAD);
+    }
+    String missing =
+        census.map().servers().stream()
+            .map(ServerRow::id)
+            .filter(other -> other != id && !voice.report().connected().contains(other))
+            .map(String::valueOf)
+            .collect(Collectors.joining(","));
+    return missing.isEmpty()
+        ? new Cell("to all", Style.GOOD)
+        : new Cell("not to " + missing, Style.WARNING);
+  }
+
+  private String roleInMap(int id) {
+    Census.Voice voice = census.voice(id);
+    if (voice != null && voice.report().mapLeader() == id) {
+      return "leads";
+    }
+    return census.votesOnMap(id) ? "votes" : "learns";
+  }
+
+  static String state(ServerRow server) {
+    return server.state().name().toLowerCase(Locale.ROOT);
+  }
+
+  static String sentence(ClusterMap.Policy policy) {
+    return "Each partition shall have "
+        + policy.copies()
+        + (policy.copies() == 1 ? " copy" : " copies")
+        + ". A server counts as dead after "
+        + Millis.text(policy.deadAfterMillis())
+        + ".";
+  }
+
+  static Facts facts(ClusterMap.Policy policy) {
+    return new Facts()
+        .add("copies", policy.copies())
+        .add("deadAfterMillis", policy.deadAfterMillis());
+  }
+
+  Facts facts() {
+    return facts(census.map().policy())
+        .add("mapVersion", census.report().version())
+        .add("servers", census.map().servers().stream().map(this::facts).toList());
+  }
+
+  private Facts facts(ServerRow server) {
+    int id = server.id();
+    Census.Voice voice = census.voice(id);
+    return new Facts()
+        .add("server", id)
+        .add("address", server.address())
+        .add("zone", server.zone())
+        .add("virtualNodes", server.virtualNodes())
+        .add("state", state(server))
+        .add("answers", voice != null)
+        .add("connected", voice == null ? List.of() : voice.report().connected())
+        .add("replicas", census.replicas(id))
+        .add("leads", census.leads(id))
+        .add("map", roleInMap(id));
+  }
+}
