@@ -26,6 +26,7 @@ public final class Mutants {
               TransferMutants.ALL,
               LossMutants.ALL,
               MembershipMutants.ALL,
+              GossipMutants.ALL,
               PrototypeMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
