@@ -2,7 +2,7 @@
   "ApexKV as a store, by its Java client."
   (:require [jepsen.apexkv.store :as store])
   (:import (io.apexkv.client ApexClient FailedException UnknownOutcomeException)
-           (io.apexkv.client.core ClusterDescription ClusterDescription$GroupStatus ClusterDescription$Role)
+           (io.apexkv.client.core ClusterDescription ClusterDescription$GroupStatus ClusterDescription$Member ClusterDescription$Role)
            (java.time Duration)))
 
 (defn open
@@ -41,7 +41,7 @@
 
 (defn describe
   "What the node at an address says of itself: its boot counter, for how long it has been up by its own clock, whether it leads, whether it
-  follows somebody. Nil if it does not answer."
+  follows somebody, and the ids of the cluster's servers. Nil if it does not answer."
   [address millis]
   (with-open [client (open address {:client-timeout millis, :attempt-timeout millis})]
     (try
@@ -50,6 +50,7 @@
         {:boot-counter (.bootCounter d)
          :up-nanos     (.upNanos d)
          :at-nanos     (System/nanoTime)
+         :servers      (into #{} (map #(long (.node ^ClusterDescription$Member %))) (.members d))
          :leads?       (boolean (some #(= ClusterDescription$Role/LEADER (.role ^ClusterDescription$GroupStatus %)) groups))
          :follows?     (every? #(pos? (.leader ^ClusterDescription$GroupStatus %)) groups)})
       (catch io.apexkv.client.ApexException _ nil))))

@@ -45,7 +45,7 @@
 (defn apexkv-test
   "A test, of parsed options."
   [{:keys [local workload] :as opts}]
-  (let [opts     (assoc opts :nemesis-faults (:nemesis opts) :db (db/->ApexDb (atom nil)))
+  (let [opts     (assoc opts :nemesis-faults (:nemesis opts) :db (db/->ApexDb (atom nil) (atom nil)))
         workload ((workloads workload) opts)
         nemesis  (nemesis/package opts)]
     (merge tests/noop-test

@@ -11,6 +11,7 @@
                            [apex-store :as apex-store]
                            [client :as client]
                            [hosts :as hosts]
+                           [membership :as membership]
                            [options :as options]
                            [scripts :as scripts]]
             [jepsen.control.util :as cu])
@@ -56,20 +57,27 @@
     (c/exec :gcc :-O2 :-DTOOL :-o hosts/skew-tool source)
     (c/exec :rm :-f hosts/skew-file)))
 
-(defn- format!
-  "The node's data directory."
-  [{:keys [node-java-home]} id]
-  (c/exec (c/env (when node-java-home {:JAVA_HOME node-java-home}))
-          (str hosts/app "/bin/apex") :format :--cluster cluster-id :--id id hosts/data))
+(defn apex!
+  "Runs a command of the release on the current node, and returns what it printed. Throws if it fails."
+  [{:keys [node-java-home]} arguments]
+  (c/su (c/exec (c/env (when node-java-home {:JAVA_HOME node-java-home})) (str hosts/app "/bin/apex") arguments)))
 
-(defn- start-node!
+(defn wipe!
+  "Kills the current node and deletes its data directory. Answers like a kill."
+  []
+  (let [answer (script! scripts/kill)]
+    (c/su (c/exec :rm :-rf hosts/data))
+    answer))
+
+(defn start-node!
   "[:started pid] or [:running pid]"
-  [{:keys [nodes classes-first node-java-home nemesis-faults election-timeout] :as test} node]
+  [{:keys [nodes classes-first node-java-home nemesis-faults election-timeout] :as test} node joined?]
   (script! (scripts/start (hosts/node-environment {:java-home      node-java-home
                                                    :classes-first? (some? classes-first)
                                                    :clock?         (contains? nemesis-faults :clock)})
                           (hosts/node-arguments {:id               (hosts/node-id nodes node)
                                                  :addresses        (map (partial client/address test) nodes)
+                                                 :joined?          joined?
                                                  :election-timeout election-timeout}))))
 
 (defn describe
@@ -77,8 +85,8 @@
   [test node]
   (apex-store/describe (str (client/address test node) ":" hosts/port) 700))
 
-;; `absent` is the state of jepsen.apexkv.absence.
-(defrecord ApexDb [absent]
+;; `absent` is the state of jepsen.apexkv.absence, and `members` that of jepsen.apexkv.membership.
+(defrecord ApexDb [absent members]
   db/DB
   (setup! [_ test node]
     (note-time! test node hosts/begin-file)
@@ -88,8 +96,9 @@
       (install! test)
       (when-let [dir (:classes-first test)] (upload-classes! dir))
       (when (contains? (:nemesis-faults test) :clock) (install-clocks!))
-      (format! test (hosts/node-id (:nodes test) node))
-      (start-node! test node)
+      (apex! test [:format :--cluster cluster-id :--id (hosts/node-id (:nodes test) node)
+                   :--groups (hosts/groups (:nemesis-faults test)) hosts/data])
+      (start-node! test node false)
       (util/await-fn #(when-not (:follows? (describe test node))
                         (throw (ex-info (str "node " node " knows no leader yet") {})))
                      {:log-message "waiting for a leader", :retry-interval 200, :log-interval 10000, :timeout 120000})))
@@ -101,7 +110,10 @@
           (c/exec :find hosts/directory :-mindepth 1 :-delete)))
 
   db/Kill
-  (start! [_ test node] (if (absence/away? absent node) [:away] (start-node! test node)))
+  (start! [_ test node]
+    (if (or (absence/away? absent node) (membership/away? members node))
+      [:away]
+      (start-node! test node (membership/joined? members node))))
   (kill! [_ _ _] (script! scripts/kill))
 
   db/Pause

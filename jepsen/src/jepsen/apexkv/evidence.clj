@@ -10,7 +10,8 @@
 
 (defn log-facts
   "Of the lines of one node's log: how often it started and stopped by itself, its last boot counter, the terms in which it led, its errors,
-  the wall-clock times that it wrote, in ms, and the lives in which it fetched a snapshot. Its first start begins life 1."
+  the wall-clock times that it wrote, in ms, the lives in which it fetched a snapshot, and how many replicas of partitions it was given.
+  Its first start begins life 1. It is no error that a server ends because it was removed: own-deaths knows whether it was asked to."
   [lines]
   (let [json   (filter #(str/starts-with? % "{") lines)
         says?  (fn [message line] (str/includes? line (str "\"message\":\"" message "\"")))
@@ -22,7 +23,8 @@
      :boot-counter (some->> (last (with "RECOVERED")) (number "bootCounter"))
      :led-terms    (vec (distinct (keep (partial number "term") (with "LEADER"))))
      :fetched-in   (set (for [[life line] (map vector lives json) :when (says? "SNAPSHOT_FETCHED" line)] life))
-     :errors       (filterv #(str/includes? % "\"level\":\"ERROR\"") json)
+     :new-replicas (count (filter pos? (keep (partial number "group") (with "REPLICA_CREATED"))))
+     :errors       (filterv #(and (str/includes? % "\"level\":\"ERROR\"") (not (str/includes? % "\"reason\":\"REMOVED\""))) json)
      :wall-ms      (into [] (keep #(some-> (re-find #"\"@timestamp\":\"([^\"]+)\"" %) second Instant/parse .toEpochMilli)) json)}))
 
 (def ^:private slack-ms
@@ -55,9 +57,10 @@
   (filter (fn [[_ answer]] (and (vector? answer) (= word (first answer)))) (results ops f)))
 
 (defn- as-kills
-  "The operations, with each absence as a kill and a start."
+  "The operations, with each absence and each new server as a kill and a start."
   [ops]
-  (map (fn [op] (update op :f #(get {:leave :kill, :return :start} % %))) ops))
+  (for [{:keys [f step] :as op} ops]
+    (assoc op :f (or ({:wipe :kill, :start :start} step) ({:leave :kill, :return :start} f) f))))
 
 (defn starts-by-node
   "How often each node was started: once before the test, and by the nemesis."
@@ -65,20 +68,37 @@
   (merge-with + (zipmap nodes (repeat 1))
               (frequencies (map first (answered (as-kills ops) :start :started)))))
 
+(defn- boots
+  "How often a node was started with the data directory that it has now."
+  [ops node]
+  (let [since (take-while #(not (and (= :wipe (:step %)) (contains? (:value %) node))) (reverse ops))]
+    (cond-> (get (starts-by-node since [node]) node)
+      (< (count since) (count ops)) dec)))
+
+(defn- with-leavers
+  "The operations. Each has as :leaver the node, if any, whose server was asked to leave and is not wiped yet."
+  [ops]
+  (rest (reductions (fn [before op]
+                      (assoc op :leaver (cond (= :leave (:begun op))   (key (first (:value op)))
+                                              (= :wipe (:step before)) nil
+                                              :else                    (:leaver before))))
+                    {}
+                    ops)))
+
 (defn own-deaths
-  "Nodes, one for each time, that were found dead without having been killed."
+  "Nodes, one for each time, that were found dead without having been killed or asked to leave."
   [ops]
   (:dead
-   (reduce (fn [{:keys [down] :as found} [f [node [word]]]]
-             (let [died (update found :dead conj node)]
+   (reduce (fn [{:keys [down] :as found} [f leaver [node [word]]]]
+             (let [died (cond-> found (not= node leaver) (update :dead conj node))]
                (case [f word]
                  [:kill :killed]   (update found :down conj node)
                  [:kill :none]     (if (down node) found (update died :down conj node))
                  [:start :started] (update (if (down node) found died) :down disj node)
                  found)))
            {:down #{}, :dead []}
-           (for [op (as-kills ops) :when (and (#{:kill :start} (:f op)) (map? (:value op))), entry (:value op)]
-             [(:f op) entry]))))
+           (for [op (as-kills (with-leavers ops)) :when (and (#{:kill :start} (:f op)) (map? (:value op))), entry (:value op)]
+             [(:f op) (:leaver op) entry]))))
 
 (defn- returns
   "[node life] for each return of a node whose log was gone."
@@ -126,6 +146,11 @@
    :absence    (let [returns (returns ops)]
                  {:returns           (count returns)
                   :snapshots-fetched (count (fetches returns facts))})
+   :membership (let [finished (frequencies (keep :finished ops))]
+                 {:servers-left     (:leave finished 0)
+                  :servers-replaced (:replace finished 0)
+                  :servers-joined   (count (filter #(= :join (:step %)) ops))
+                  :new-replicas     (reduce + (map :new-replicas (vals facts)))})
    :host-clock {:clocks-stepped (count (stepped ops))}})
 
 (def ^:private proof
@@ -135,6 +160,7 @@
    :partition  [:dropped-packets]
    :clock      [:rates-measured :false-log-times]
    :absence    [:snapshots-fetched]
+   :membership [:servers-joined :new-replicas]
    :host-clock [:clocks-stepped]})
 
 (defn idle
@@ -152,8 +178,13 @@
   (into (sorted-map)
         (for [[node n] (starts-by-node ops (keys facts))
               :let  [{:keys [starts stops boot-counter]} (facts node)]
-              :when (or (not= n starts) (not= n boot-counter) (pos? stops))]
+              :when (or (not= n starts) (not= (boots ops node) boot-counter) (pos? stops))]
           [node {:expected-starts n, :starts-in-log starts, :boot-counter boot-counter, :clean-stops stops}])))
+
+(defn unfinished
+  "The operations of a change of servers that began and never ended; empty if there is none."
+  [ops]
+  (vec (reverse (take-while (complement :finished) (reverse (filter (some-fn :begun :step) ops))))))
 
 (defn verdict
   "Of a whole run. `ops` are the nemesis's completed operations, `facts` log-facts by node, with the times :between which it ran."
@@ -162,11 +193,13 @@
         idle       (idle faults effects)
         miscounted (miscounted ops facts)
         deaths     (own-deaths ops)
+        unfinished (unfinished ops)
         errors     (into (sorted-map) (for [[node {:keys [errors]}] facts :when (seq errors)] [node (take 3 errors)]))]
-    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? errors))
+    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? unfinished) (empty? errors))
      :effects    effects
      :leaders    (count (distinct (mapcat :led-terms (vals facts))))
      :idle       idle
      :miscounted miscounted
      :own-deaths deaths
+     :unfinished unfinished
      :errors     errors}))

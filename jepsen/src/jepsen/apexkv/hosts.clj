@@ -53,11 +53,35 @@
 (def log-budget-mib "The size at which a node's log is full." 12)
 
 (defn node-arguments
-  "Arguments of `apex node`. Logs are small, so that jepsen.apexkv.absence can overwrite them in seconds."
-  [{:keys [id addresses election-timeout]}]
-  ["node" "--id" id "--port" port "--bind" "0.0.0.0" "--data-dir" data "--peers" (peers addresses)
-   "--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")
-   "--tail-bytes" "16m" "--election-timeout" election-timeout])
+  "Arguments of `apex node`. Logs are small, so that jepsen.apexkv.absence can overwrite them in seconds. A server that joined has its id
+  and its peers in its data directory."
+  [{:keys [id addresses joined? election-timeout]}]
+  (concat ["node" "--port" port "--bind" "0.0.0.0" "--data-dir" data]
+          (when-not joined? ["--id" id "--peers" (peers addresses)])
+          ["--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")
+           "--tail-bytes" "16m" "--election-timeout" election-timeout]))
+
+(def copies "Of each partition, if servers change. There must be more nodes, or none could leave." 3)
+
+(defn groups
+  "How many groups share the keys. If servers change, there are so many that each server has a replica to hand over."
+  [faults]
+  (if (:membership faults) 4 1))
+
+(defn change-arguments
+  "Arguments of `apex` for a step of jepsen.apexkv.membership, on the node with this address."
+  [step id address addresses]
+  (let [others (str/join "," (for [other addresses :when (not= address other)] (str other ":" port)))]
+    (case step
+      :copies  ["server" "policy" "--copies" copies "--servers" others]
+      :leave   ["server" "leave" id "--servers" others]
+      :replace ["server" "replace" id "--servers" others]
+      :join    ["format" "--join" others "--address" (str address ":" port) data])))
+
+(defn joined-id
+  "The id that `apex format --join` has printed."
+  [output]
+  (some-> (re-find #" for node (\d+) " output) second parse-long))
 
 (defn node-environment
   "Environment of a node's process. The library that skews clocks is loaded always; it does nothing until it is told to."

@@ -1,7 +1,8 @@
 (ns jepsen.apexkv.nemesis
-  "Faults: partitions of several shapes, kills, pauses, clocks, absences; each alone or all together. Every operation's completion says
-  what really happened on each node, for jepsen.apexkv.evidence."
-  (:require [jepsen [control :as c]
+  "Faults: partitions of several shapes, kills, pauses, clocks, absences, servers that change; alone or together. Every operation's
+  completion says what really happened on each node, for jepsen.apexkv.evidence."
+  (:require [clojure.tools.logging :refer [info]]
+            [jepsen [control :as c]
                     [generator :as gen]
                     [nemesis :as nemesis]
                     [net :as net]
@@ -13,6 +14,7 @@
                            [db :as apex-db]
                            [grudges :as grudges]
                            [hosts :as hosts]
+                           [membership :as membership]
                            [scripts :as scripts]]
             [jepsen.db :as db]
             [jepsen.nemesis.combined :as combined]))
@@ -21,6 +23,11 @@
   "A fault and its end by turns, each after about `interval` seconds."
   [interval fault end]
   (gen/stagger interval (gen/flip-flop fault (gen/repeat end))))
+
+(defn- on-node
+  "What f returns, with the commands that it runs going to one node."
+  [test node f]
+  (get (c/on-nodes test [node] (fn [_ _] (f))) node))
 
 ;; Partitions
 
@@ -102,8 +109,8 @@
     (let [addresses (map (partial client/address test) (:nodes test))]
       (assoc this :writer (apex-store/open (hosts/seeds (first addresses) addresses) test))))
   (invoke! [_ test op]
-    (let [on-node (fn [f node] (get (c/on-nodes test [node] (partial f db)) node))
-          cluster {:kill! (partial on-node db/kill!), :start! (partial on-node db/start!), :put! (partial apex-store/put-text writer)}]
+    (let [on      (fn [f node] (on-node test node #(f db test node)))
+          cluster {:kill! (partial on db/kill!), :start! (partial on db/start!), :put! (partial apex-store/put-text writer)}]
       (case (:f op)
         :leave  (absence/leave! (:absent db) cluster op)
         :return (absence/return! (:absent db) cluster op))))
@@ -119,6 +126,53 @@
                                  return)
      :final-generator (assoc return :within-ms 60000)
      :perf            #{{:name "absence", :start #{:leave}, :stop #{:return}, :color "#B5E9A0"}}}))
+
+;; Servers that leave or are lost, and join as new ones
+
+(defn- ask!
+  "Runs the command of a step on a node, and returns what it printed."
+  [test step node id]
+  (let [address (partial client/address test)]
+    (on-node test node #(apex-db/apex! test (hosts/change-arguments step id (address node) (map address (:nodes test)))))))
+
+(defn- try-to-ask!
+  "The same, but nil if the command fails: other faults may be in its way."
+  [test step node id]
+  (try (ask! test step node id)
+       (catch Exception e (info step "on" node "must be repeated:" (or (:err (ex-data e)) (ex-message e))))))
+
+(defn- steps
+  "The cluster, as jepsen.apexkv.membership needs it."
+  [test]
+  {:leave      (partial try-to-ask! test :leave)
+   :replace    (partial try-to-ask! test :replace)
+   :join       (fn [node id] (some-> (try-to-ask! test :join node id) hosts/joined-id))
+   :await-gone (fn [_ id] (membership/gone? id (util/real-pmap (partial apex-db/describe test) (:nodes test))))
+   :wipe       (fn [node _] (on-node test node apex-db/wipe!))
+   :start      (fn [node _] (on-node test node #(apex-db/start-node! test node true)))})
+
+(defrecord Changes [members]
+  nemesis/Reflection
+  (fs [_] #{:begin-change :continue-change})
+
+  nemesis/Nemesis
+  (setup! [this test]
+    (ask! test :copies (first (:nodes test)) nil)
+    this)
+  (invoke! [_ test op]
+    (case (:f op)
+      :begin-change    (membership/begin! members (steps test) (:nodes test) op)
+      :continue-change (membership/continue! members (steps test) op)))
+  (teardown! [_ _] (membership/end! members)))
+
+(defn- membership-package [{{:keys [members]} :db, :keys [nemesis-interval]}]
+  (let [begin    (fn [test _]
+                   {:type :info, :f :begin-change, :value [(rand-nth (:nodes test)) (rand-nth (keys membership/plans))]})
+        continue {:type :info, :f :continue-change, :value nil}]
+    {:nemesis         (->Changes members)
+     :generator       (gen/any (gen/stagger (/ nemesis-interval 2) begin) (gen/stagger 0.5 (gen/repeat continue)))
+     :final-generator (gen/time-limit 120 (gen/stagger 0.5 (fn [_ _] (when (membership/busy? members) continue))))
+     :perf            #{{:name "membership", :fs #{:begin-change}, :color "#D2A0E9"}}}))
 
 ;; Processes, and the clocks of whole machines: Jepsen's own
 
@@ -146,5 +200,6 @@
             (one-db-nemesis (process-packages opts))
             (when (:clock nemesis-faults) [(clock-package opts)])
             (when (:host-clock nemesis-faults) [(host-clock-package opts)])
-            ;; Last, because its final operation waits for writes: the other faults must have ended.
+            ;; Last, because their final operations wait for the cluster: the other faults must have ended.
+            (when (:membership nemesis-faults) [(membership-package opts)])
             (when (:absence nemesis-faults) [(absence-package opts)]))))

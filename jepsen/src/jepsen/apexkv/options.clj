@@ -1,6 +1,7 @@
 (ns jepsen.apexkv.options
   "The options of the command line: names, defaults, and what is wrong with a value. Pure."
-  (:require [clojure.string :as str]))
+  (:require [clojure.string :as str]
+            [jepsen.apexkv.hosts :as hosts]))
 
 (def workloads
   "Names and what they find out."
@@ -13,10 +14,11 @@
 
 (def faults
   "Kinds of faults, for --nemesis."
-  #{:partition :kill :pause :clock :absence :host-clock})
+  #{:partition :kill :pause :clock :absence :membership :host-clock})
 
 (def all-faults
-  "What --nemesis all stands for. Not :host-clock, which steps the clock of whole machines."
+  "What --nemesis all stands for. Not :membership, which does not go with :absence, nor :host-clock, which steps the clock of whole
+  machines."
   #{:partition :kill :pause :clock :absence})
 
 (def partitions
@@ -54,7 +56,7 @@
     :validate [#(re-find #"\.(tar\.gz|tgz|tar|zip)$" %) "Must end in .tar.gz, .tgz, .tar or .zip"]]
    [nil "--local" "Nodes are the hosts that local/up made on this machine, not hosts reached by ssh."
     :default false]
-   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock, absence; all of these, or none; host-clock."
+   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock, absence; all of these, or none; membership, host-clock."
     :default all-faults :default-desc "all"
     :parse-fn parse-faults
     :validate [(known faults) (str "Must be all, none or some of " (names faults))]]
@@ -97,14 +99,18 @@
 
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
-  [{:keys [archive local nemesis]} file?]
+  [{:keys [archive local nemesis nodes]} file?]
   (cond-> []
     (and archive (not (url? archive)) (not (file? archive)))
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
     (nil? archive)
     (conj "--archive is missing: ./apex dist makes one")
     (and local (:host-clock nemesis))
-    (conj "--nemesis host-clock steps the clock of whole machines; hosts made by local/up share one")))
+    (conj "--nemesis host-clock steps the clock of whole machines; hosts made by local/up share one")
+    (and (:membership nemesis) (:absence nemesis))
+    (conj "--nemesis membership does not go with absence: the absent server may have no replica. Name the faults one by one")
+    (and (:membership nemesis) (<= (count nodes) hosts/copies))
+    (conj (str "--nemesis membership needs at least " (inc hosts/copies) " nodes, so that one can leave"))))
 
 (defn readers
   "How many clients only read. A client that never writes stays with the leader that answers it, though the others have found a newer one; so

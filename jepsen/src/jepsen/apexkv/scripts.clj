@@ -24,7 +24,7 @@
 
 (def kill
   (str functions
-       "kill -KILL $pid && await gone || { echo \"process $pid survived SIGKILL\" >&2; exit 1; }\n"
+       "kill -KILL $pid; await gone || { echo \"process $pid survived SIGKILL\" >&2; exit 1; }\n"
        "rm -f " hosts/pid-file "; echo killed $pid"))
 
 (def pause
@@ -38,9 +38,11 @@
        "kill -CONT $pid && await going || { echo \"process $pid did not go on\" >&2; exit 1; }\n"
        "echo resumed $pid"))
 
+(def removed-exit-code "Of a node whose server has left the cluster." 7)
+
 (defn start
   "Starts a node in the background unless it runs, and waits until it has logged that it has recovered: a node that is killed before it says
-  that it lives would make the count of its starts disagree with its log."
+  that it lives would make the count of its starts disagree with its log. A server that has left may end before that."
   [environment arguments]
   (str "cd " hosts/directory "\n"
        "if pid=$(cat " hosts/pid-file " 2>/dev/null) && grep -qs io.apexkv /proc/$pid/cmdline; then echo running $pid; exit 0; fi\n"
@@ -52,7 +54,7 @@
        "pid=$!; echo $pid >" hosts/pid-file "\n"
        "for i in $(seq 1200); do\n"
        "  if [ \"$(recoveries)\" -gt \"${before:-0}\" ]; then echo started $pid; exit 0; fi\n"
-       "  kill -0 $pid 2>/dev/null || break\n"
+       "  kill -0 $pid 2>/dev/null || { wait $pid; [ $? = " removed-exit-code " ] && echo started $pid && exit 0; break; }\n"
        "  sleep 0.05\n"
        "done\n"
        "echo \"the node did not come up: $(tail -n 3 " hosts/log ")\" >&2; exit 1"))

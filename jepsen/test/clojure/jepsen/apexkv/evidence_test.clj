@@ -24,7 +24,8 @@
 (def ^:private faults #{:kill :pause :partition})
 
 (deftest a-log-tells-of-lives-and-leaders
-  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :fetched-in #{}, :errors []} (dissoc (facts "n1") :wall-ms)))
+  (is (= {:starts 2, :stops 0, :boot-counter 2, :led-terms [4 9], :fetched-in #{}, :new-replicas 0, :errors []}
+         (dissoc (facts "n1") :wall-ms)))
   (is (= 1 (count (:errors (evidence/log-facts ["{\"@timestamp\":\"2026-11-20T12:00:00Z\",\"level\":\"ERROR\"}"])))))
   (is (= 0 (:starts (evidence/log-facts [])))))
 
@@ -92,6 +93,42 @@
     (is (true? (:valid? (verdict [leave (n1 :kill :none) return (n1 :kill :killed 18) (n1 :start :started 19)] (lives false false true)))))
     (is (= #{:kill} (:idle (verdict [leave return] (lives false true)))) "an absence does not prove that kills work")
     (is (= ["n1"] (evidence/own-deaths [(n1 :leave :none) return])))))
+
+(defn- step [step & answer] {:f :continue-change, :step step, :value {"n1" (vec answer)}})
+
+(def ^:private leaving
+  "Server 1 leaves and ends by itself. Its host joins as server 6."
+  [{:f :begin-change, :begun :leave, :value {"n1" [:server 1]}}
+   (step :leave :server 1) (step :await-gone :server 1) (step :wipe :none) (step :join :server 6)
+   (assoc (step :start :started 18) :finished :leave)])
+
+(defn- rejoined
+  "The facts of a node that was removed and started anew. Then it got a replica of a group."
+  [boot group]
+  {"n1" (evidence/log-facts (conj started-once
+                                  "{\"level\":\"ERROR\",\"reason\":\"REMOVED\"}"
+                                  (line 5 "node starts" "")
+                                  (line 6 "RECOVERED" (str ",\"bootCounter\":" boot))
+                                  (line 7 "REPLICA_CREATED" (str ",\"group\":" group))))})
+
+(deftest a-change-counts-if-a-server-joined-with-an-empty-disk-and-a-partition-moved
+  (let [verdict (partial evidence/verdict #{:membership})]
+    (is (true? (:valid? (verdict leaving (rejoined 1 2)))))
+    (is (= {:servers-left 1, :servers-replaced 0, :servers-joined 1, :new-replicas 1}
+           (:membership (:effects (verdict leaving (rejoined 1 2))))))
+    (is (= #{:membership} (:idle (verdict leaving (rejoined 1 0)))) "it got only the map")
+    (is (= ["n1"] (keys (:miscounted (verdict leaving (rejoined 2 2))))) "its disk was not wiped")))
+
+(deftest a-change-that-never-ends-does-not-pass
+  (let [{:keys [valid? unfinished]} (evidence/verdict #{:membership} (into leaving (take 2 leaving)) (rejoined 1 2))]
+    (is (false? valid?))
+    (is (= (take 2 leaving) unfinished))))
+
+(deftest only-a-server-that-was-asked-to-leave-may-end-by-itself
+  (is (empty? (evidence/own-deaths leaving)))
+  (is (= ["n1"] (evidence/own-deaths (assoc-in leaving [0 :begun] :replace))))
+  (is (= ["n2"] (evidence/own-deaths [(first leaving) {:f :kill, :value {"n2" [:none]}}])))
+  (is (= ["n1"] (evidence/own-deaths (conj leaving {:f :kill, :value {"n1" [:none]}}))) "the new server was not asked"))
 
 (deftest errors-in-a-log-do-not-pass
   (let [broken (update-in facts ["n2" :errors] conj "{\"level\":\"ERROR\"}")]

@@ -30,6 +30,16 @@
   (is (= ["--election-timeout" 400]
          (take-last 2 (hosts/node-arguments {:id 1, :addresses addresses, :election-timeout 400})))))
 
+(deftest a-server-that-joined-is-not-started-as-a-founder
+  (let [options #(set (filter #{"--id" "--peers"} (hosts/node-arguments {:id 1, :addresses addresses, :joined? %})))]
+    (is (= #{"--id" "--peers"} (options false)))
+    (is (= #{} (options true)))))
+
+(deftest a-node-joins-through-the-others-and-learns-its-id
+  (is (= ["format" "--join" "10.0.0.1:7001,10.0.0.3:7001" "--address" "10.0.0.2:7001" hosts/data]
+         (hosts/change-arguments :join 2 "10.0.0.2" addresses)))
+  (is (= 12 (hosts/joined-id "formatted /opt/apexkv/data for node 12 of cluster 5eed, 4 groups"))))
+
 (deftest words-reach-a-command-through-two-shells
   (is (= "'a b'" (scripts/quoted "a b")))
   (is (= "'it'\\''s $HOME'" (scripts/quoted "it's $HOME")))

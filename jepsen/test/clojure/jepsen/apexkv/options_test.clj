@@ -43,6 +43,12 @@
     (is (str/includes? (first (problems {:archive "b.tar.gz", :nemesis #{}})) "b.tar.gz") "there is no such file")
     (is (empty? (problems {:archive "https://example.org/b.tar.gz", :nemesis #{}})) "only the nodes can tell")))
 
+(deftest servers-change-only-if-one-can-leave-and-none-is-absent
+  (let [problems (fn [nodes & faults] (options/problems {:archive "a.tar.gz", :nodes nodes, :nemesis (set faults)} #{"a.tar.gz"}))]
+    (is (empty? (problems ["n1" "n2" "n3" "n4"] :membership :kill)))
+    (is (str/includes? (first (problems ["n1" "n2" "n3"] :membership)) "at least 4 nodes"))
+    (is (str/includes? (first (problems ["n1" "n2" "n3" "n4"] :membership :absence)) "absence"))))
+
 (deftest archives-are-loaded-by-nodes-if-they-have-a-scheme
   (is (options/url? "https://example.org/apexkv.tar.gz"))
   (is (options/url? "file:///tmp/apexkv.tar.gz"))

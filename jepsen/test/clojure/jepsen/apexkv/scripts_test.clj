@@ -100,6 +100,10 @@
     (fn [process]
       (is (= [:running (.pid process)] (said start))))))
 
+(deftest a-server-that-has-left-may-end-at-once
+  (launcher! (str "exit " scripts/removed-exit-code))
+  (is (= :started (first (said start)))))
+
 (deftest a-node-that-does-not-come-up-is-an-error
   (launcher! "echo 'the port is taken'" "exit 64")
   (let [{:keys [exit err]} (run start)]

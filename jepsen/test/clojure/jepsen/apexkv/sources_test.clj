@@ -55,13 +55,14 @@
   (stand-ins/make! (used))
   (is (= (set (keys options/workloads)) (set (keys @(requiring-resolve 'jepsen.apexkv.cli/workloads))))))
 
-(deftest the-end-of-a-kill-does-not-start-an-absent-node
+(deftest the-end-of-a-kill-does-not-start-an-absent-or-wiped-node
   (stand-ins/make! (used))
-  (let [db ((requiring-resolve 'jepsen.apexkv.db/->ApexDb) (atom {:node "n2"}))]
-    (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n2")))))
+  (let [db ((requiring-resolve 'jepsen.apexkv.db/->ApexDb) (atom {:node "n2"}) (atom {:change {:node "n3", :steps [:join :start]}}))]
+    (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n2")))
+    (is (= [:away] ((resolve 'jepsen.db/start!) db {} "n3")))))
 
 (deftest pure-namespaces-need-nothing-that-is-not-there
-  (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks absence]
+  (doseq [library '[options outcomes final_reads store txn hosts grudges scripts evidence clocks absence membership]
           :let [file (io/file "src/jepsen/apexkv" (str library ".clj"))]
           [needed] (required (first (forms file)))]
     (is (or (ours? needed) (str/starts-with? (name needed) "clojure.")) (str library " needs " needed))))
