@@ -3,6 +3,7 @@ package io.apexkv.kernel.record;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
@@ -16,10 +17,11 @@ import java.util.List;
  * The form of a recording: a head, then inputs, and after every flush the hash of its effects.
  *
  * <pre>
- *   magic u32 "APXR" · version u16 = 2 · joined u8 · durability u8 · seed u64
+ *   magic u32 "APXR" · version u16 = 2 · flags u8 · durability u8 · seed u64
  *   chunkBytes u32 · chunks u32
  *   cluster u128 · node u32 · members u32: rows of node u32, address string
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
+ *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string
  *   inputs, as docs/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
@@ -33,13 +35,17 @@ public final class Recording {
   /** What stands in place of an input's code where a recording ends. */
   public static final int END = 0;
 
+  private static final int JOINED = 1;
+  private static final int GOSSIP = 2;
+
   private Recording() {}
 
   /** A recording's head, for a kernel of this config and seed. */
   public static ByteBuffer head(Config config, long seed) {
     ByteBuffer head = ByteBuffer.allocate(16_384);
     head.putInt(MAGIC).putShort((short) VERSION);
-    head.put((byte) (config.joined() ? 1 : 0));
+    GossipTiming gossip = config.timing().gossip();
+    head.put((byte) ((config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
     head.putLong(config.cluster().high()).putLong(config.cluster().low()).putInt(config.node());
@@ -51,6 +57,10 @@ public final class Recording {
     head.putInt(config.groups());
     head.putLong(config.timing().electionTimeoutNanos());
     head.putLong(config.timing().heartbeatNanos());
+    if (gossip.isOn()) {
+      head.putLong(gossip.intervalNanos()).putLong(gossip.timeoutNanos());
+      head.putLong(gossip.minSuspicionNanos()).putLong(gossip.maxSuspicionNanos());
+    }
     Limits limits = config.limits();
     head.putLong(limits.maxValueBytes()).putLong(limits.walSegmentBytes());
     head.putLong(limits.logBudgetBytes()).putLong(limits.keptLogBytes());
@@ -93,8 +103,9 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    DurabilityMode durability = durability(versionAndMode & 0xFEFF);
-    boolean joined = (versionAndMode & 0x100) != 0;
+    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP);
+    DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
+    boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
     Memory chunks = memory.make(source.u32(), source.u32());
     ClusterId cluster = new ClusterId(source.u64(), source.u64());
@@ -106,6 +117,10 @@ public final class Recording {
     }
     int groups = source.u32();
     Timing timing = new Timing(source.u64(), source.u64());
+    if ((flags & GOSSIP) != 0) {
+      timing =
+          timing.with(new GossipTiming(source.u64(), source.u64(), source.u64(), source.u64()));
+    }
     Limits limits =
         Limits.DEFAULT
             .but()

@@ -1,6 +1,7 @@
 package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.plan.FaultKind;
+import java.util.Arrays;
 import java.util.List;
 
 /** Kinds of faults that reveal the same sort of bug. */
@@ -13,6 +14,7 @@ public enum FaultFamily {
       FaultKind.DEPOSE,
       FaultKind.SWIZZLE,
       FaultKind.RING),
+  /** Changes of the cluster belong here too, because leaders hand over in them. */
   CRASH(
       "C",
       FaultKind.CRASH,
@@ -22,7 +24,16 @@ public enum FaultFamily {
       FaultKind.STOP,
       FaultKind.TRANSFER,
       FaultKind.OLD_DISK,
-      FaultKind.DISK_ERROR),
+      FaultKind.DISK_ERROR,
+      FaultKind.JOIN,
+      FaultKind.LEAVE,
+      FaultKind.DESTROY,
+      FaultKind.REPLACE,
+      FaultKind.WIPE,
+      FaultKind.ZONE,
+      FaultKind.WEIGHT,
+      FaultKind.COPIES,
+      FaultKind.DEAD_AFTER),
   /** When a process crashes in the simulator, by luck its machine loses power too. */
   POWER_LOSS(
       "L",
@@ -48,7 +59,10 @@ public enum FaultFamily {
   HOARD("H", FaultKind.HOARD_SESSIONS),
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
-  BACKUP("B", FaultKind.OLD_DISK);
+  BACKUP("B", FaultKind.OLD_DISK),
+  /** Servers that come and go, and replicas that move. */
+  SERVERS(
+      "S", Arrays.stream(FaultKind.values()).filter(FaultKind::isChange).toArray(FaultKind[]::new));
 
   private final String letter;
   private final List<FaultKind> kinds;
