@@ -19,6 +19,8 @@
 
 (def cluster-id "5eed")
 
+(def ^:private cluster-key "No secret: without a key, nodes on a network do not gossip." (str/join (repeat 16 cluster-id)))
+
 (defn- script!
   "Runs a script on the current node, as root: what it said in its last line."
   [script]
@@ -94,6 +96,8 @@
       (info "installing" (:archive test))
       (c/exec :mkdir :-p hosts/directory)
       (install! test)
+      (c/exec :echo cluster-key :> hosts/key-file)
+      (c/exec :chmod "600" hosts/key-file)
       (when-let [dir (:classes-first test)] (upload-classes! dir))
       (when (contains? (:nemesis-faults test) :clock) (install-clocks!))
       (apex! test [:format :--cluster cluster-id :--id (hosts/node-id (:nodes test) node)

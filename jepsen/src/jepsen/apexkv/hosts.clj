@@ -13,6 +13,7 @@
 (def data       "The node's data directory."       (str directory "/data"))
 (def log        "What the node logs, in all its lives." (str directory "/node.log"))
 (def pid-file   "The node's process."              (str directory "/node.pid"))
+(def key-file   "The key of the cluster's gossip." (str directory "/cluster-key"))
 (def classes    "Classes in front of the release's." (str directory "/classes-first"))
 (def skew-file  "How wrong the process's clocks are." (str directory "/clock"))
 (def skew-tool  "The program that says so."        (str directory "/skew"))
@@ -56,7 +57,7 @@
   "Arguments of `apex node`. Logs are small, so that jepsen.apexkv.absence can overwrite them in seconds. A server that joined has its id
   and its peers in its data directory."
   [{:keys [id addresses joined? election-timeout]}]
-  (concat ["node" "--port" port "--bind" "0.0.0.0" "--data-dir" data]
+  (concat ["node" "--port" port "--bind" "0.0.0.0" "--data-dir" data "--cluster-key" key-file]
           (when-not joined? ["--id" id "--peers" (peers addresses)])
           ["--memory" "256m" "--segment-bytes" (str segment-mib "m") "--log-budget" (str log-budget-mib "m")
            "--tail-bytes" "16m" "--election-timeout" election-timeout]))
@@ -74,8 +75,8 @@
   (let [others (str/join "," (for [other addresses :when (not= address other)] (str other ":" port)))]
     (case step
       :copies  ["server" "policy" "--copies" copies "--servers" others]
-      :leave   ["server" "leave" id "--servers" others]
-      :replace ["server" "replace" id "--servers" others]
+      :leave   ["server" "leave" id "--no-wait" "--servers" others]
+      :replace ["server" "replace" id "--no-wait" "--servers" others]
       :join    ["format" "--join" others "--address" (str address ":" port) data])))
 
 (defn joined-id
