@@ -297,6 +297,9 @@ final class PlantedBugs {
   static final List<Edit> ONLY_NEW_VOTERS_CAMPAIGN =
       List.of(new Edit(KERNEL + "raft.Standing", "newest > log.commitIndex()", "false"));
 
+  static final List<Edit> DROPS_WITH_AN_UNSAVED_TERM =
+      List.of(new Edit(KERNEL + "Hosting", "isSaved && ", ""));
+
   /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
   static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
       List.of(

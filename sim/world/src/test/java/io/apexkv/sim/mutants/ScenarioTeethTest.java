@@ -116,6 +116,7 @@ class ScenarioTeethTest {
         told("all-disks-hang", GIVES_UP_WITHOUT_A_SUCCESSOR, "client c was told"),
         told("rolling-restart", NOTHING_IS_SENT_AGAIN, "node 2 has applied 0"),
         told("voter-on-its-way-out-campaigns", ONLY_NEW_VOTERS_CAMPAIGN, "nobody leads"),
+        told("term-outlives-its-replica", DROPS_WITH_AN_UNSAVED_TERM, "node 3 is in term 1"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
