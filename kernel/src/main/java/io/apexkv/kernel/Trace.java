@@ -96,6 +96,9 @@ public enum Trace {
   /** This node has a newer map of the cluster: its version, servers in it. */
   MAP_CHANGED,
 
+  /** An operator has made this replica the only voter: term, index of that configuration. */
+  REFOUNDED,
+
   /** A server has left for good, so hosts need not connect to it: server, version of the map. */
   SERVER_GONE
 }

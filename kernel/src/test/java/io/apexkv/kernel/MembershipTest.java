@@ -10,8 +10,13 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.LastCampaign;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Whole kernels, while servers join, leave and are replaced. */
@@ -213,6 +218,59 @@ final class MembershipTest {
     cluster.restart(cluster.server(4));
     cluster.run(20);
     assertEquals(before, map(4));
+  }
+
+  private String refound(int node, long group, long term, int... lost) {
+    MiniClient client = client(node);
+    MiniClient.Payload payload = new MiniClient.Payload().u64(group).u64(term);
+    for (int server : lost) {
+      payload.u64(server);
+    }
+    client.send(ClientCommand.REFOUND, payload);
+    return client.text();
+  }
+
+  @Test
+  void theLastServerRefoundsTheClusterAndRefusesTheLostOnes() {
+    fillLogs(1);
+    cluster.run(50);
+    assertTrue(refound(1, 0, 50, 2, 3).startsWith("REFUSED: server 2 answers"));
+    cluster.kill(cluster.server(2));
+    cluster.kill(cluster.server(3));
+    cluster.restart(cluster.server(1));
+    assertTrue(refound(1, 0, 50, 2).startsWith("REFUSED: group 0 has a majority"));
+    assertTrue(refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
+    assertEquals("OK", refound(1, 0, 50, 2, 3));
+    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(2, 3))));
+    for (int group = 1; group <= GROUPS; group++) {
+      assertEquals("OK", refound(1, group, 50));
+    }
+    assertReadable(1);
+    join(1);
+    join(1);
+    settle(1);
+    assertTrue(refound(1, 1, 99).startsWith("REFUSED"), "only once");
+    cluster.restart(cluster.server(2));
+    cluster.await(() -> cluster.server(2).halted.startsWith("REMOVED"), "it is refused");
+    cluster.kill(cluster.server(2));
+    cluster.kill(cluster.server(1));
+    assertReadable(4);
+  }
+
+  @Test
+  void aNodeTellsWhyItCampaigned() {
+    write(1, "a");
+    MiniServer first = cluster.elect(1);
+    cluster.kill(first);
+    MiniClient client = client(cluster.electAnother(1, first).node);
+    client.send(ClientCommand.GET_GROUP, new MiniClient.Payload().u64(1));
+    ByteBuffer frame = client.frame();
+    int payload = ClientFrame.HEADER_BYTES;
+    GroupReport report =
+        Objects.requireNonNull(GroupReport.decode(frame, payload, frame.capacity() - payload));
+    assertEquals(LastCampaign.Cause.DISCONNECTION, report.campaign().cause());
+    assertEquals(first.node, report.campaign().formerLeader());
+    assertEquals(report.replica(), report.votedFor());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.map;
 
+import java.util.List;
+
 /**
  * What a client can ask of the cluster's map. Each change can be repeated without harm, so none
  * needs a session.
@@ -21,6 +23,17 @@ public sealed interface MapChange {
 
   /** Declares that a dead server will not come back. A new server may take its address. */
   record Replace(int server) implements MapChange {}
+
+  /**
+   * Removes dead servers at once, though groups lose their majority by it. Such groups may be
+   * refounded afterwards: see {@link LostMajority}.
+   */
+  record GiveUp(List<Integer> servers) implements MapChange {
+
+    public GiveUp {
+      servers = List.copyOf(servers);
+    }
+  }
 
   /** Gives a server another zone or weight. */
   record Relabel(int server, String zone, int virtualNodes) implements MapChange {}

@@ -29,6 +29,7 @@ public final class MapCodec {
   private static final int RELABEL = 4;
   private static final int SET_POLICY = 5;
   private static final int STAY = 6;
+  private static final int GIVE_UP = 7;
 
   /** By their codes. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
@@ -52,6 +53,7 @@ public final class MapCodec {
                   .number(join.virtualNodes())
                   .number(join.token());
           case MapChange.Leave leave -> out.number(LEAVE).number(leave.server());
+          case MapChange.GiveUp giveUp -> out.number(GIVE_UP).row(ids(giveUp.servers()));
           case MapChange.Stay stay -> out.number(STAY).number(stay.server());
           case MapChange.Replace replace -> out.number(REPLACE).number(replace.server());
           case MapChange.Relabel relabel ->
@@ -65,14 +67,11 @@ public final class MapCodec {
   }
 
   public static ByteBuffer encode(MapReport report) {
-    FieldWriter connected = new FieldWriter();
-    for (int server : report.connected()) {
-      connected.number(server);
-    }
+
     return new FieldWriter()
         .number(report.version())
         .number(report.mapLeader())
-        .row(connected)
+        .row(ids(report.connected()))
         .row(fieldsOf(report.map()))
         .toBuffer();
   }
@@ -101,10 +100,7 @@ public final class MapCodec {
       FieldReader in = new FieldReader(buffer, offset, length);
       long version = in.longUpTo(Long.MAX_VALUE);
       int mapLeader = in.intUpTo(MAX_SERVER_ID);
-      List<Integer> connected = new ArrayList<>();
-      for (FieldReader servers = in.row(); servers.hasMore(); ) {
-        connected.add(servers.intUpTo(MAX_SERVER_ID));
-      }
+      List<Integer> connected = ids(in.row());
       return new MapReport(version, mapLeader, connected, map(in.row()));
     } catch (FieldReader.Malformed e) {
       return null;
@@ -112,6 +108,14 @@ public final class MapCodec {
   }
 
   // Writing.
+
+  private static FieldWriter ids(List<Integer> servers) {
+    FieldWriter out = new FieldWriter();
+    for (int server : servers) {
+      out.number(server);
+    }
+    return out;
+  }
 
   private static FieldWriter fieldsOf(ClusterMap map) {
     FieldWriter servers = new FieldWriter();
@@ -166,11 +170,21 @@ public final class MapCodec {
 
   // Reading.
 
+  private static List<Integer> ids(FieldReader in) {
+    List<Integer> servers = new ArrayList<>();
+    while (in.hasMore()) {
+      require(servers.size() < 2 * ClusterMap.MAX_SERVERS);
+      servers.add(in.intUpTo(MAX_SERVER_ID));
+    }
+    return servers;
+  }
+
   private static MapChange change(FieldReader in) {
     int any = Integer.MAX_VALUE;
     return switch (in.intUpTo(any)) {
       case JOIN -> new MapChange.Join(in.text(), in.text(), in.intUpTo(any), in.bits());
       case LEAVE -> new MapChange.Leave(in.intUpTo(any));
+      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()));
       case STAY -> new MapChange.Stay(in.intUpTo(any));
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));

@@ -45,6 +45,7 @@ public final class MapRules {
       case MapChange.Leave leave -> leave(map, leave.server(), seen);
       case MapChange.Stay stay -> stay(map, stay.server());
       case MapChange.Replace replace -> replace(map, replace.server(), seen);
+      case MapChange.GiveUp giveUp -> giveUp(map, giveUp.servers(), seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy());
     };
@@ -162,6 +163,20 @@ public final class MapRules {
           map, "server " + id + " answers, so it is not lost; use 'apex server leave " + id + "'");
     }
     return granted(map.with(server.with(State.LOST)));
+  }
+
+  private static Verdict giveUp(ClusterMap map, List<Integer> ids, Liveness.Seen seen) {
+    boolean isAnyLeft = false;
+    for (int id : ids) {
+      if (id == 0 || id > map.highestServer()) {
+        return noSuchServer(map, id);
+      }
+      if (!map.isGone(id) && seen.of(id).answers()) {
+        return new Verdict(map, "server " + id + " answers, so it is not lost");
+      }
+      isAnyLeft |= !map.isGone(id);
+    }
+    return granted(isAnyLeft ? LostMajority.without(map, ids, seen) : map);
   }
 
   private static Verdict relabel(ClusterMap map, MapChange.Relabel relabel) {

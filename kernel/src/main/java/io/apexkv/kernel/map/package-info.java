@@ -15,6 +15,7 @@
  *       io.apexkv.kernel.map.MapCodec} has its bytes.
  *   <li>{@link io.apexkv.kernel.map.MapChange}: what people ask for. {@link
  *       io.apexkv.kernel.map.MapRules} grants or refuses it.
+ *   <li>{@link io.apexkv.kernel.map.LostMajority}: the map after a disaster.
  *   <li>{@link io.apexkv.kernel.map.MapReport}: what a node tells a client about the map.
  * </ul>
  */

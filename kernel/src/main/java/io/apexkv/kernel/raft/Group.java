@@ -264,6 +264,10 @@ public final class Group {
     return transfer;
   }
 
+  public GroupRescue rescue() {
+    return new GroupRescue(this, standing, room);
+  }
+
   /** How this replica changes the group's configuration. */
   public Reconfiguration reconfiguration() {
     return reconfiguration;

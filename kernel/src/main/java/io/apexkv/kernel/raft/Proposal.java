@@ -1,8 +1,11 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * What a leader is asked to append: the kind of an entry, and its payload in up to two parts. So a
@@ -23,6 +26,13 @@ public final class Proposal {
     kind = EntryCodec.NOOP;
     head = NO_HEAD;
     rest = NO_HEAD;
+  }
+
+  /** A configuration with these rows. */
+  static Proposal of(List<Row> rows) {
+    ByteBuffer payload = ByteBuffer.allocate(rows.size() * Configuration.ROW_BYTES);
+    Configuration.putRows(rows, payload, 0);
+    return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
   /** The payload is a range, which is copied when the entry is appended. */

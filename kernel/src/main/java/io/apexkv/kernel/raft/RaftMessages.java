@@ -23,7 +23,7 @@ final class RaftMessages {
    * eight months. Who says a much greater one would use terms up, and there is no election without
    * a next one.
    */
-  private static final long MOST_TERMS_AHEAD = 1L << 28;
+  static final long MOST_TERMS_AHEAD = 1L << 28;
 
   private final GroupRegistry groups;
   private final RaftNode node;

@@ -5,8 +5,6 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
-import io.apexkv.kernel.wire.EntryCodec;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A leader brings its group to a target, by the steps of {@link Change}. */
@@ -72,11 +70,8 @@ public final class Reconfiguration {
         next.mayFollow(group.view().configuration()),
         "neighbouring configurations share a voter",
         next.index());
-    ByteBuffer payload = ByteBuffer.allocate(rows.size() * Configuration.ROW_BYTES);
-    Configuration.putRows(rows, payload, 0);
-    Proposal proposal =
-        new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
-    if (hasDiskRoom(nowNanos) && group.propose(nowNanos, wallMillis, proposal) > 0) {
+
+    if (hasDiskRoom(nowNanos) && group.propose(nowNanos, wallMillis, Proposal.of(rows)) > 0) {
       node.listener()
           .trace(Trace.CONFIGURATION, group.view().group(), next.index(), replicas.voters().size());
     }

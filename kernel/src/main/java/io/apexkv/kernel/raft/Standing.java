@@ -4,6 +4,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.wire.LastCampaign;
 
 /**
  * Where a replica stands in its group: its role, its term, the leader it knows, and how long it has
@@ -47,6 +48,12 @@ final class Standing {
 
   private boolean draining;
 
+  /** The server that it has followed last, and whether the connection to it closed then. */
+  private int formerLeader;
+
+  private boolean wasDisconnected;
+  private LastCampaign lastCampaign = LastCampaign.NONE;
+
   Standing(
       long group,
       RaftNode node,
@@ -79,6 +86,10 @@ final class Standing {
   @Nullable
   Replica leader() {
     return leader;
+  }
+
+  LastCampaign lastCampaign() {
+    return lastCampaign;
   }
 
   long electionAtNanos() {
@@ -134,6 +145,7 @@ final class Standing {
     if (other != leader || draining) {
       return;
     }
+    wasDisconnected = true;
     listener.trace(Trace.LEADER_DISCONNECTED, group, hardState.term(), other.node());
     becomeFollower(nowNanos, null);
     if (canTakeOver() && !reluctance.isReluctant() && mayCampaign()) {
@@ -167,9 +179,18 @@ final class Standing {
   void becomeCandidate(long nowNanos, long lastIndex) {
     hardState.enter(hardState.term() + 1);
     hardState.vote(replicas.self().id());
+    lastCampaign = new LastCampaign(hardState.term(), causeOfCampaign(), formerLeader, nowNanos);
     change(Role.CANDIDATE, null);
     listener.trace(Trace.CANDIDATE, group, hardState.term(), lastIndex);
     resetElectionTimer(nowNanos);
+  }
+
+  /** Only the target of a hand-over is still a follower when it asks for votes. */
+  private LastCampaign.Cause causeOfCampaign() {
+    if (role == Role.FOLLOWER) {
+      return LastCampaign.Cause.HAND_OVER;
+    }
+    return wasDisconnected ? LastCampaign.Cause.DISCONNECTION : LastCampaign.Cause.SILENCE;
   }
 
   void becomeLeader(long lastIndex) {
@@ -246,6 +267,10 @@ final class Standing {
     Role previous = role;
     role = next;
     leader = nextLeader;
+    if (nextLeader != null) {
+      formerLeader = nextLeader.node();
+      wasDisconnected = false;
+    }
     changes.changed(previous, next, nextLeader);
   }
 }

@@ -114,6 +114,10 @@ public final class MapService {
     return server == null ? "" : server.address();
   }
 
+  boolean isConnected(int server) {
+    return outbox.isUp(server);
+  }
+
   void began(GroupService ofMap) {
     group = ofMap;
   }
@@ -173,7 +177,9 @@ public final class MapService {
   void change(Request request, GroupService leader, MapChange change) {
     refresh();
     boolean needsOpinions =
-        change instanceof MapChange.Leave || change instanceof MapChange.Replace;
+        change instanceof MapChange.Leave
+            || change instanceof MapChange.Replace
+            || change instanceof MapChange.GiveUp;
     if (!leads(leader)
         || (needsOpinions && !leader.raft().reconfiguration().hasHeardAll(context.nowNanos))) {
       context.answers.error(request, "BUSY: the leader of group 0 was elected a moment ago");

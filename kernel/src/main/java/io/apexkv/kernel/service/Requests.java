@@ -45,6 +45,7 @@ final class Requests {
   private final Descriptions descriptions;
   private final BackupRequests backups;
   private final MapService maps;
+  private final RescueRequests rescue;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -61,12 +62,14 @@ final class Requests {
       Routes routes,
       Descriptions descriptions,
       BackupRequests backups,
-      MapService maps) {
+      MapService maps,
+      RescueRequests rescue) {
     this.context = context;
     this.routes = routes;
     this.descriptions = descriptions;
     this.backups = backups;
     this.maps = maps;
+    this.rescue = rescue;
   }
 
   /** A frame from a client's own connection. */
@@ -135,6 +138,8 @@ final class Requests {
       case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(frame, offset, length);
       case ClientCommand.TRANSFER_LEADER -> transferLeader(frame, offset, length);
       case ClientCommand.CHANGE_MAP -> changeMap(frame, offset, length);
+      case ClientCommand.GET_GROUP, ClientCommand.REFOUND ->
+          rescue.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
       case ClientCommand.GET_MAP -> {
         if (isEmpty(length)) {
           maps.answer(request);

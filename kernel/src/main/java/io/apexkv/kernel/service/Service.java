@@ -108,8 +108,9 @@ public final class Service implements PeerReceiver {
     maps = new MapService(context, outbox, mapOwner);
     Routes routes = new Routes(context, groups, forwards, held, maps);
     BackupRequests backups = new BackupRequests(context, transfers);
-    requests =
-        new Requests(context, routes, new Descriptions(context, groups, maps), backups, maps);
+    Descriptions descriptions = new Descriptions(context, groups, maps);
+    RescueRequests rescue = new RescueRequests(context, groups, maps);
+    requests = new Requests(context, routes, descriptions, backups, maps, rescue);
   }
 
   /** The node has a group, whose contents are in an engine. */

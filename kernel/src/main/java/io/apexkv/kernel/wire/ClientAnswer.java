@@ -30,5 +30,8 @@ public final class ClientAnswer {
   /** The cluster's map, and what the node sees. */
   public static final int MAP = 0x35;
 
+  /** A {@link GroupReport}. */
+  public static final int GROUP = 0x36;
+
   private ClientAnswer() {}
 }

@@ -40,5 +40,11 @@ public final class ClientCommand {
   /** Asks the leader of group 0 to change the cluster's map. */
   public static final int CHANGE_MAP = 0x2B;
 
+  /** Asks a node what it knows of one group: a {@link GroupReport}. */
+  public static final int GET_GROUP = 0x2C;
+
+  /** Makes a node's replica the only voter of a group that has lost its majority. */
+  public static final int REFOUND = 0x2D;
+
   private ClientCommand() {}
 }

@@ -166,6 +166,7 @@ final class Tracer implements WorldObserver {
       case REPLICA_DROPPED -> "drops replica " + first;
       case MAP_CHANGED -> "";
       case SERVER_GONE -> "knows that node " + first + " is gone";
+      case REFOUNDED -> "makes itself the only voter in term " + first;
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";

@@ -1,0 +1,73 @@
+package io.apexkv.kernel.raft;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.LastCampaign;
+import java.util.List;
+
+/** What an operator needs of a replica when things go wrong: its story, and a last resort. */
+public final class GroupRescue {
+
+  private final Group group;
+  private final Standing standing;
+  private final DiskRoom disk;
+
+  GroupRescue(Group group, Standing standing, DiskRoom disk) {
+    this.group = group;
+    this.standing = standing;
+    this.disk = disk;
+  }
+
+  public GroupReport report(long nowNanos) {
+    GroupView view = group.view();
+    int troubles =
+        (view.isStalled() ? GroupReport.STALLED : 0)
+            | (view.isLoading() ? GroupReport.LOADING : 0)
+            | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
+            | (disk.level() != RoomLevel.ENOUGH ? GroupReport.DISK_FULL : 0)
+            | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
+    LastCampaign last = standing.lastCampaign();
+    long agoNanos = last.term() == 0 ? 0 : nowNanos - last.beganNanos();
+    return new GroupReport(
+        view.replica(),
+        group.leaderNode(),
+        view.term(),
+        view.votedFor(),
+        view.lastIndex(),
+        group.log().lastTerm(),
+        view.commitIndex(),
+        troubles,
+        new LastCampaign(last.term(), last.cause(), last.formerLeader(), agoNanos),
+        view.configuration());
+  }
+
+  /**
+   * Appends a configuration in which this replica is the only voter. It then elects itself, and
+   * commits its whole log. This breaks Raft's rules on purpose: entries that only the lost replicas
+   * had are gone, and those replicas must never be heard again.
+   *
+   * <p>The survivors still agree with each other if this one's log is the most up to date of all.
+   *
+   * @param term above that of every survivor, so that none has another entry of it
+   * @return null, or why it is refused
+   */
+  public @Nullable String refound(long nowNanos, long term) {
+    GroupView view = group.view();
+    if (view.replica() == Replicas.NONE) {
+      return "this server has no replica of group " + view.group();
+    }
+    if (standing.attendsLeader(nowNanos)) {
+      return "group " + view.group() + " has a leader";
+    }
+    if (term <= view.term() || term - view.term() > RaftMessages.MOST_TERMS_AHEAD) {
+      return "the term must be a little above " + view.term() + ", but is " + term;
+    }
+    standing.enterTerm(nowNanos, term);
+    group.visitAgain();
+    Proposal alone =
+        Proposal.of(List.of(Row.voter(group.replicas().self().node(), view.replica())));
+    boolean fits = group.log().append(term, group.log().lastLogTimeMillis(), alone);
+    return fits ? null : "this server has no memory for a log entry now";
+  }
+}
