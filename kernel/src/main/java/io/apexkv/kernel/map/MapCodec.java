@@ -5,6 +5,7 @@ import static io.apexkv.kernel.map.FieldReader.require;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.nio.ByteBuffer;
@@ -35,6 +36,8 @@ public final class MapCodec {
   private static final ServerRow.State[] STATES = ServerRow.State.values();
 
   private static final Assignment.Reason[] REASONS = Assignment.Reason.values();
+
+  private static final Opinion.State[] OPINIONS = Opinion.State.values();
 
   private MapCodec() {}
 
@@ -67,12 +70,16 @@ public final class MapCodec {
   }
 
   public static ByteBuffer encode(MapReport report) {
-
+    FieldWriter opinions = new FieldWriter();
+    for (Opinion opinion : report.opinions()) {
+      opinions.row(fieldsOf(opinion));
+    }
     return new FieldWriter()
         .number(report.version())
         .number(report.mapLeader())
         .row(ids(report.connected()))
         .row(fieldsOf(report.map()))
+        .row(opinions)
         .toBuffer();
   }
 
@@ -101,7 +108,12 @@ public final class MapCodec {
       long version = in.longUpTo(Long.MAX_VALUE);
       int mapLeader = in.intUpTo(MAX_SERVER_ID);
       List<Integer> connected = ids(in.row());
-      return new MapReport(version, mapLeader, connected, map(in.row()));
+      ClusterMap map = map(in.row());
+      List<Opinion> opinions = new ArrayList<>();
+      for (FieldReader table = in.row(); table.hasMore(); ) {
+        opinions.add(opinion(table.row()));
+      }
+      return new MapReport(version, mapLeader, connected, map, opinions);
     } catch (FieldReader.Malformed e) {
       return null;
     }
@@ -168,6 +180,23 @@ public final class MapCodec {
     return out;
   }
 
+  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
+  private static FieldWriter fieldsOf(Opinion opinion) {
+    return new FieldWriter()
+        .number(opinion.server())
+        .number(opinion.state().ordinal())
+        .number(opinion.suspectMillis())
+        .row(ids(opinion.accusers()));
+  }
+
+  private static FieldWriter ids(List<Integer> servers) {
+    FieldWriter out = new FieldWriter();
+    for (int server : servers) {
+      out.number(server);
+    }
+    return out;
+  }
+
   // Reading.
 
   private static List<Integer> ids(FieldReader in) {
@@ -177,6 +206,12 @@ public final class MapCodec {
       servers.add(in.intUpTo(MAX_SERVER_ID));
     }
     return servers;
+  }
+
+  private static Opinion opinion(FieldReader in) {
+    int server = in.intUpTo(MAX_SERVER_ID);
+    Opinion.State state = OPINIONS[in.intUpTo(OPINIONS.length - 1)];
+    return new Opinion(server, state, in.longUpTo(Long.MAX_VALUE), ids(in.row()));
   }
 
   private static MapChange change(FieldReader in) {
