@@ -282,7 +282,8 @@ final class Requests {
   private boolean hadItsShare(Connection connection, GroupService group) {
     boolean isCounted =
         !hasWaited && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
-    if (!isCounted || !group.newSessions().areScarce()) {
+    boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
+ if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
     Limits limits = context.config.limits();
