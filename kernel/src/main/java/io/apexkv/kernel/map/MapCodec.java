@@ -121,14 +121,6 @@ public final class MapCodec {
 
   // Writing.
 
-  private static FieldWriter ids(List<Integer> servers) {
-    FieldWriter out = new FieldWriter();
-    for (int server : servers) {
-      out.number(server);
-    }
-    return out;
-  }
-
   private static FieldWriter fieldsOf(ClusterMap map) {
     FieldWriter servers = new FieldWriter();
     for (ServerRow server : map.servers()) {

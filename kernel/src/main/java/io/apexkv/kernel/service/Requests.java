@@ -283,7 +283,7 @@ final class Requests {
     boolean isCounted =
         !hasWaited && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
     boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
- if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
+    if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
     Limits limits = context.config.limits();

@@ -16,6 +16,8 @@ import io.apexkv.cli.offline.InspectCommand;
 import io.apexkv.cli.offline.VerifyCommand;
 import io.apexkv.cli.repl.CliArguments;
 import io.apexkv.cli.repl.CliCommand;
+import io.apexkv.cli.server.ExplainCommand;
+import io.apexkv.cli.server.RefoundCommand;
 import io.apexkv.cli.server.RingCommand;
 import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.text.ByteWriter;
@@ -122,6 +124,8 @@ public final class Main {
       List.of(
           ServerCommand.class,
           RingCommand.class,
+          ExplainCommand.class,
+          RefoundCommand.class,
           TransferCommand.class,
           BackupCommand.class,
           RestoreCommand.class,

@@ -86,6 +86,7 @@ public final class TraceLog implements RuntimeHost.Traces {
       case REPLICA_CREATED, REPLICA_DROPPED ->
           say(Level.INFO, event, group, "replica", first, "", 0);
       case MAP_CHANGED -> say(Level.INFO, event, group, "version", first, "servers", second);
+      case REFOUNDED -> say(Level.WARN, event, group, "term", first, "index", second);
       case SERVER_GONE -> say(Level.INFO, event, group, "server", first, "version", second);
       case PEER_OUTDATED -> say(Level.WARN, event, group, "peer", first, "itsBoot", second);
       case SERVER_SUSPECT -> say(Level.INFO, event, group, "server", first, "accuser", second);

@@ -142,6 +142,8 @@ public enum RarePath implements Mark {
   REPLICA_CREATED("a server made a new replica, with an empty log", Needs.MOVES),
   REPLICA_DROPPED("a server dropped a replica that no configuration needs any more", Needs.MOVES),
   MAP_CHANGED("a node got a newer map of the cluster", Needs.MOVES),
+  REFOUNDED(
+      "a survivor became the only voter of a group that had lost its majority", plan -> false),
   SERVER_GONE("a node learned that a server has left for good", Needs.LEAVERS),
   CRASH_WITH_WRITE_PENDING(
       "a process died during a disk write: each sector was written or not", Needs.DEATH),

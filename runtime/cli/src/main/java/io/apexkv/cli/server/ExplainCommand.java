@@ -1,0 +1,133 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex explain}: a few sentences about a key, a group or a server. */
+@Command(
+    name = "explain",
+    customSynopsis = "apex explain [OPTIONS] [KEY | key KEY | group N | server N]",
+    description = {
+      "Says why a group has no leader, why its last election happened, or where a key lives.",
+      "Without an argument it explains the groups that have no leader."
+    },
+    exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
+    footer = {
+      "  ./apex explain",
+      "  ./apex explain greeting",
+      "  ./apex explain group 1",
+      "  ./apex explain server 2"
+    })
+public final class ExplainCommand extends MapCommand {
+
+  private static final int MOST_GROUPS = 4;
+
+  @Parameters(
+      arity = "0..2",
+      paramLabel = "WHAT",
+      description = "A key; or the word key, group or server, and then which one.")
+  private List<String> words = List.of();
+
+  @Override
+  void checkOptions() {
+    if (words.size() == 2 && !List.of("key", "group", "server").contains(words.getFirst())) {
+      throw new UserMistake(
+          "found '" + words.getFirst() + "', expected key, group or server.",
+          "Put a key with blanks in quotes.");
+    }
+  }
+
+  @Override
+  void run(Census census) {
+    switch (words.size() == 1 ? "key" : words.isEmpty() ? "" : words.getFirst()) {
+      case "key" -> explainKey(census, words.getLast());
+      case "group" -> explainGroup(census, number(0, census.map().partitions().size()), "");
+      case "server" -> explainServer(census, number(1, census.map().highestServer()));
+      default -> explainAll(census);
+    }
+  }
+
+  private int number(int least, int most) {
+    String word = words.getLast();
+    if (word.matches("[0-9]{1,5}")
+        && Integer.parseInt(word) >= least
+        && Integer.parseInt(word) <= most) {
+      return Integer.parseInt(word);
+    }
+    throw new UserMistake(
+        "there is no "
+            + words.getFirst()
+            + " "
+            + word
+            + "; expected "
+            + least
+            + " to "
+            + most
+            + ".",
+        "Give a number in that range.");
+  }
+
+  private void explainKey(Census census, String key) {
+    ByteBuffer bytes = StandardCharsets.UTF_8.encode(key);
+    int partitions = census.map().partitions().size();
+    long group = Placement.dealt(partitions).groupOf(bytes, 0, bytes.limit());
+    String why =
+        partitions == 1
+            ? ", the only one."
+            : " of " + partitions + ", by its hash, or by that of its part in braces.";
+    explainGroup(census, group, "The key '" + key + "' is in partition " + group + why);
+  }
+
+  private void explainGroup(Census census, long group, String introduction) {
+    List<String> sentences = new ArrayList<>();
+    if (!introduction.isEmpty()) {
+      sentences.add(introduction);
+    }
+    GroupStory story = GroupStory.of(Testimony.take(census, group), census);
+    if (group != ClusterMap.GROUP) {
+      sentences.addAll(new PartitionStory(census.map().assignment(group), census).sentences());
+    }
+    sentences.addAll(story.sentences());
+    tell(story.facts(), sentences);
+  }
+
+  private void explainServer(Census census, int server) {
+    ServerStory story = new ServerStory(server, census);
+    tell(story.facts(), story.sentences());
+  }
+
+  private void explainAll(Census census) {
+    List<Long> groups = census.map().assignments().stream().map(Assignment::group).toList();
+    List<Testimony> leaderless =
+        Testimony.take(census, groups).stream()
+            .filter(said -> said.leader().isEmpty() && !said.reports().isEmpty())
+            .toList();
+    List<String> sentences = new ArrayList<>();
+    leaderless.stream()
+        .limit(MOST_GROUPS)
+        .forEach(said -> sentences.addAll(GroupStory.of(said, census).sentences()));
+    if (leaderless.size() > MOST_GROUPS) {
+      sentences.add("In all, " + leaderless.size() + " groups have no leader.");
+    } else if (leaderless.isEmpty()) {
+      sentences.add("Every group has a leader.");
+      sentences.addAll(new Outlook(census).sentences());
+    }
+    tell(
+        new Facts().add("leaderless", leaderless.stream().map(Testimony::group).toList()),
+        sentences);
+  }
+
+  private void tell(Facts facts, List<String> sentences) {
+    say(facts.add("sentences", sentences), sentences);
+  }
+}

@@ -1,0 +1,232 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.NodeConnection;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code apex refound}: goes on with what the survivors have, when a majority is lost for good. */
+@Command(
+    name = "refound",
+    description = {
+      "Lets groups go on that have lost their majority for good. This can lose acknowledged"
+          + " writes.",
+      "Without --accept-loss it only says what may be lost. All servers that are not lost must run."
+          + " If it is interrupted, repeat it."
+    },
+    exitCodeList = {
+      "0:Every group has a leader again, or there is nothing to refound.",
+      "1:It did not end in time. Repeat it.",
+      MapCommand.NO_ANSWER_TEXT,
+      "64:--accept-loss is missing, an option is invalid, or the cluster refuses."
+    },
+    footer = {"  ./apex refound", "  ./apex refound --lost 2,3 --accept-loss"})
+public final class RefoundCommand extends MapCommand {
+
+  private static final int TIMEOUT_SECONDS = 120;
+  private static final int MOST_LINES = 8;
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--lost",
+      split = ",",
+      paramLabel = "ID",
+      description = "The servers that will never come back: all that do not answer.")
+  private List<Integer> named = List.of();
+
+  @Option(names = "--accept-loss", description = "Does it. Needs --lost.")
+  private boolean acceptsLoss;
+
+  private List<Integer> lost = List.of();
+
+  /** The groups that this run has refounded. */
+  private final Set<Long> done = new HashSet<>();
+
+  private String lastRefusal = "";
+
+  @Override
+  void run(Census census) {
+    ClusterMap map = census.map();
+    lost =
+        map.servers().stream().map(ServerRow::id).filter(id -> census.voice(id) == null).toList();
+    List<Long> groups = map.assignments().stream().map(Assignment::group).toList();
+    List<Testimony> stuck =
+        Testimony.take(census, groups).stream().filter(said -> isStuck(said, map)).toList();
+    if (stuck.isEmpty()) {
+      say(
+          facts(stuck),
+          List.of(
+              "No group has lost its majority. For a server that is lost, use 'apex server"
+                  + " replace'."));
+      return;
+    }
+    if (!acceptsLoss || !isNamed(map)) {
+      say(facts(stuck), warning(stuck));
+      String option =
+          lost.isEmpty()
+              ? ""
+              : lost.stream().map(String::valueOf).collect(Collectors.joining(",", " --lost ", ""));
+      throw new UserMistake(
+          "nothing was changed.",
+          "If you are sure: " + pasted("refound" + option + " --accept-loss"));
+    }
+    Census now =
+        await(
+            census,
+            this::mapGroupLeads,
+            any -> "refounding group 0 " + lastRefusal,
+            TIMEOUT_SECONDS);
+    now = change(now, new MapChange.GiveUp(lost), next -> lost.stream().allMatch(next::isGone));
+    await(
+        now, this::partitionsLead, any -> "refounding partitions " + lastRefusal, TIMEOUT_SECONDS);
+    say(
+        facts(stuck),
+        List.of(
+            "Every group has a leader again. The cluster has fewer copies than before. "
+                + howToAddServer()));
+  }
+
+  /** Whether --lost has the servers that do not answer, and besides them only gone ones. */
+  private boolean isNamed(ClusterMap map) {
+    return named.stream().filter(id -> !map.isGone(id)).sorted().distinct().toList().equals(lost);
+  }
+
+  private boolean isStuck(Testimony said, ClusterMap map) {
+    return said.leader().isEmpty()
+        && (!LostMajority.survives(said.rows(map), lost)
+            || LostMajority.awaitsRefounding(map.assignment(said.group())));
+  }
+
+  private List<String> warning(List<Testimony> stuck) {
+    List<Testimony> partitions = stuck.stream().filter(said -> said.group() != 0).toList();
+    List<String> sentences = new ArrayList<>();
+    if (!lost.isEmpty()) {
+      sentences.add(
+          "There is no answer from "
+              + Amounts.numbered("server", lost)
+              + ". If you can start one of them again, do that instead: it loses nothing.");
+    }
+    if (partitions.isEmpty()) {
+      sentences.add("Only group 0, the cluster's map, has lost its majority. No key is lost.");
+    } else {
+      sentences.add(
+          "Without a majority: "
+              + Amounts.count(partitions.size(), "partition")
+              + ". Each goes on with the best log of its survivors. Acknowledged writes that no"
+              + " survivor has are lost: usually the last ones, or all since a survivor fell"
+              + " behind.");
+    }
+    partitions.stream()
+        .sorted(Comparator.comparing(said -> said.mostUpToDate(any -> true).isPresent()))
+        .limit(MOST_LINES)
+        .forEach(
+            said ->
+                sentences.add(
+                    "Partition "
+                        + said.group()
+                        + said.mostUpToDate(any -> true)
+                            .map(
+                                best ->
+                                    " keeps the log of server "
+                                        + best
+                                        + ", up to entry "
+                                        + said.of(best).lastIndex()
+                                        + ".")
+                            .orElse(" has no survivor: ALL its keys are lost.")));
+    if (partitions.size() > MOST_LINES) {
+      sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
+    }
+    sentences.add(
+        "Never start the lost servers again. The survivors refuse them, but among themselves they"
+            + " could serve clients with other data.");
+    return sentences;
+  }
+
+  private Facts facts(List<Testimony> stuck) {
+    return new Facts()
+        .add("lost", lost)
+        .add("refounded", !done.isEmpty())
+        .add("groups", stuck.stream().map(RefoundCommand::facts).toList());
+  }
+
+  private static Facts facts(Testimony said) {
+    Optional<Integer> best = said.mostUpToDate(any -> true);
+    return new Facts()
+        .add("group", said.group())
+        .add("survivor", best.orElse(0))
+        .add("lastIndex", best.map(server -> said.of(server).lastIndex()).orElse(0L));
+  }
+
+  private boolean mapGroupLeads(Census census) {
+    Testimony said = Testimony.take(census, ClusterMap.GROUP);
+    if (LostMajority.survives(said.rows(census.map()), lost)) {
+      return true;
+    }
+    // If group 0 has not begun, no server has anything of it.
+    refound(
+        census,
+        said,
+        said.mostUpToDate(any -> true).orElse(census.voices().getFirst().description().node()));
+    return false;
+  }
+
+  private boolean partitionsLead(Census census) {
+    ClusterMap map = census.map();
+    List<Long> waiting =
+        map.partitions().stream()
+            .filter(LostMajority::awaitsRefounding)
+            .map(Assignment::group)
+            .toList();
+    for (Testimony said : Testimony.take(census, waiting)) {
+      // Without the word of each survivor, the best log might be missed.
+      if (said.leader().isEmpty() && said.reports().size() == map.servers().size()) {
+        said.mostUpToDate(map.assignment(said.group())::hasReplica)
+            .ifPresent(best -> refound(census, said, best));
+      }
+    }
+    return waiting.isEmpty();
+  }
+
+  private void refound(Census census, Testimony said, int server) {
+    Census.Voice voice = census.voice(server);
+    boolean hasAll =
+        census.map().servers().stream()
+            .allMatch(row -> lost.contains(row.id()) || census.voice(row.id()) != null);
+    if (voice == null || !hasAll || done.contains(said.group())) {
+      return;
+    }
+    long[] fields =
+        LongStream.concat(
+                LongStream.of(said.group(), said.highestTerm() + 1),
+                lost.stream().mapToLong(id -> id))
+            .toArray();
+    try (NodeConnection node = new NodeConnection(voice.address(), ANSWER_TIME)) {
+      NodeConnection.AnswerFrame answer = node.ask(ClientCommand.REFOUND, fields);
+      if (answer.code() == ClientAnswer.OK) {
+        done.add(said.group());
+      }
+      lastRefusal = answer.code() == ClientAnswer.OK ? "" : answer.message();
+    } catch (IOException failed) {
+      lastRefusal = String.valueOf(failed.getMessage());
+    }
+  }
+}

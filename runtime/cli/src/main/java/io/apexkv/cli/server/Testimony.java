@@ -1,0 +1,91 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.local.NodeConnection;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.GroupReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * What the servers say of one group.
+ *
+ * @param reports by server; those that did not answer are missing
+ */
+record Testimony(long group, Map<Integer, GroupReport> reports) {
+
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
+
+  /** Asks each server of a census about some groups. */
+  static List<Testimony> take(Census census, List<Long> groups) {
+    List<Testimony> all = groups.stream().map(id -> new Testimony(id, new TreeMap<>())).toList();
+    for (Census.Voice voice : census.voices()) {
+      try (NodeConnection node = new NodeConnection(voice.address(), ANSWER_TIME)) {
+        for (Testimony testimony : all) {
+          NodeConnection.AnswerFrame answer = node.ask(ClientCommand.GET_GROUP, testimony.group);
+          GroupReport report =
+              answer.code() == ClientAnswer.GROUP
+                  ? GroupReport.decode(answer.payload(), 0, answer.payload().limit())
+                  : null;
+          if (report != null) {
+            testimony.reports.put(voice.description().node(), report);
+          }
+        }
+      } catch (IOException silent) {
+        // It is missing from the reports, like a server that never answered.
+      }
+    }
+    return all;
+  }
+
+  static Testimony take(Census census, long group) {
+    return take(census, List.of(group)).getFirst();
+  }
+
+  /** The server that says that it leads, in the latest term if several do. */
+  Optional<Integer> leader() {
+    return reports.keySet().stream()
+        .filter(server -> of(server).leader() == server)
+        .max(Comparator.comparingLong(server -> of(server).term()));
+  }
+
+  /** The server whose replica has the most up-to-date log (Raft, 5.4.1), among some replicas. */
+  Optional<Integer> mostUpToDate(Predicate<Long> replicas) {
+    return reports.keySet().stream()
+        .filter(server -> of(server).replica() != 0 && replicas.test(of(server).replica()))
+        .max(
+            Comparator.<Integer>comparingLong(server -> of(server).lastTerm())
+                .thenComparingLong(server -> of(server).lastIndex()));
+  }
+
+  /** The rows of the newest configuration that any server knows; else those of the map. */
+  List<Row> rows(ClusterMap map) {
+    return mostUpToDate(any -> true)
+        .map(server -> of(server).configuration().rows())
+        .filter(rows -> !rows.isEmpty())
+        .orElse(map.assignment(group).reported().rows());
+  }
+
+  long highestTerm() {
+    return reports.values().stream().mapToLong(GroupReport::term).max().orElse(0);
+  }
+
+  /** The servers of whose reports something holds. */
+  List<Integer> servers(Predicate<GroupReport> test) {
+    return reports.keySet().stream().filter(server -> test.test(of(server))).toList();
+  }
+
+  /** What a server said; it did answer. */
+  GroupReport of(int server) {
+    return Objects.requireNonNull(reports.get(server));
+  }
+}

@@ -1,0 +1,68 @@
+package io.apexkv.cli.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.LastCampaign;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+final class GroupStoryTest {
+
+  private static final ClusterMap MAP =
+      ClusterMap.ofFounders(
+          List.of(new Member(1, "a:1"), new Member(2, "b:1"), new Member(3, "c:1")), 1);
+  private static final LastCampaign CAMPAIGN =
+      new LastCampaign(5, LastCampaign.Cause.DISCONNECTION, 3, 42_000_000_000L);
+
+  private static GroupReport report(int server, int leader, long votedFor, int troubles) {
+    return new GroupReport(
+        server, leader, 5, votedFor, 9, 5, 9, troubles, CAMPAIGN, MAP.assignment(1).reported());
+  }
+
+  private static String story(
+      Map<Integer, GroupReport> reports, Map<Integer, List<Integer>> connected) {
+    return String.join(
+        " ", new GroupStory(new Testimony(1, new TreeMap<>(reports)), MAP, connected).sentences());
+  }
+
+  @Test
+  void itSaysWhyTheLeaderWasElectedAndWhoVotedHow() {
+    assertEquals(
+        "Server 1 leads group 1 in term 5. It campaigned 42s ago, because its connection to the"
+            + " leader, server 3, closed. Servers 1 and 2 voted for it. Server 3 did not answer"
+            + " this command.",
+        story(
+            Map.of(1, report(1, 1, 1, 0), 2, report(2, 1, 1, 0)),
+            Map.of(1, List.of(2), 2, List.of(1))));
+  }
+
+  @Test
+  void itNamesTheVotersThatAreMissing() {
+    String story = story(Map.of(1, report(1, 0, 0, 0)), Map.of(1, List.of()));
+    assertTrue(story.contains("there is no answer from servers 2 and 3"), story);
+  }
+
+  @Test
+  void itBlamesTheNetworkIfVotersRunButAreNotConnected() {
+    String story =
+        story(
+            Map.of(1, report(1, 0, 0, 0), 2, report(2, 0, 0, 0)),
+            Map.of(1, List.of(), 2, List.of()));
+    assertTrue(story.contains("none is connected to a majority"), story);
+  }
+
+  @Test
+  void itSaysThatVotesInDoubtNeedAllVoters() {
+    String story =
+        story(
+            Map.of(1, report(1, 0, 0, GroupReport.IN_DOUBT), 2, report(2, 0, 0, 0)),
+            Map.of(1, List.of(2), 2, List.of(1)));
+    assertTrue(story.contains("an election needs all voters. Start server 3 again."), story);
+  }
+}
