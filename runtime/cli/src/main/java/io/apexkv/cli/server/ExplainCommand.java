@@ -10,6 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.apexkv.cli.text.Amounts;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import io.apexkv.cli.text.Amounts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -30,7 +36,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExplainCommand extends MapCommand {
 
-  private static final int MOST_GROUPS = 4;
+  private static final int MOST_GROUPS = 8;
 
   @Parameters(
       arity = "0..2",
@@ -113,12 +119,12 @@ public final class ExplainCommand extends MapCommand {
             .filter(said -> said.leader().isEmpty() && !said.reports().isEmpty())
             .toList();
     List<String> sentences = new ArrayList<>();
-    leaderless.stream()
-        .limit(MOST_GROUPS)
-        .forEach(said -> sentences.addAll(GroupStory.of(said, census).sentences()));
-    if (leaderless.size() > MOST_GROUPS) {
-      sentences.add("In all, " + leaderless.size() + " groups have no leader.");
-    } else if (leaderless.isEmpty()) {
+    Map<String, List<Long>> byReason = new LinkedHashMap<>();
+    for (Testimony said : leaderless) {
+      byReason.computeIfAbsent(GroupStory.of(said, census).whyNoLeader(), any -> new ArrayList<>()).add(said.group());
+    }
+    byReason.forEach((reason, ids) -> sentences.add("No leader in " + (ids.size() > MOST_GROUPS ? Amounts.count(ids.size(), "group") : Amounts.numbered("group", ids)) + ". " + reason));
+    if (leaderless.isEmpty()) {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());
     }

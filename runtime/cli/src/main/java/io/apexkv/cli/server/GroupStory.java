@@ -107,14 +107,14 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
     return other == null ? "voted against it" : "voted against it, for server " + other.server();
   }
 
-  private String whyNoLeader() {
+  String whyNoLeader() {
     List<Integer> voters = voters();
     List<Integer> silent = voters.stream().filter(id -> !connected.containsKey(id)).toList();
     if (LostMajority.awaitsRefounding(map.assignment(said.group()))) {
-      return "It has lost its majority for good. Finish 'apex refound'.";
+      return "The majority is lost for good. Finish 'apex refound'.";
     }
     if (!hasMajorityWithout(silent)) {
-      return "It needs a majority of "
+      return "A leader needs a majority of "
           + Amounts.numbered("server", voters)
           + ", and there is no answer from "
           + Amounts.numbered("server", silent)
