@@ -1,9 +1,8 @@
-package io.apexkv.cli.server;
+package io.apexkv.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.local.Ports;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +24,8 @@ class RefoundEndToEndTest {
 
   @Test
   void theSurvivorGoesOnOnlyWhenTheOperatorNamesTheLostAndAcceptsTheLoss() {
-    apex("up", "--ports", Ports.someFree(3).toString(), "--segment-bytes", "8m", "--memory", "128m");
+    apex(
+        "up", "--ports", Ports.someFree(3).toString(), "--segment-bytes", "8m", "--memory", "128m");
     assertSays("No group has lost its majority", apex("refound"));
     apex("kill", "3"); // so that server 1 has the write
     assertSays("OK", apex("cli", "PUT", "k", "kept"));
