@@ -195,6 +195,7 @@ class CodecsTest {
         DescriptionCodec.decode(
             frame, ClientFrame.HEADER_BYTES, frame.capacity() - ClientFrame.HEADER_BYTES);
     assertNotNull(expected);
+    assertEquals(15, expected.snapshotBytes(), "the last field that this version knows");
     assertEquals(expected, DescriptionCodec.decode(longer, 0, longer.position()));
   }
 
@@ -209,7 +210,7 @@ class CodecsTest {
     ByteBuffer frame = AnswerFrames.description(1, 16, 1, 1, List.of("n1:1"));
     int length = frame.capacity() - ClientFrame.HEADER_BYTES;
     int offset = ClientFrame.HEADER_BYTES;
-    int partitions = offset + 4 + 4 + 88 + 4 + "direct".length();
+    int partitions = offset + 4 + 4 + 88 + 4 + "direct".length() + 8;
     assertEquals(16, frame.getInt(partitions));
     for (int lie : new int[] {Integer.MAX_VALUE, -1}) {
       frame.putInt(partitions, lie);
