@@ -168,7 +168,8 @@ public final class ApexWire implements Wire {
         answers.value(slot, in, payload + 4, in.getInt(payload));
       }
       case ClientAnswer.NOT_FOUND -> answers.absent(slot);
-      case ClientAnswer.REDIRECT -> answers.failed(slot, "REDIRECT: the leader changed");
+      // This ends the load: all further requests would get the same answer.
+      case ClientAnswer.REDIRECT -> throw new IOException("REDIRECT: the leader changed");
       case ClientAnswer.ERROR -> answers.failed(slot, "ERROR " + text(in, at));
       default -> answers.failed(slot, "answer " + ClientFrame.command(in, at) + " to a PUT or GET");
     }

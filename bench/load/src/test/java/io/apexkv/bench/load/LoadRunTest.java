@@ -150,6 +150,22 @@ class LoadRunTest {
   }
 
   @Test
+  void aLoadEndsWhenItsLeaderChanges() throws Exception {
+    ScriptedServer.Script deposed =
+        (in, at, out) -> {
+          int sequence = ClientFrame.sequence(in, at);
+          int bytes =
+              ClientFrame.text(out, out.position(), ClientAnswer.REDIRECT, 1, sequence, "n2:2");
+          out.position(out.position() + bytes);
+        };
+    try (ScriptedServer server = new ScriptedServer(deposed)) {
+      Measurement measured = run(server, Loads.of(2, 4, 100));
+      assertEquals("REDIRECT: the leader changed", error(measured));
+      assertEquals(1, measured.errors());
+    }
+  }
+
+  @Test
   void anAnswerToARequestThatWasAnsweredIsAnError() throws Exception {
     int[] answered = {0};
     ScriptedServer.Script twice =
