@@ -46,6 +46,9 @@
     <!-- More options of Error Prone for one module. -->
     <error-prone.more></error-prone.more>
 
+    <!-- More options for the Java that runs the tests of one module. -->
+    <test-java.more></test-java.more>
+
     <!-- Fields that a framework fills, so that they need no initializer to be non-null. -->
     <filled-from-outside>picocli.CommandLine.ArgGroup,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</filled-from-outside>
 
@@ -326,11 +329,16 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED</argLine>
+            <!-- Two Javas share a module's test classes. So no test may use a fixed port or file. -->
+            <forkCount>2</forkCount>
+            <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED -Djqwik.database=target/jqwik-database-${surefire.forkNumber} ${test-java.more}</argLine>
+            <systemPropertyVariables>
+              <!-- The nodes of tests end before optimized code would pay for itself. -->
+              <apex.nodeOptions>-XX:+UseSerialGC -Xms256m -Xmx256m -XX:TieredStopAtLevel=1</apex.nodeOptions>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>
-                jqwik.database = target/jqwik-database
                 jqwik.reporting.onlyfailures = true
               </configurationParameters>
             </properties>

@@ -15,6 +15,11 @@
   <name>ApexKV command line</name>
   <description>./apex: nodes, local clusters, a client, and the simulator's commands</description>
 
+  <properties>
+    <!-- As ./apex runs its short commands. -->
+    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.apexkv</groupId>

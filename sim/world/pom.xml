@@ -15,6 +15,11 @@
   <name>ApexKV simulator</name>
   <description>A seeded world that tests the kernel, and the checks that judge it</description>
 
+  <properties>
+    <!-- Each mutant loads all classes anew, and ends before optimized code would pay for itself. -->
+    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.apexkv</groupId>

@@ -100,7 +100,7 @@ public final class Hunt {
    * The end of the directed scenario, if there is one, which the kernel without the bug has to pass
    * as it stands. With the bug it goes otherwise than it says, so only the checker judges.
    */
-  private Optional<SeedResult> scenario() {
+  Optional<SeedResult> scenario() {
     if (mutant.scenario().isEmpty()) {
       return Optional.empty();
     }

@@ -16,15 +16,17 @@ class HuntTest {
 
   private final List<String> progress = new ArrayList<>();
 
+  private Hunt huntOf(Mutant mutant) {
+    return new Hunt(
+        new MutantCompiler(Sources.packaged()),
+        mutant,
+        ScenarioFiles::golden,
+        1,
+        (hunted, phase, seeds, most) -> progress.add(phase + " " + seeds + "/" + most));
+  }
+
   private HuntResult hunt(Mutant mutant, Ranges ranges) throws InterruptedException {
-    Hunt hunt =
-        new Hunt(
-            new MutantCompiler(Sources.packaged()),
-            mutant,
-            ScenarioFiles::golden,
-            1,
-            (hunted, phase, seeds, most) -> progress.add(phase + " " + seeds + "/" + most));
-    return hunt.hunt(ranges, 1);
+    return huntOf(mutant).hunt(ranges, 1);
   }
 
   private static Mutant mutant(Edit edit, Checker checker) {
@@ -43,11 +45,11 @@ class HuntTest {
   }
 
   @Test
-  void whoHasAScenarioDiesInItOfItsOwnCheckerAndTheKernelDoesNot() throws Exception {
+  void whoHasAScenarioDiesInItOfItsOwnCheckerAndTheKernelDoesNot() {
     for (Mutant mutant : Mutants.ALL) {
       if (mutant.scenario().isPresent()) {
-        HuntResult verdict = hunt(mutant, new Ranges(1, 1));
-        assertTrue(verdict.diesInScenario(), mutant + ": " + verdict.scenario());
+        SeedResult end = huntOf(mutant).scenario().orElseThrow();
+        assertEquals(mutant.checker().check(), end.failedCheck(), mutant + ": " + end);
       }
     }
   }
