@@ -66,6 +66,15 @@ None == "none"
 
 Symmetry == Permutations(Server)
 
+(* What TLC tells states apart by. Some variables are read in one role only, and set anew when a server *)
+(* takes that role. And no action asks for whom a server has voted, only whether it has.                *)
+View ==
+  <<term, log, durable, role, checked, connected, doubt, committed, crashes,
+    [s \in Server |-> votedFor[s] = None],
+    [s \in Server |-> CASE role[s] = "leader" -> <<match[s], commit[s], sentFrom[s]>>
+                        [] role[s] = "candidate" -> <<votes[s]>>
+                        [] OTHER -> <<>>]>>
+
 Min(a, b) == IF a < b THEN a ELSE b
 
 TermAt(l, i) == IF i = 0 THEN 0 ELSE IF i <= Len(l) THEN l[i] ELSE MaxTerm + 1
