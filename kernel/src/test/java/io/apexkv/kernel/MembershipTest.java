@@ -10,6 +10,7 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,27 @@ final class MembershipTest {
     for (int node = 1; node <= 4; node++) {
       assertEquals(3, replicasOn(node));
       assertReadable(node);
+    }
+  }
+
+  @Test
+  void everyReadAtAReplicaIsAnsweredWhileReplicasAreMadeAndDropped() {
+    write(1, "a");
+    cluster.run(100);
+    join(1);
+    List<MiniClient> clients = List.of(client(1), client(2), client(3), client(4));
+    int rounds = 1_000;
+    for (int round = 0; round < rounds; round++) {
+      MiniClient.Payload key = new MiniClient.Payload().string("key " + round / 2 % KEYS);
+      int flag = round % 2 == 0 ? ClientFrame.FLAG_REPLICA : ClientFrame.FLAG_STALE;
+      clients.forEach(client -> client.send(ClientCommand.GET, flag, key));
+      cluster.step();
+    }
+    assertEquals(9, replicasOn(1) + replicasOn(2) + replicasOn(3), "they were dropped meanwhile");
+    for (MiniClient client : clients) {
+      for (int round = 0; round < rounds; round++) {
+        assertEquals("a", client.text());
+      }
     }
   }
 

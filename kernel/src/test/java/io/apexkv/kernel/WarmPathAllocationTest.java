@@ -88,6 +88,19 @@ final class WarmPathAllocationTest {
   }
 
   @Test
+  void aFollowerServesReads() {
+    ByteBuffer[] fresh = new ByteBuffer[KEYS];
+    ByteBuffer[] stale = new ByteBuffer[KEYS];
+    for (int i = 0; i < KEYS; i++) {
+      Payload key = new Payload().string("key" + i);
+      fresh[i] = key.frame(ClientCommand.GET, ClientFrame.FLAG_REPLICA, 1);
+      stale[i] = key.frame(ClientCommand.GET, ClientFrame.FLAG_STALE, 1);
+    }
+    assertNone(bytes(cluster.node(false), fresh, stale));
+    assertEquals(ClientAnswer.NOT_FOUND, cluster.node(false).lastAnswer);
+  }
+
+  @Test
   void aSessionRemembers() {
     QuietNode leader = cluster.node(true);
     cluster.request(

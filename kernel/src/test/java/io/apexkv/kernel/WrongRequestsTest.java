@@ -31,10 +31,21 @@ final class WrongRequestsTest {
   void anUnknownCommandOrFlag() {
     assertRefused("UNSUPPORTED: no command has code 0x77", 0x77, new Payload());
     assertRefused("UNSUPPORTED: no command has code 0x0", 0, new Payload());
-    for (int flag = 4; flag < 256; flag *= 2) {
+    for (int flag = 16; flag < 256; flag *= 2) {
       client.send(ClientCommand.PUT, flag | 3, new Payload().string("k").string("v"));
       assertEquals(
-          "UNSUPPORTED: of the flags only bit 0 and bit 1 (redirect) exist", client.text());
+          "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist",
+          client.text());
+    }
+  }
+
+  @Test
+  void aFlagOfReadsOnAWriteOrBothOnARead() {
+    client.send(ClientCommand.PUT, 4, new Payload().string("k").string("v"));
+    client.send(ClientCommand.DEL, 8, new Payload().string("k"));
+    client.send(ClientCommand.GET, 4 | 8, new Payload().string("k"));
+    for (int i = 0; i < 3; i++) {
+      assertTrue(client.text().startsWith("UNSUPPORTED: flag 4 (replica) or 8 (stale) is for"));
     }
   }
 

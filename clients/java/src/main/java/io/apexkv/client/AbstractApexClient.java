@@ -6,6 +6,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +20,17 @@ import java.util.function.Function;
  */
 public abstract class AbstractApexClient implements ApexClient {
 
+  private final ReadFrom readFrom;
+
   /** A client without a connection. */
-  protected AbstractApexClient() {}
+  protected AbstractApexClient(ReadFrom readFrom) {
+    this.readFrom = readFrom;
+  }
+
+  /** Who answers this client's reads. */
+  protected final ReadFrom readFrom() {
+    return readFrom;
+  }
 
   /** A future that another thread completes; subclasses decide how to wait for it. */
   protected <T> CompletableFuture<T> newFuture() {
@@ -47,7 +57,7 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public CompletableFuture<Optional<byte[]>> getAsync(byte[] key) {
     return ask(
-        ClientRequest.get(key),
+        ClientRequest.get(key, readFrom),
         outcome ->
             switch (outcome) {
               case Outcome.Value value -> Optional.of(value.bytes());
@@ -74,7 +84,7 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public CompletableFuture<Optional<Item>> getItemAsync(byte[] key) {
     return ask(
-        ClientRequest.getItem(key),
+        ClientRequest.getItem(key, readFrom),
         outcome ->
             switch (outcome) {
               case Outcome.Item item ->

@@ -4,6 +4,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,13 @@ public interface ApexClient extends AutoCloseable {
   static ApexClientBuilder builder(String seeds) {
     return new ApexClientBuilder(seeds);
   }
+
+  /**
+   * This client with another source for {@code get} and {@code getItem}, for example {@code
+   * client.reading(ReadFrom.STALE).get("greeting")}. Both share connections and sessions, so
+   * closing one closes the other.
+   */
+  ApexClient reading(ReadFrom from);
 
   /** The value of a key, or empty if it is absent. */
   Optional<byte[]> get(byte[] key);

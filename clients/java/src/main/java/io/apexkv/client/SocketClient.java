@@ -3,6 +3,7 @@ package io.apexkv.client;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.ReadFrom;
 
 /** A client over TCP. */
 final class SocketClient extends AbstractApexClient {
@@ -11,9 +12,19 @@ final class SocketClient extends AbstractApexClient {
   private final ClientLoop loop;
 
   SocketClient(ClientSettings settings) {
-    this.settings = settings;
-    loop = new ClientLoop(settings);
+    this(settings, new ClientLoop(settings), ReadFrom.LEADER);
     loop.start();
+  }
+
+  private SocketClient(ClientSettings settings, ClientLoop loop, ReadFrom readFrom) {
+    super(readFrom);
+    this.settings = settings;
+    this.loop = loop;
+  }
+
+  @Override
+  public ApexClient reading(ReadFrom from) {
+    return new SocketClient(settings, loop, from);
   }
 
   @Override

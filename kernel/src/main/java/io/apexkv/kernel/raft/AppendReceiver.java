@@ -134,6 +134,19 @@ final class AppendReceiver {
     learnCommit(leaderCommit);
   }
 
+  /**
+   * The answer of a term's leader to a READ_INDEX. It saves the wait for the next heartbeat, but
+   * not for a learner: {@link CommitRule#toldTo} says why.
+   */
+  void readIndex(long leaderTerm, long index) {
+    long known = Math.min(index, verifiedIndex);
+    if (leaderTerm == term
+        && known > log.commitIndex()
+        && CommitRule.votes(replicas.self(), log.configurations().at(known))) {
+      log.commitTo(known);
+    }
+  }
+
   /** Notes who sent an append of an older term, and is to be told the newer one. */
   void refuseStale(Replica staleLeader) {
     staleLeader.termOwed = true;

@@ -44,12 +44,15 @@ final class CommitRule {
    * so it must not apply what is only in memory.
    */
   static long toldTo(Replica follower, RaftLog log) {
-    Configuration committed = log.configurations().at(log.commitIndex());
-    boolean votes =
-        committed.index() == 0
-            ? follower.id() == follower.node()
-            : committed.hasVote(follower.id());
+    boolean votes = votes(follower, log.configurations().at(log.commitIndex()));
     return votes ? log.commitIndex() : Math.min(log.commitIndex(), log.durableIndex());
+  }
+
+  /** Whether a replica votes; a server that joined has no rows for the founders' configuration. */
+  static boolean votes(Replica replica, Configuration configuration) {
+    return configuration.index() == 0
+        ? replica.id() == replica.node()
+        : configuration.hasVote(replica.id());
   }
 
   /** The largest index that enough replicas hold. */

@@ -205,6 +205,14 @@ public final class Group {
     return replication.fullDisks(nowNanos - electionTimeoutNanos, room.level(), most);
   }
 
+  /** The leader of a term has answered a READ_INDEX of this node: so much is committed. */
+  public void onReadIndex(long term, long index) {
+    if (term == hardState.term()) {
+      receiver.readIndex(term, index);
+      stepped();
+    }
+  }
+
   /** Takes the next read whose fate is known, in order; false if there is none. */
   public boolean pollRead(ReadSlot out) {
     return readIndex.poll(out);

@@ -97,7 +97,11 @@ final class Answers {
 
   /** An INDEX. */
   void index(Request to, long index) {
-    encoded(to, ClientAnswer.INDEX, 8, (buffer, at) -> buffer.putLong(at, index));
+    if (begin(to, PAYLOAD + 8)) {
+      ClientFrame.header(buffer(), offset(), ClientAnswer.INDEX, 0, node, 8, to.sequence);
+      buffer().putLong(offset() + PAYLOAD, index);
+      end(to, PAYLOAD + 8);
+    }
   }
 
   /** A METRICS_RESPONSE. */

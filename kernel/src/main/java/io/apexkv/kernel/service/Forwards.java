@@ -80,6 +80,11 @@ final class Forwards {
     lastNumber = number;
   }
 
+  /** A number for another frame, which must be forwarded at once: peers expect rising numbers. */
+  long takeNumber() {
+    return ++lastNumber;
+  }
+
   /** Takes over a request: it is sent now, or waits for a leader. */
   void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     ForwardLine line = line(group);

@@ -198,10 +198,31 @@ final class GroupService implements Applier.Results {
     if (isStalled(request)) {
       return;
     }
+    int slot = keep(request, buffer, keyOffset, keyLength);
+    raft.registerRead(writes.lastIndexOf(request.origin), slot);
+  }
+
+  /** Admits a read; returns its slot among the {@link PendingReads}. */
+  int keep(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
     long hash = engine.hash(buffer, keyOffset, keyLength);
     context.admission.admit(request);
-    int slot = context.reads.add(request, hash, buffer, keyOffset, keyLength);
-    raft.registerRead(writes.lastIndexOf(request.origin), slot);
+    return context.reads.add(request, hash, buffer, keyOffset, keyLength);
+  }
+
+  /** Serves one of the {@link ReplicaReads} before the next entry is applied. */
+  void serveNext(int slot) {
+    waiting.add(0, slot);
+    raft.visitAgain();
+  }
+
+  /** The state is given up, and has not served these reads yet. */
+  private void refuseReplicaReads() {
+    while (!waiting.isEmpty()) {
+      context.reads.request(waiting.firstSlot()).copyTo(answering);
+      context.reads.remove(waiting.firstSlot());
+      waiting.removeFirst();
+      fail("BUSY: this node replaces or drops its replica of group " + number + "; read again");
+    }
   }
 
   /**
@@ -214,6 +235,7 @@ final class GroupService implements Applier.Results {
   int flush(int budgetBytes, long lastIndex) {
     if (raft.view().isLoading()) {
       entryRun.release(); // others need the log meanwhile, maybe before this state may be loaded
+      refuseReplicaReads();
       return 0;
     }
     while (raft.pollRead(confirmed)) {
@@ -260,7 +282,7 @@ final class GroupService implements Applier.Results {
   void drop() {
     dropped = true;
     settleDeposed();
-
+    refuseReplicaReads();
     entryRun.release();
     sessions.free();
   }

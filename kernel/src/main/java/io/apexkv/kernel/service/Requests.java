@@ -42,6 +42,7 @@ final class Requests {
 
   private final ServiceContext context;
   private final Routes routes;
+  private final ReplicaReads replicaReads;
   private final Descriptions descriptions;
   private final BackupRequests backups;
   private final MapService maps;
@@ -59,11 +60,13 @@ final class Requests {
   Requests(
       ServiceContext context,
       Routes routes,
+      ReplicaReads replicaReads,
       Descriptions descriptions,
       BackupRequests backups,
       MapService maps) {
     this.context = context;
     this.routes = routes;
+    this.replicaReads = replicaReads;
     this.descriptions = descriptions;
     this.backups = backups;
     this.maps = maps;
@@ -89,7 +92,7 @@ final class Requests {
     }
   }
 
-  /** A request that has waited until this node leads its group, or for the end of a hand-over. */
+  /** A request that has waited: to be led here, for the end of a hand-over, or at a replica. */
   void again(Request waited, ByteBuffer frame, int length) {
     Connection connection = context.admission.connection(waited.origin);
     if (connection != null) {
@@ -115,8 +118,7 @@ final class Requests {
   }
 
   private void handle(Connection connection, ByteBuffer frame, int offset, int length) {
-    if ((ClientFrame.flags(frame, offset) & ~ClientFrame.KNOWN_FLAGS) != 0) {
-      refuse("UNSUPPORTED: of the flags only bit 0 and bit 1 (redirect) exist");
+    if (isRefused(ClientFrame.flagsProblem(frame, offset))) {
       return;
     }
     int command = ClientFrame.command(frame, offset);
@@ -181,7 +183,11 @@ final class Requests {
       return;
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
-    GroupService group = lead(groupOf(frame), isRead, frame, offset, length);
+    long number = groupOf(frame);
+    if (replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
+      return;
+    }
+    GroupService group = lead(number, isRead, frame, offset, length);
     if (group == null) {
       return;
     }

@@ -45,6 +45,7 @@ public final class Service implements PeerReceiver {
   private final AnswerOrder order;
   private final Forwards forwards;
   private final HeldRequests held;
+  private final ReplicaReads replicaReads;
   private final Requests requests;
   private final ReplayOrder replayOrder;
   private final MapService maps;
@@ -104,12 +105,14 @@ public final class Service implements PeerReceiver {
     active = rafts.active();
     this.slabs = slabs;
     groups = new GroupServices(rafts);
+    replicaReads = new ReplicaReads(context, groups, forwards, link);
     replayOrder = new ReplayOrder(slabs, config.timing());
     maps = new MapService(context, outbox, mapOwner);
     Routes routes = new Routes(context, groups, forwards, held, maps);
     BackupRequests backups = new BackupRequests(context, transfers);
     requests =
-        new Requests(context, routes, new Descriptions(context, groups, maps), backups, maps);
+        new Requests(
+            context, routes, replicaReads, new Descriptions(context, groups, maps), backups, maps);
   }
 
   /** The node has a group, whose contents are in an engine. */
@@ -207,7 +210,9 @@ public final class Service implements PeerReceiver {
     if (ClientFrame.lengthOf(buffer, frame, frameBytes) == frameBytes) {
       long forward = Forward.forward(buffer, body);
       if (PeerFrame.kind(buffer, offset) == PeerFrame.FORWARD_ANSWER) {
-        forwards.answered(peer, forward, buffer, frame, frameBytes);
+        if (!replicaReads.answered(peer, forward, buffer, frame, frameBytes)) {
+          forwards.answered(peer, forward, buffer, frame, frameBytes);
+        }
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))) {
         long term = PeerFrame.term(buffer, offset);
         requests.fromPeer(peer, forward, term, buffer, frame, frameBytes);
@@ -266,6 +271,7 @@ public final class Service implements PeerReceiver {
       groups.at(place).settleDeposed();
     }
     held.flush(requests);
+    replicaReads.flush(requests);
     forwards.flush(requests);
     int budgetBytes = FLUSH_BUDGET_BYTES;
     int usedBytes;
@@ -273,6 +279,9 @@ public final class Service implements PeerReceiver {
       usedBytes = flushGroups(budgetBytes);
       budgetBytes -= usedBytes;
     } while (budgetBytes > 0 && replayOrder.goesOn(usedBytes > 0, context.nowNanos));
+    if (replicaReads.release()) {
+      budgetBytes -= flushGroups(budgetBytes);
+    }
     maps.refresh();
     serveIfReady();
     flushFrom = groups.all().firstFrom(flushFrom + 1);
@@ -314,7 +323,7 @@ public final class Service implements PeerReceiver {
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
     return Math.min(
-        forwards.nextDeadlineNanos(context.nowNanos),
+        Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos()),
         forwardAnswers.nextDeadlineNanos(context.nowNanos));
   }
 }

@@ -7,7 +7,8 @@
  * it. When the log is committed, {@code Applier} feeds the {@code StateMachine} entry by entry, and
  * serves each confirmed read between the entries that it must and must not see. {@code Answers}
  * goes back the way that the request came, in the flush: through the {@code ReplyQueue} to a
- * client, through {@code ForwardAnswers} to a peer.
+ * client, through {@code ForwardAnswers} to a peer. {@code ReplicaReads} has the reads that ask to
+ * be served by a follower.
  *
  * <ul>
  *   <li><b>origin</b>: who waits for an answer: a connection, or a peer that forwarded for one.

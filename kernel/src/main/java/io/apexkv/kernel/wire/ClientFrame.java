@@ -1,6 +1,7 @@
 package io.apexkv.kernel.wire;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
@@ -29,8 +30,17 @@ public final class ClientFrame {
    */
   public static final int FLAG_REDIRECT = 2;
 
+  /** Flag of GET and GET_ITEM: a follower may serve it from its own replica, linearizably. */
+  public static final int FLAG_REPLICA = 4;
+
+  /** Flag of GET and GET_ITEM: a voter may serve it at once from its replica, however old. */
+  public static final int FLAG_STALE = 8;
+
+  /** The flags that only reads of a key may have, and only one of them. */
+  public static final int READ_FLAGS = FLAG_REPLICA | FLAG_STALE;
+
   /** The flags that a request may have. The lowest was once needed, and means nothing any more. */
-  public static final int KNOWN_FLAGS = FLAG_REDIRECT | 1;
+  public static final int KNOWN_FLAGS = READ_FLAGS | FLAG_REDIRECT | 1;
 
   /**
    * Flag of answers: the request has had its answer, and this is a further one. It can come at any
@@ -82,6 +92,20 @@ public final class ClientFrame {
   /** The flags, 0 to 255. */
   public static int flags(ByteBuffer buffer, int offset) {
     return buffer.get(offset + FLAGS) & 0xFF;
+  }
+
+  /** The error for a request whose flags are unknown or do not fit its command; else null. */
+  public static @Nullable String flagsProblem(ByteBuffer buffer, int offset) {
+    int flags = flags(buffer, offset);
+    if ((flags & ~KNOWN_FLAGS) != 0) {
+      return "UNSUPPORTED: of the flags only 1, 2 (redirect), 4 (replica) and 8 (stale) exist";
+    }
+    int command = command(buffer, offset);
+    boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
+    int readFlags = flags & READ_FLAGS;
+    return readFlags == READ_FLAGS || (readFlags != 0 && !isRead)
+        ? "UNSUPPORTED: flag 4 (replica) or 8 (stale) is for GET and GET_ITEM, and only one of them"
+        : null;
   }
 
   /** The sender's node id, 0 for clients. */

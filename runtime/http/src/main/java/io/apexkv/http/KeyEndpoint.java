@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
@@ -39,11 +40,12 @@ final class KeyEndpoint {
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
+    ReadFrom from = readFrom(call);
     byte[] key = key(call);
     Precondition condition = Precondition.of(call);
     try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim()) {
       switch (call.method()) {
-        case "GET", "HEAD" -> send(call, condition, read(key, large));
+        case "GET", "HEAD" -> send(call, condition, read(key, from, large));
         case "PUT" -> write(call, put(key, condition, body(call, large)));
         case "DELETE" -> write(call, delete(key, condition));
         default -> throw call.wrongMethod("GET, HEAD, PUT, DELETE");
@@ -51,14 +53,28 @@ final class KeyEndpoint {
     }
   }
 
-  private static byte[] key(HttpCall call) throws HttpRefusal {
+  private static ReadFrom readFrom(HttpCall call) throws HttpRefusal {
     URI uri = call.exchange().getRequestURI();
-    if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
+    ReadFrom from =
+        switch (uri.getRawQuery()) {
+          case null -> ReadFrom.LEADER;
+          case "replica" -> ReadFrom.ANY_REPLICA;
+          case "stale" -> ReadFrom.STALE;
+          default -> null;
+        };
+    if (from == null
+        || uri.getRawFragment() != null
+        || (from != ReadFrom.LEADER && !call.isRead())) {
       throw new HttpRefusal(
           400,
           "MALFORMED",
-          "This path takes no parameters. In a key, write ? as %3F and # as %23.");
+          "This path takes no parameters, except ?replica or ?stale for a read. In a key, write ?"
+              + " as %3F and # as %23.");
     }
+    return from;
+  }
+
+  private static byte[] key(HttpCall call) throws HttpRefusal {
     // In a path, + is not a space. ISO 8859-1 leaves every byte as it is.
     String escaped = call.path().substring(PREFIX.length()).replace("+", "%2B");
     byte[] key = URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
@@ -80,19 +96,20 @@ final class KeyEndpoint {
   }
 
   /** If there is no room to keep the value, this waits without it, and then reads again. */
-  private Outcome.Item read(byte[] key, Quota.Claim large) throws HttpRefusal {
-    Outcome.Item item = readIfRoom(key, large);
+  private Outcome.Item read(byte[] key, ReadFrom from, Quota.Claim large) throws HttpRefusal {
+    Outcome.Item item = readIfRoom(key, from, large);
     if (item != null) {
       return item;
     }
     large.take();
-    return Objects.requireNonNull(readIfRoom(key, large));
+    return Objects.requireNonNull(readIfRoom(key, from, large));
   }
 
-  private Outcome.@Nullable Item readIfRoom(byte[] key, Quota.Claim large) throws HttpRefusal {
+  private Outcome.@Nullable Item readIfRoom(byte[] key, ReadFrom from, Quota.Claim large)
+      throws HttpRefusal {
     try (Quota.Claim read = reads.claim()) {
       read.take();
-      Outcome outcome = ask(ClientRequest.getItem(key));
+      Outcome outcome = ask(ClientRequest.getItem(key, from));
       if (!(outcome instanceof Outcome.Item item)) {
         throw HttpRefusal.of(outcome);
       }

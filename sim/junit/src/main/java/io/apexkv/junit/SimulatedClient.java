@@ -1,8 +1,10 @@
 package io.apexkv.junit;
 
 import io.apexkv.client.AbstractApexClient;
+import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import java.util.Optional;
@@ -17,10 +19,25 @@ final class SimulatedClient extends AbstractApexClient {
   private final Chronicle chronicle;
 
   SimulatedClient(SimulatedCluster cluster, int number, CoreDriver core, Chronicle chronicle) {
+    this(cluster, number, core, chronicle, ReadFrom.LEADER);
+  }
+
+  private SimulatedClient(
+      SimulatedCluster cluster,
+      int number,
+      CoreDriver core,
+      Chronicle chronicle,
+      ReadFrom readFrom) {
+    super(readFrom);
     this.cluster = cluster;
     this.number = number;
     this.core = core;
     this.chronicle = chronicle;
+  }
+
+  @Override
+  public ApexClient reading(ReadFrom from) {
+    return new SimulatedClient(cluster, number, core, chronicle, from);
   }
 
   @Override
@@ -38,6 +55,9 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   public CompletableFuture<Optional<byte[]>> getAsync(byte[] key) {
+    if (readFrom() == ReadFrom.STALE) {
+      return super.getAsync(key); // it has no place in a linearizable history
+    }
     synchronized (cluster) {
       int operation = chronicle.read(number, key);
       return chronicle.ends(

@@ -388,7 +388,9 @@ public final class ClientCore {
       if (outcome == null) {
         return false;
       }
-      learnLeader(call, link, ClientFrame.sender(frame, offset));
+      if (!call.request.isForAnyReplica()) {
+        learnLeader(call, link, ClientFrame.sender(frame, offset));
+      }
       if (call.session != null) {
         call.session.used(call);
       }

@@ -35,10 +35,17 @@ public final class ClientRequest {
   private final int code;
   private final @Nullable String address;
   private final int keyLength;
+  private final ReadFrom readFrom;
   private ByteBuffer frame;
   private boolean submitted;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
+    this(code, address, frame, keyLength, ReadFrom.LEADER);
+  }
+
+  private ClientRequest(
+      int code, @Nullable String address, ByteBuffer frame, int keyLength, ReadFrom readFrom) {
+    this.readFrom = readFrom;
     this.code = code;
     this.address = address;
     this.frame = frame;
@@ -47,13 +54,22 @@ public final class ClientRequest {
 
   /** Reads a key of 1 to 4,096 bytes. Ends with Value or NotFound. */
   public static ClientRequest get(byte[] key) {
-    ByteBuffer frame = operation(key, 0);
-    return new ClientRequest(ClientCommand.GET, null, frame, key.length);
+    return get(key, ReadFrom.LEADER);
+  }
+
+  /** See {@link #get(byte[])} and {@link ReadFrom}. */
+  public static ClientRequest get(byte[] key, ReadFrom from) {
+    return new ClientRequest(ClientCommand.GET, null, operation(key, 0), key.length, from);
   }
 
   /** Reads a key and its history. Ends with Item or NotFound. */
   public static ClientRequest getItem(byte[] key) {
-    return new ClientRequest(ClientCommand.GET_ITEM, null, operation(key, 0), key.length);
+    return getItem(key, ReadFrom.LEADER);
+  }
+
+  /** See {@link #getItem(byte[])} and {@link ReadFrom}. */
+  public static ClientRequest getItem(byte[] key, ReadFrom from) {
+    return new ClientRequest(ClientCommand.GET_ITEM, null, operation(key, 0), key.length, from);
   }
 
   /** Sets a key to a value of at most {@link #MAX_VALUE_BYTES}. Ends with Done. */
@@ -190,6 +206,11 @@ public final class ClientRequest {
     return address;
   }
 
+  /** Whether a node that does not lead may answer it by itself. */
+  boolean isForAnyReplica() {
+    return readFrom != ReadFrom.LEADER;
+  }
+
   boolean isWrite() {
     return code == ClientCommand.PUT || code == ClientCommand.DEL || code == ClientCommand.CAS;
   }
@@ -228,7 +249,8 @@ public final class ClientRequest {
    */
   int finishPlain(int sequence, int flags) {
     int offset = isOperation() ? COMMAND_HEAD_BYTES : 0;
-    ClientFrame.header(frame, offset, code, flags, 0, bytes() - offset - HEADER, sequence);
+    ClientFrame.header(
+        frame, offset, code, flags | readFrom.flag(), 0, bytes() - offset - HEADER, sequence);
     return offset;
   }
 

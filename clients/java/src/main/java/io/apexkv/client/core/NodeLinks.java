@@ -53,6 +53,7 @@ final class NodeLinks {
   private long lastConnection;
   private int lastSequence;
   private int turn;
+  private int seedTurn;
 
   NodeLinks(ClientSettings settings, Backoff backoff, Transport transport, Owner owner) {
     this.settings = settings;
@@ -113,6 +114,25 @@ final class NodeLinks {
       turn = usable.id + 1;
     }
     return usable;
+  }
+
+  /**
+   * The seeds by turns; null if all have failed. One that has failed is connected again, and left
+   * out until it answers.
+   */
+  @Nullable
+  NodeLink nextSeed(long nowNanos) {
+    for (int i = 0; i < links.size(); i++) {
+      NodeLink link = links.get((seedTurn + i) % links.size());
+      if (link.isSeed && link.isUsable(nowNanos)) {
+        if (link.failures == 0) {
+          seedTurn = link.id + 1;
+          return link;
+        }
+        connect(link, nowNanos);
+      }
+    }
+    return null;
   }
 
   /** Sends a call now or as soon as the link is connected. The link must be usable. */

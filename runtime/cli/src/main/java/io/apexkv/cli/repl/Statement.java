@@ -2,6 +2,7 @@ package io.apexkv.cli.repl;
 
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
@@ -77,11 +78,7 @@ sealed interface Statement {
     try {
       Statement statement = of(verb, words);
       if (words.next() != null) {
-        throw new BadLine(
-            "there are too many words, expected: "
-                + verb.synopsis
-                + "."
-                + (verb.words > 0 ? " Put a word with spaces in quotes." : ""));
+        throw tooManyWords(verb);
       }
       return statement;
     } catch (IllegalArgumentException outOfBounds) {
@@ -93,11 +90,11 @@ sealed interface Statement {
     return switch (verb) {
       case GET -> {
         byte[] key = next(verb, words).bytes();
-        yield new Operation(verb, key, ClientRequest.get(key));
+        yield new Operation(verb, key, ClientRequest.get(key, readFrom(verb, words)));
       }
       case ITEM -> {
         byte[] key = next(verb, words).bytes();
-        yield new Operation(verb, key, ClientRequest.getItem(key));
+        yield new Operation(verb, key, ClientRequest.getItem(key, readFrom(verb, words)));
       }
       case PUT -> {
         byte[] key = next(verb, words).bytes();
@@ -129,6 +126,29 @@ sealed interface Statement {
       case HELP -> help(words.next());
       case EXIT -> new Exit();
     };
+  }
+
+  /** What may follow the key of a read. */
+  private static ReadFrom readFrom(Verb verb, CommandWords words) throws BadLine {
+    Word word = words.next();
+    if (word == null) {
+      return ReadFrom.LEADER;
+    }
+    if (word.isBare("--replica")) {
+      return ReadFrom.ANY_REPLICA;
+    }
+    if (word.isBare("--stale")) {
+      return ReadFrom.STALE;
+    }
+    throw tooManyWords(verb);
+  }
+
+  private static BadLine tooManyWords(Verb verb) {
+    return new BadLine(
+        "there are too many words, expected: "
+            + verb.synopsis
+            + "."
+            + (verb.words > 0 ? " Put a word with spaces in quotes." : ""));
   }
 
   private static long version(Word word) throws BadLine {

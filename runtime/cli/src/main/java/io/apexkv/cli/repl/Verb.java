@@ -8,7 +8,8 @@ import java.util.Locale;
 enum Verb {
   GET(
       "GET key",
-      "prints the value of a key, or (not found)",
+      "prints the value of a key, or (not found); after the key --replica: a follower may answer;"
+          + " --stale: even with an old value",
       "GET greeting",
       1,
       "READ EXISTS MGET"),

@@ -189,7 +189,7 @@ public final class RawClient implements SimClient, ClientPort {
     if (ordered) {
       order.queued(client, sequence);
     }
-    world.clients().request(to, RawFrames.request(request, sequence, ordered));
+    world.clients().request(to, RawFrames.request(request, sequence, ordered, readFlag(request)));
     long patienceNanos = ordered ? LONG_PATIENCE_NANOS : PATIENCE_NANOS;
     later(patienceNanos, () -> loseIfUnanswered(to, sequence));
   }
@@ -204,6 +204,16 @@ public final class RawClient implements SimClient, ClientPort {
             ? below(1_000_000, 4)
             : world.luck().below(1_000_000, Purpose.WORKLOAD, 100 + client, key, 9);
     return draw < world.plan().workload().forwardPerMillion();
+  }
+
+  /** Such a read has no order with others of its connection, so private keys get none. */
+  private int readFlag(SimRequest request) {
+    boolean atReplica =
+        world.plan().readsAtReplicas()
+            && request.kind() == SimRequest.Kind.GET
+            && request.key() < world.plan().workload().keys()
+            && below(2, 10) == 0;
+    return atReplica ? ClientFrame.FLAG_REPLICA : 0;
   }
 
   private boolean usesPrivateKey() {

@@ -19,6 +19,11 @@ final class RawFrames {
    *     redirect. (Flag bit 0 comes with every second one, and means nothing.)
    */
   static byte[] request(SimRequest request, int sequence, boolean ordered) {
+    return request(request, sequence, ordered, 0);
+  }
+
+  /** The same with further flags. */
+  static byte[] request(SimRequest request, int sequence, boolean ordered, int moreFlags) {
     byte[] key = Values.key(request.key());
     boolean expects =
         request.kind() == SimRequest.Kind.CAS && request.expected() != SimRequest.ABSENT;
@@ -33,7 +38,7 @@ final class RawFrames {
               case CAS -> 1 + (expects ? 4 + expected.length : 0) + 4 + value.length;
             };
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload);
-    int flags = (ordered ? 0 : ClientFrame.FLAG_REDIRECT) | (sequence & 1);
+    int flags = (ordered ? 0 : ClientFrame.FLAG_REDIRECT) | (sequence & 1) | moreFlags;
     ClientFrame.header(frame, 0, command(request), flags, 0, payload, sequence);
     frame.position(ClientFrame.HEADER_BYTES);
     string(frame, key);

@@ -2,6 +2,7 @@ package io.apexkv.sim.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -68,7 +69,7 @@ public final class SessionClient implements SimClient {
     int operation = journal.invoke(client << 8 | slot, request);
     pending++;
     core.submit(
-        encode(request),
+        encode(request, readFrom(operation)),
         outcome -> {
           pending--;
           completed(operation, request, outcome);
@@ -76,10 +77,15 @@ public final class SessionClient implements SimClient {
         });
   }
 
-  private static ClientRequest encode(SimRequest request) {
+  private ReadFrom readFrom(int operation) {
+    boolean atReplica = world.plan().readsAtReplicas() && operation % 2 == 0;
+    return atReplica ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
+  }
+
+  private static ClientRequest encode(SimRequest request, ReadFrom from) {
     byte[] key = Values.key(request.key());
     return switch (request.kind()) {
-      case GET -> ClientRequest.get(key);
+      case GET -> ClientRequest.get(key, from);
       case PUT -> ClientRequest.put(key, Values.value(request.value()));
       case DEL -> ClientRequest.delete(key);
       case CAS ->

@@ -107,9 +107,44 @@ final class ReadMutants {
                   + " it must find a read that was sent before it woke up, but its clients mostly"
                   + " still wait for older answers.");
 
+  private static final Mutant JOINS_EARLIER_INDEX =
+      new Mutant(
+          32,
+          "joins-earlier-index",
+          "A follower serves a read at an index that it had asked the leader for before the read"
+              + " came.",
+          "Thesis, 6.4: a follower asks the leader for a current read index.",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.ReplicaReadLine",
+                  "for (int i = 0; i < asked; i++) {",
+                  "while (indexes.size() < slots.size()) {")),
+          Set.of(),
+          Checker.LINEARIZABLE);
+
+  private static final Mutant READ_BEFORE_APPLIED =
+      new Mutant(
+          33,
+          "read-before-applied",
+          "A follower serves a read as soon as it has the leader's index, even if it has not"
+              + " applied its log that far.",
+          "Thesis, 6.4, step 4: a read waits until the state has reached the read index.",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.ReplicaReads",
+                  "line.firstIndex() <= group.applied()",
+                  "line.firstIndex() < Long.MAX_VALUE")),
+          Set.of(),
+          Checker.LINEARIZABLE);
+
   static final List<Mutant> ALL =
       List.of(
-          DEPOSED_LEADER_READS, READ_BEFORE_FIRST_COMMIT, EARLIER_ACK_COUNTS, TIME_BEFORE_BYTES);
+          DEPOSED_LEADER_READS,
+          READ_BEFORE_FIRST_COMMIT,
+          EARLIER_ACK_COUNTS,
+          TIME_BEFORE_BYTES,
+          JOINS_EARLIER_INDEX,
+          READ_BEFORE_APPLIED);
 
   private ReadMutants() {}
 }

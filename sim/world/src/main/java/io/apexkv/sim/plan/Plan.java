@@ -68,6 +68,11 @@ public record Plan(
     return cluster.spares() > 0 || faults.stream().anyMatch(fault -> fault.kind().isChange());
   }
 
+  /** Whether half of the reads ask to be served by any replica: where replicas come and go. */
+  public boolean readsAtReplicas() {
+    return changesCluster();
+  }
+
   /** The same plan but for these. */
   private Plan with(
       Shapes newShapes,

@@ -1,0 +1,191 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Operation;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads that ask to be served from this node's own replica.
+ *
+ * <p>One with {@link ClientFrame#FLAG_REPLICA} is linearizable (thesis, 6.4). After it came, this
+ * node sends a READ_INDEX to the leader, and serves the read when it has applied the index in the
+ * answer. A group has one READ_INDEX under way at a time; the reads that come meanwhile share the
+ * next one. One with {@link ClientFrame#FLAG_STALE} is served at once.
+ *
+ * <p>Both flags are wishes, and an ordinary read always fulfils what they promise. So whatever goes
+ * wrong has one remedy: the reads start again as ordinary ones.
+ */
+final class ReplicaReads {
+
+  /**
+   * Reads wait here for an election timeout, but no longer than this. {@link Forwards} may give up
+   * on them that much later than on others, and {@link AnswerOrder} must still send the answer.
+   */
+  private static final long MOST_NANOS = 400_000_000;
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+  private static final int INDEX_FRAME_BYTES = PAYLOAD + 8;
+
+  private final ServiceContext context;
+  private final GroupServices groups;
+  private final Forwards forwards;
+  private final ForwardLink link;
+  private final long patienceNanos;
+  private final ByteBuffer question = ByteBuffer.allocate(INDEX_FRAME_BYTES);
+
+  /** By group: a line for each that had such a read. */
+  private final LongMap<ReplicaReadLine> lines = new LongMap<>();
+
+  /** By group: the lines in which there is anything. */
+  private final LongMap<ReplicaReadLine> busy = new LongMap<>();
+
+  /** By forward number: the lines that wait for a leader's answer. */
+  private final LongMap<ReplicaReadLine> underWay = new LongMap<>();
+
+  ReplicaReads(ServiceContext context, GroupServices groups, Forwards forwards, ForwardLink link) {
+    this.context = context;
+    this.groups = groups;
+    this.forwards = forwards;
+    this.link = link;
+    patienceNanos = Math.min(context.config.timing().electionTimeoutNanos(), MOST_NANOS);
+    ClientFrame.header(question, 0, ClientCommand.READ_INDEX, 0, 0, 8, 0);
+  }
+
+  /** Takes over a read if its flags ask for that and this node can serve it; else false. */
+  boolean take(Request request, int flags, long number, ByteBuffer frame, Operation read) {
+    if ((flags & ClientFrame.READ_FLAGS) == 0
+        || request.forwarded()
+        || context.state != NodeState.SERVING
+        || !context.admission.hasRoom(request.bytes)) {
+      return false;
+    }
+    GroupService group = groups.get(number);
+    boolean isStale = (flags & ClientFrame.FLAG_STALE) != 0;
+    boolean mayServe = isStale ? group.raft().view().isVoter() : reachesLeader(group.raft());
+    if (!mayServe || !hasState(group.raft().view())) {
+      return false;
+    }
+    int slot = group.keep(request, frame, read.keyOffset(), read.keyLength());
+    if (isStale) {
+      group.serveNext(slot);
+    } else {
+      line(number).add(slot);
+    }
+    return true;
+  }
+
+  /** A vacant group has applied nothing, and a stalled replica applies nothing more. */
+  private static boolean hasState(GroupView view) {
+    return view.appliedIndex() > 0 && !view.isLoading() && !view.isStalled();
+  }
+
+  private boolean reachesLeader(Group raft) {
+    return !raft.isLeader() && link.isConnected(raft.leaderNode());
+  }
+
+  private ReplicaReadLine line(long group) {
+    ReplicaReadLine line = lines.get(group);
+    if (line == null) {
+      line = new ReplicaReadLine(group);
+      lines.put(group, line);
+    }
+    busy.put(group, line);
+    return line;
+  }
+
+  /** A peer's answer to a forwarded frame; false if that was no READ_INDEX of these reads. */
+  boolean answered(int peer, long number, ByteBuffer frame, int offset, int length) {
+    ReplicaReadLine line = underWay.get(number);
+    if (line == null || line.leader != peer) {
+      return false;
+    }
+    underWay.remove(number);
+    if (ClientFrame.command(frame, offset) == ClientAnswer.INDEX && length == INDEX_FRAME_BYTES) {
+      long index = frame.getLong(offset + PAYLOAD);
+      line.confirm(index);
+      groups.get(line.group).raft().onReadIndex(line.term, index);
+    } else {
+      line.refused = true;
+    }
+    return true;
+  }
+
+  /** Asks leaders for indexes, and starts those reads again that can't be served here. */
+  void flush(Requests ordinary) {
+    for (int i = busy.first(); i >= 0; i = busy.next(i)) {
+      ReplicaReadLine line = busy.valueAt(i);
+      Group raft = groups.get(line.group).raft();
+      if (isInVain(line, raft) || (line.wantsIndex() && !ask(line, raft))) {
+        startAgain(line, ordinary);
+      }
+    }
+  }
+
+  private boolean isInVain(ReplicaReadLine line, Group raft) {
+    boolean lostLeader =
+        line.number != 0 && (!reachesLeader(raft) || raft.view().term() != line.term);
+    return lostLeader
+        || line.refused
+        || !hasState(raft.view())
+        || context.nowNanos >= deadlineNanos(line);
+  }
+
+  private boolean ask(ReplicaReadLine line, Group raft) {
+    if (!reachesLeader(raft)) {
+      return false;
+    }
+    line.asked(raft.leaderNode(), raft.view().term(), forwards.takeNumber());
+    underWay.put(line.number, line);
+    question.putLong(PAYLOAD, line.group);
+    return link.forward(line.leader, line.number, line.term, question, 0, INDEX_FRAME_BYTES);
+  }
+
+  private void startAgain(ReplicaReadLine line, Requests ordinary) {
+    busy.remove(line.group);
+    underWay.remove(line.number);
+    line.number = 0;
+    line.refused = false;
+    while (!line.isEmpty()) {
+      int slot = line.removeFirst();
+      ByteBuffer withoutFlags = context.reads.frame(slot);
+      context.admission.finish(context.reads.request(slot));
+      ordinary.again(context.reads.request(slot), withoutFlags, withoutFlags.limit());
+      context.reads.remove(slot);
+    }
+  }
+
+  /** Gives the reads whose index is applied to their groups; false if there was none. */
+  boolean release() {
+    boolean any = false;
+    for (int i = busy.first(); i >= 0; i = busy.next(i)) {
+      ReplicaReadLine line = busy.valueAt(i);
+      GroupService group = groups.get(line.group);
+      while (line.firstIndex() <= group.applied()) {
+        group.serveNext(line.removeFirst());
+        any = true;
+      }
+      if (line.isEmpty()) {
+        busy.remove(line.group);
+      }
+    }
+    return any;
+  }
+
+  /** When {@link #flush} must run at the latest. */
+  long nextDeadlineNanos() {
+    long deadline = Long.MAX_VALUE;
+    for (int i = busy.first(); i >= 0; i = busy.next(i)) {
+      deadline = Math.min(deadline, deadlineNanos(busy.valueAt(i)));
+    }
+    return deadline;
+  }
+
+  private long deadlineNanos(ReplicaReadLine line) {
+    return context.reads.request(line.firstSlot()).startedNanos + patienceNanos;
+  }
+}
