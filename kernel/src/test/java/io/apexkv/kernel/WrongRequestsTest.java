@@ -1,6 +1,7 @@
 package io.apexkv.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MiniClient.Payload;
 import io.apexkv.kernel.wire.ClientCommand;

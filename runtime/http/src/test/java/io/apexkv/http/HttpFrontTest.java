@@ -102,11 +102,20 @@ class HttpFrontTest {
     }
     node.ask("DELETE /v1/kv/kept", "If-Match: \"3\"").assertRefused(400, "UNSUPPORTED");
     node.put("kept?ttl=5", "new").assertRefused(400, "MALFORMED");
+    node.put("kept?stale", "new").assertRefused(400, "MALFORMED");
+    node.ask("GET /v1/kv/kept?stale=false").assertRefused(400, "MALFORMED");
     node.ask("POST /v1/kv/kept").assertRefused(405, "UNSUPPORTED");
     node.ask("DELETE /v1/cluster").assertRefused(405, "UNSUPPORTED");
     node.ask("GET /v1/kv/").assertRefused(400, "MALFORMED");
     node.ask("GET /dashboard/../HttpFront.class").assertRefused(404, "NO_SUCH_PATH");
     assertEquals("old", node.ask("GET /v1/kv/kept").body());
+  }
+
+  @Test
+  void aReadMayAskForAnyReplicaOrAStaleValue() throws IOException {
+    node.put("anywhere", "here");
+    assertEquals("here", node.ask("GET /v1/kv/anywhere?replica").body());
+    assertEquals("here", node.ask("GET /v1/kv/anywhere?stale").body());
   }
 
   @Test

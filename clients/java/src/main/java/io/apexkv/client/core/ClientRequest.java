@@ -206,6 +206,11 @@ public final class ClientRequest {
     return address;
   }
 
+  /** Who answers it; the leader for all but reads. */
+  public ReadFrom readFrom() {
+    return readFrom;
+  }
+
   /** Whether a node that does not lead may answer it by itself. */
   boolean isForAnyReplica() {
     return readFrom != ReadFrom.LEADER;

@@ -176,7 +176,10 @@ final class Topology {
   @Nullable
   NodeLink choose(Call call, long nowNanos) {
     if (call.group != 0) {
-      return choose(call.group, nowNanos);
+      boolean isFirstTry = call.pauses == 0 && call.redirects == 0;
+      NodeLink seed =
+          isFirstTry && call.request.isForAnyReplica() ? links.nextSeed(nowNanos) : null;
+      return seed != null ? seed : choose(call.group, nowNanos);
     }
     String address = call.request.address();
     if (address == null) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.client.core.ReadFrom;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,14 @@ class StatementTest {
   @Test
   void theKeyOfAnOperationIsToldInItsAnswer() throws BadLine {
     assertEquals("a b", new String(operation("GET 'a b'").key(), StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void aReadMaySayAfterItsKeyWhoAnswers() throws BadLine {
+    assertEquals(ReadFrom.LEADER, operation("GET --stale").request().readFrom());
+    assertEquals(ReadFrom.STALE, operation("GET a --stale").request().readFrom());
+    assertEquals(ReadFrom.ANY_REPLICA, operation("ITEM a --replica").request().readFrom());
+    assertTrue(complaint("GET a --stale --replica").contains("too many words"));
   }
 
   @Test
