@@ -46,6 +46,7 @@ final class Requests {
   private final Descriptions descriptions;
   private final BackupRequests backups;
   private final MapService maps;
+  private final RescueRequests rescue;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -63,13 +64,15 @@ final class Requests {
       ReplicaReads replicaReads,
       Descriptions descriptions,
       BackupRequests backups,
-      MapService maps) {
+      MapService maps,
+      RescueRequests rescue) {
     this.context = context;
     this.routes = routes;
     this.replicaReads = replicaReads;
     this.descriptions = descriptions;
     this.backups = backups;
     this.maps = maps;
+    this.rescue = rescue;
   }
 
   /** A frame from a client's own connection. */
@@ -137,6 +140,8 @@ final class Requests {
       case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(frame, offset, length);
       case ClientCommand.TRANSFER_LEADER -> transferLeader(frame, offset, length);
       case ClientCommand.CHANGE_MAP -> changeMap(frame, offset, length);
+      case ClientCommand.GET_GROUP, ClientCommand.REFOUND ->
+          rescue.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
       case ClientCommand.GET_MAP -> {
         if (isEmpty(length)) {
           maps.answer(request);
@@ -283,7 +288,8 @@ final class Requests {
   private boolean hadItsShare(Connection connection, GroupService group) {
     boolean isCounted =
         !hasWaited && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
-    if (!isCounted || !group.newSessions().areScarce()) {
+    boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
+    if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
     Limits limits = context.config.limits();
