@@ -4,6 +4,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.wire.LastCampaign;
 
 /**
  * Where a replica stands in its group: its role, its term, the leader it knows, and how long it has
@@ -47,6 +48,12 @@ final class Standing {
 
   private boolean draining;
 
+  /** The server that it has followed last, and whether the connection to it closed then. */
+  private int formerLeader;
+
+  private boolean wasDisconnected;
+  private LastCampaign lastCampaign = LastCampaign.NONE;
+
   Standing(
       long group,
       RaftNode node,
@@ -81,6 +88,10 @@ final class Standing {
     return leader;
   }
 
+  LastCampaign lastCampaign() {
+    return lastCampaign;
+  }
+
   long electionAtNanos() {
     return electionAtNanos;
   }
@@ -102,7 +113,27 @@ final class Standing {
     }
   }
 
-  /** Whether this replica could be elected now, and would serve at once. */
+  /**
+   * Whether this replica votes. If the configuration that took its vote is not known to be
+   * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2).
+   */
+  boolean mayCampaign() {
+    Configurations configurations = log.configurations();
+    long newest = configurations.newest().index();
+    long self = replicas.self().id();
+    return configurations.newest().hasVote(self)
+        || (newest > log.commitIndex() && configurations.at(newest - 1).hasVote(self));
+  }
+
+  /** The leader is silent, and this replica can't take its place. */
+  void giveUpLeader(long nowNanos) {
+    if (leader != null || role != Role.FOLLOWER) {
+      becomeFollower(nowNanos, null);
+    }
+    resetElectionTimer(nowNanos);
+  }
+
+  /** Whether this replica would serve at once if it were elected now. */
   boolean canTakeOver() {
     return reluctance.canTakeOver()
         && !doubt.isInDoubt()
@@ -114,9 +145,10 @@ final class Standing {
     if (other != leader || draining) {
       return;
     }
+    wasDisconnected = true;
     listener.trace(Trace.LEADER_DISCONNECTED, group, hardState.term(), other.node());
     becomeFollower(nowNanos, null);
-    if (canTakeOver() && !reluctance.isReluctant()) {
+    if (canTakeOver() && !reluctance.isReluctant() && mayCampaign()) {
       electionAtNanos = failover.begin(nowNanos, hardState.term(), other);
     }
   }
@@ -147,9 +179,18 @@ final class Standing {
   void becomeCandidate(long nowNanos, long lastIndex) {
     hardState.enter(hardState.term() + 1);
     hardState.vote(replicas.self().id());
+    lastCampaign = new LastCampaign(hardState.term(), causeOfCampaign(), formerLeader, nowNanos);
     change(Role.CANDIDATE, null);
     listener.trace(Trace.CANDIDATE, group, hardState.term(), lastIndex);
     resetElectionTimer(nowNanos);
+  }
+
+  /** Only the target of a hand-over is still a follower when it asks for votes. */
+  private LastCampaign.Cause causeOfCampaign() {
+    if (role == Role.FOLLOWER) {
+      return LastCampaign.Cause.HAND_OVER;
+    }
+    return wasDisconnected ? LastCampaign.Cause.DISCONNECTION : LastCampaign.Cause.SILENCE;
   }
 
   void becomeLeader(long lastIndex) {
@@ -212,6 +253,7 @@ final class Standing {
     long term = hardState.term();
     boolean isPreferred =
         term == 0
+            && replicas.self().isVoter
             && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
     electionAtNanos =
         nowNanos
@@ -225,6 +267,10 @@ final class Standing {
     Role previous = role;
     role = next;
     leader = nextLeader;
+    if (nextLeader != null) {
+      formerLeader = nextLeader.node();
+      wasDisconnected = false;
+    }
     changes.changed(previous, next, nextLeader);
   }
 }

@@ -80,6 +80,11 @@ final class Forwards {
     lastNumber = number;
   }
 
+  /** A number for another frame, which must be forwarded at once: peers expect rising numbers. */
+  long takeNumber() {
+    return ++lastNumber;
+  }
+
   /** Takes over a request: it is sent now, or waits for a leader. */
   void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     ForwardLine line = line(group);
@@ -167,21 +172,6 @@ final class Forwards {
       lines.put(group, line);
     }
     return line;
-  }
-
-  /** This node has no replica of a group any more: all requests to it are given up. */
-  void drop(long group) {
-    ForwardLine line = line(group);
-    recall(line, true);
-    ForwardedRequest first = line.first();
-    while (first != null) {
-      line.removeFirst();
-      giveUp(first);
-      recycle(first);
-      first = line.first();
-    }
-    busy.remove(group);
-    lines.remove(group);
   }
 
   /** Nothing more comes from a peer. */

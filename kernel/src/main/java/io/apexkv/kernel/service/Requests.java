@@ -5,6 +5,9 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.transfer.Transfers;
@@ -39,8 +42,11 @@ final class Requests {
 
   private final ServiceContext context;
   private final Routes routes;
+  private final ReplicaReads replicaReads;
   private final Descriptions descriptions;
   private final BackupRequests backups;
+  private final MapService maps;
+  private final RescueRequests rescue;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -53,11 +59,20 @@ final class Requests {
   private final Proposal proposal = new Proposal();
 
   Requests(
-      ServiceContext context, Routes routes, Descriptions descriptions, BackupRequests backups) {
+      ServiceContext context,
+      Routes routes,
+      ReplicaReads replicaReads,
+      Descriptions descriptions,
+      BackupRequests backups,
+      MapService maps,
+      RescueRequests rescue) {
     this.context = context;
     this.routes = routes;
+    this.replicaReads = replicaReads;
     this.descriptions = descriptions;
     this.backups = backups;
+    this.maps = maps;
+    this.rescue = rescue;
   }
 
   /** A frame from a client's own connection. */
@@ -80,7 +95,7 @@ final class Requests {
     }
   }
 
-  /** A request that has waited until this node leads its group, or for the end of a hand-over. */
+  /** A request that has waited: to be led here, for the end of a hand-over, or at a replica. */
   void again(Request waited, ByteBuffer frame, int length) {
     Connection connection = context.admission.connection(waited.origin);
     if (connection != null) {
@@ -106,8 +121,7 @@ final class Requests {
   }
 
   private void handle(Connection connection, ByteBuffer frame, int offset, int length) {
-    if ((ClientFrame.flags(frame, offset) & ~ClientFrame.KNOWN_FLAGS) != 0) {
-      refuse("UNSUPPORTED: of the flags only bit 0 and bit 1 (redirect) exist");
+    if (isRefused(ClientFrame.flagsProblem(frame, offset))) {
       return;
     }
     int command = ClientFrame.command(frame, offset);
@@ -125,6 +139,14 @@ final class Requests {
       case ClientCommand.SAVE_SNAPSHOT -> saveSnapshot(frame, offset, length);
       case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(frame, offset, length);
       case ClientCommand.TRANSFER_LEADER -> transferLeader(frame, offset, length);
+      case ClientCommand.CHANGE_MAP -> changeMap(frame, offset, length);
+      case ClientCommand.GET_GROUP, ClientCommand.REFOUND ->
+          rescue.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
+      case ClientCommand.GET_MAP -> {
+        if (isEmpty(length)) {
+          maps.answer(request);
+        }
+      }
       case ClientCommand.PING -> {
         if (isEmpty(length)) {
           context.answers.empty(request, ClientAnswer.PONG);
@@ -166,7 +188,11 @@ final class Requests {
       return;
     }
     boolean isRead = command == ClientCommand.GET || command == ClientCommand.GET_ITEM;
-    GroupService group = lead(groupOf(frame), isRead, frame, offset, length);
+    long number = groupOf(frame);
+    if (replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
+      return;
+    }
+    GroupService group = lead(number, isRead, frame, offset, length);
     if (group == null) {
       return;
     }
@@ -262,7 +288,8 @@ final class Requests {
   private boolean hadItsShare(Connection connection, GroupService group) {
     boolean isCounted =
         !hasWaited && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
-    if (!isCounted || !group.newSessions().areScarce()) {
+    boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
+    if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
     Limits limits = context.config.limits();
@@ -319,6 +346,21 @@ final class Requests {
         && !isRefused(group.raft().leadershipTransfer().ask(context.nowNanos, (int) node))) {
       group.raft().visitAgain();
       context.answers.empty(request, ClientAnswer.OK);
+    }
+  }
+
+  private void changeMap(ByteBuffer frame, int offset, int length) {
+    MapChange change = MapCodec.decodeChange(frame, offset + PAYLOAD, length - PAYLOAD);
+    if (change == null) {
+      refuse("MALFORMED: the payload of CHANGE_MAP is no change that this node knows");
+    } else if (context.state != NodeState.SERVING) {
+      refuse(context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering());
+    } else {
+      maps.beginGroup();
+      GroupService leader = lead(ClusterMap.GROUP, false, frame, offset, length);
+      if (leader != null) {
+        maps.change(request, leader, change);
+      }
     }
   }
 

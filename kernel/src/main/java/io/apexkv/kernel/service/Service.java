@@ -7,6 +7,7 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -44,8 +45,10 @@ public final class Service implements PeerReceiver {
   private final AnswerOrder order;
   private final Forwards forwards;
   private final HeldRequests held;
+  private final ReplicaReads replicaReads;
   private final Requests requests;
   private final ReplayOrder replayOrder;
+  private final MapService maps;
 
   /** The contents of dropped groups, which are cleared bit by bit. */
   private final ArrayDeque<Engine> leaving = new ArrayDeque<>();
@@ -85,7 +88,8 @@ public final class Service implements PeerReceiver {
       Outbox outbox,
       LogView log,
       Snapshots snapshots,
-      Transfers transfers) {
+      Transfers transfers,
+      MapService.Owner mapOwner) {
     link = new ForwardLink(config, outbox);
     replies = new ReplyQueue(config.memory(), pools.replyChunks());
     admission = new Admission(config.limits(), pools, config.memory().chunkBytes(), replies);
@@ -101,31 +105,37 @@ public final class Service implements PeerReceiver {
     active = rafts.active();
     this.slabs = slabs;
     groups = new GroupServices(rafts);
+    replicaReads = new ReplicaReads(context, groups, forwards, link);
     replayOrder = new ReplayOrder(slabs, config.timing());
-    Routes routes = new Routes(context, groups, forwards, held);
+    maps = new MapService(context, outbox, mapOwner);
+    Routes routes = new Routes(context, groups, forwards, held, maps);
     BackupRequests backups = new BackupRequests(context, transfers);
-    requests = new Requests(context, routes, new Descriptions(context, groups), backups);
+    Descriptions descriptions = new Descriptions(context, groups, maps);
+    RescueRequests rescue = new RescueRequests(context, groups, maps);
+    requests = new Requests(context, routes, replicaReads, descriptions, backups, maps, rescue);
   }
 
-  /** The node has a replica of a group, whose contents are in an engine. */
+  /** The node has a group, whose contents are in an engine. */
   public void create(Group raft, Engine contents) {
     GroupService group = new GroupService(raft, contents, slabs, context, forwards);
     contents.onReady(group::ready);
     groups.add(group);
-    replayOrder.add(raft.place(), raft.view());
+    if (group.number() == ClusterMap.GROUP) {
+      maps.began(group);
+    } else if (context.bootCounter == 0) {
+      replayOrder.add(raft.place(), raft.view());
+    }
     context.snapshots.add(group.contents(replayOrder));
-    context.groups++;
   }
 
-  /** The node is about to drop its replica of a group, which does not lead any more. */
+  /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */
   public void drop(Group raft) {
     GroupService group = groups.at(raft.place());
     context.snapshots.remove(raft.view().group());
     group.drop();
     leaving.addLast(group.engine());
-    groups.remove(group);
+
     replayOrder.remove(raft.place());
-    context.groups--;
   }
 
   /** The node's first moment, from which it counts how long it is up. */
@@ -145,14 +155,23 @@ public final class Service implements PeerReceiver {
     return replayOrder;
   }
 
-  /** The log is read: requests are admitted from now on. */
+  /** The cluster's map. */
+  public MapService maps() {
+    return maps;
+  }
+
+  /** The log is read: requests are admitted from now on, or when a new server has the map. */
   public void recovered(long bootCounter) {
     context.bootCounter = bootCounter;
-    if (context.state == NodeState.RECOVERING) { // unless told to stop before
-      context.state = NodeState.SERVING;
-    }
+    serveIfReady();
     forwards.startAt(bootCounter << 40);
     replayOrder.recovered();
+  }
+
+  private void serveIfReady() {
+    if (context.state == NodeState.RECOVERING && maps.knowsThisServer()) { // unless told to stop
+      context.state = NodeState.SERVING;
+    }
   }
 
   public NodeState state() {
@@ -191,7 +210,9 @@ public final class Service implements PeerReceiver {
     if (ClientFrame.lengthOf(buffer, frame, frameBytes) == frameBytes) {
       long forward = Forward.forward(buffer, body);
       if (PeerFrame.kind(buffer, offset) == PeerFrame.FORWARD_ANSWER) {
-        forwards.answered(peer, forward, buffer, frame, frameBytes);
+        if (!replicaReads.answered(peer, forward, buffer, frame, frameBytes)) {
+          forwards.answered(peer, forward, buffer, frame, frameBytes);
+        }
       } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))) {
         long term = PeerFrame.term(buffer, offset);
         requests.fromPeer(peer, forward, term, buffer, frame, frameBytes);
@@ -230,12 +251,7 @@ public final class Service implements PeerReceiver {
    * LogView#endRead}.
    */
   public void onReadBack(long group, long firstIndex, int count, ByteBuffer entries, int offset) {
-    GroupService reader = groups.find(group);
-    if (reader == null) {
-      context.log.endRead();
-    } else {
-      reader.onReadBack(firstIndex, count, entries, offset);
-    }
+    groups.get(group).onReadBack(firstIndex, count, entries, offset);
   }
 
   /** A group's sessions. */
@@ -255,6 +271,7 @@ public final class Service implements PeerReceiver {
       groups.at(place).settleDeposed();
     }
     held.flush(requests);
+    replicaReads.flush(requests);
     forwards.flush(requests);
     int budgetBytes = FLUSH_BUDGET_BYTES;
     int usedBytes;
@@ -262,6 +279,11 @@ public final class Service implements PeerReceiver {
       usedBytes = flushGroups(budgetBytes);
       budgetBytes -= usedBytes;
     } while (budgetBytes > 0 && replayOrder.goesOn(usedBytes > 0, context.nowNanos));
+    if (replicaReads.release()) {
+      budgetBytes -= flushGroups(budgetBytes);
+    }
+    maps.refresh();
+    serveIfReady();
     flushFrom = groups.all().firstFrom(flushFrom + 1);
     if (!leaving.isEmpty() && leaving.getFirst().clear()) {
       leaving.removeFirst();
@@ -301,7 +323,7 @@ public final class Service implements PeerReceiver {
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
     return Math.min(
-        forwards.nextDeadlineNanos(context.nowNanos),
+        Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos()),
         forwardAnswers.nextDeadlineNanos(context.nowNanos));
   }
 }

@@ -34,5 +34,17 @@ public final class ClientCommand {
   /** Asks a group's leader to hand over to another node. */
   public static final int TRANSFER_LEADER = 0x29;
 
+  /** Asks a node for the newest map of the cluster that it has. */
+  public static final int GET_MAP = 0x2A;
+
+  /** Asks the leader of group 0 to change the cluster's map. */
+  public static final int CHANGE_MAP = 0x2B;
+
+  /** Asks a node what it knows of one group: a {@link GroupReport}. */
+  public static final int GET_GROUP = 0x2C;
+
+  /** Makes a node's replica the only voter of a group that has lost its majority. */
+  public static final int REFOUND = 0x2D;
+
   private ClientCommand() {}
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** The HTTP ports of a local cluster. */
 final class LocalHttp {
@@ -26,10 +25,7 @@ final class LocalHttp {
   LocalHttp(LocalCluster cluster) {
     this.cluster = cluster;
     port = NodeOptions.of(cluster.nodeOptions()).http().port();
-    members =
-        IntStream.rangeClosed(1, cluster.nodes())
-            .mapToObj(node -> new Member(node, cluster.address(node)))
-            .toList();
+    members = cluster.members();
   }
 
   /**
@@ -49,7 +45,7 @@ final class LocalHttp {
   }
 
   private Optional<String> obstacle(Member member) {
-    return port.obstacle(cluster.ports().ports().get(member.node() - 1), members);
+    return port.obstacle(cluster.port(member.node()), members);
   }
 
   /** Lines for the user. They name only URLs at which the right node has just answered. */

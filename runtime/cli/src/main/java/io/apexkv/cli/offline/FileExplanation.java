@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.SnapshotScan;
@@ -83,19 +84,23 @@ record FileExplanation(boolean isIntact, Facts facts) {
                     new Facts()
                         .add("group", row.group())
                         .add("term", row.term())
-                        .add("votedFor", row.votedFor()))
+                        .add("votedFor", row.votedFor())
+                        .add("replica", LogFileExplanation.replica(row.life())))
             .toList();
     Facts facts =
         new Facts()
             .add("kind", "superblock")
-            .add("formatVersion", Superblock.VERSION)
+            .add("formatVersion", newest.version())
             .add("cluster", newest.cluster())
             .add("node", newest.node())
             .add("bootCounter", newest.bootCounter())
             .add("runsUnsafe", newest.has(Superblock.RUNS_UNSAFE))
             .add("inDoubt", newest.has(Superblock.IN_DOUBT))
             .add("refused", newest.has(Superblock.REFUSED))
-            .add("voters", newest.voters().stream().map(Superblock.Voter::node).toList())
+            .add("joined", newest.has(Superblock.JOINED))
+            .add("voters", servers(newest, false))
+            .add("laterServers", servers(newest, true))
+            .add("mapCommit", newest.mapCommitIndex())
             .add("groups", newest.groups())
             .add("firstSegment", newest.log().first())
             .add("segments", newest.log().segments())
@@ -103,6 +108,13 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("sequence", newest.sequence())
             .add("hardStates", hardStates);
     return new FileExplanation(isIntact(file.even()) && isIntact(file.odd()), facts);
+  }
+
+  private static List<Long> servers(Superblock superblock, boolean cameLater) {
+    return superblock.voters().stream()
+        .filter(voter -> voter.cameLater() == cameLater)
+        .map(Superblock.Voter::node)
+        .toList();
   }
 
   private static boolean isIntact(SuperblockSlot slot) {
@@ -137,7 +149,21 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("digest", Long.toHexString(header.digest()))
             .add("fetched", header.isFetched())
             .add("whole", problem == null);
+    Configuration configuration = header.configuration();
+    if (configuration.index() > 0) {
+      facts
+          .add("configurationIndex", configuration.index())
+          .add("replicas", configuration.rows().stream().map(FileExplanation::replica).toList());
+    }
     return new FileExplanation(problem == null || !isNewest, facts);
+  }
+
+  private static Facts replica(Configuration.Row row) {
+    return new Facts()
+        .add("server", row.server())
+        .add("replica", row.replica())
+        .add("votes", row.votes())
+        .add("votedBefore", row.votedBefore());
   }
 
   private static Facts item(ByteBuffer buffer, int item) {

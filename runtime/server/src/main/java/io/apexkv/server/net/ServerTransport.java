@@ -59,6 +59,9 @@ public final class ServerTransport implements AutoCloseable {
   /** Somebody waits to be accepted. */
   private boolean called;
 
+  /** Null if this node does not gossip. */
+  private @Nullable GossipPort gossip;
+
   private long nowNanos;
   private long sweepAtNanos;
 
@@ -87,14 +90,23 @@ public final class ServerTransport implements AutoCloseable {
     this.places = new Places(bounds);
     this.clientBuffers = new BufferPool(bounds.clientBufferBytes());
     // Each peer may have a full credit and its greeting queued, and a largest frame coming in;
-    // twice, since a second connection may come before the first one's end was noticed.
+    // twice, since a second connection may come before the first one's end was noticed. A buffer
+    // is allocated only when it is needed.
     this.peerBuffers =
         new BufferPool(
-            2L * members.size() * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
+            2L
+                * NetBounds.MOST_PEERS
+                * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
     this.clients = new Clients(this, bounds, protocols, node);
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
     listener.configureBlocking(false);
     this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);
+  }
+
+  /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
+  public void add(GossipPort port) throws IOException {
+    port.register(selector);
+    gossip = port;
   }
 
   /**
@@ -143,6 +155,9 @@ public final class ServerTransport implements AutoCloseable {
       places.makeRoom();
     }
     peers.returnCredit(kernel, now);
+    if (gossip != null) {
+      gossip.deliver(kernel, now);
+    }
     clients.beginBatch(kernel);
     List<Link> links = toDeliver;
     toDeliver = delivering;
@@ -175,6 +190,18 @@ public final class ServerTransport implements AutoCloseable {
   /** Effect: frames for a peer. */
   public void send(int peer, ByteBuffer frames, int offset, int length) {
     peers.send(peer, frames, offset, length, nowNanos);
+  }
+
+  /** A server has left the cluster for good: it is dialled no more. */
+  public void serverGone(int server) {
+    peers.gone(server);
+  }
+
+  /** Effect: a datagram for a peer. */
+  public void datagram(int peer, ByteBuffer payload, int offset, int length) {
+    if (gossip != null) {
+      gossip.send(peer, payload, offset, length, nowNanos);
+    }
   }
 
   /** Effect: an answer for a client; lost if its connection is gone. */
@@ -286,6 +313,10 @@ public final class ServerTransport implements AutoCloseable {
   }
 
   private void onReady(SelectionKey key) {
+    if (key.attachment() instanceof GossipPort port) {
+      port.read();
+      return;
+    }
     if (!(key.attachment() instanceof Link link)) {
       called = true;
       return;
@@ -360,6 +391,9 @@ public final class ServerTransport implements AutoCloseable {
       if (key.attachment() instanceof Link link) {
         link.close();
       }
+    }
+    if (gossip != null) {
+      gossip.close();
     }
     listener.close();
     selector.close();

@@ -2,10 +2,12 @@ package io.apexkv.server.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
@@ -13,6 +15,7 @@ import io.apexkv.server.net.NetBounds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
@@ -167,6 +170,58 @@ class PeerConnectionsTest {
           node.kernel.sum(line -> line.startsWith("space 1 "), "space 1 ".length()) - CREDIT;
       assertTrue(returned < CREDIT, "returned " + returned);
     }
+  }
+
+  private RawPeer greetAsJoined(int id) throws IOException {
+    RawPeer peer = RawPeer.dial(node.port);
+    peer.sayHelloWith(Layout.joined(1, new int[] {2, id}), id, 2);
+    return peer;
+  }
+
+  @Test
+  void serversThatJoinedAreAcceptedWithinABound() throws Exception {
+    List<RawPeer> joined = new ArrayList<>();
+    try {
+      for (int id = 10; joined.size() < NetBounds.MOST_PEERS - 1; id++) { // node 3 is expected
+        joined.add(greetAsJoined(id));
+        joined.getLast().readHello();
+      }
+      try (RawPeer tooMany = greetAsJoined(99)) {
+        assertTrue(tooMany.readRefusal().sentence().contains("no room"));
+      }
+      try (RawPeer again = greetAsJoined(10)) {
+        again.readHello();
+      }
+      joined.getLast().close();
+      node.kernel.await("down " + (9 + joined.size()));
+      try (RawPeer next = greetAsJoined(99)) {
+        next.readHello();
+        node.kernel.await("up 99 boot 1");
+      }
+    } finally {
+      for (RawPeer peer : joined) {
+        peer.close();
+      }
+    }
+  }
+
+  @Test
+  void aServerThatIsGoneKeepsItsConnectionButIsNotDialledAgain() throws Exception {
+    try (RawPeer gone = acceptThird()) {
+      gone.readHello();
+      gone.sayHello(ToyNode.CLUSTER, 3, 2, 13);
+      node.kernel.await("up 3 boot 13");
+      ByteBuffer frame = ByteBuffer.allocate(64).putInt(0, 64);
+      node.kernel.post(
+          host -> {
+            host.trace(Trace.SERVER_GONE, 0, 3, 9);
+            host.send(3, frame, 0, 64);
+          });
+      assertEquals(frame, gone.read());
+    }
+    node.kernel.await("down 3");
+    third.setSoTimeout(200); // ten times the first wait of a dialler
+    assertThrows(SocketTimeoutException.class, third::accept);
   }
 
   @Test

@@ -19,6 +19,9 @@ final class Needs {
   /** More than one Raft group. */
   static final Predicate<Plan> SEVERAL_GROUPS = PEERS.and(plan -> plan.cluster().groups() > 1);
 
+  /** Servers that gossip. */
+  static final Predicate<Plan> GOSSIP = PEERS.and(plan -> plan.cluster().timing().gossip().isOn());
+
   /** Clients with sessions. */
   static final Predicate<Plan> SESSIONS = plan -> plan.workload().sessionClients() > 0;
 
@@ -99,6 +102,12 @@ final class Needs {
 
   /** Crashes of nodes that acknowledge what is not on their disks. */
   static final Predicate<Plan> UNSAFE_DEATH = DEATH.and(plan -> plan.cluster().isUnsafe());
+
+  /** Replicas that move. */
+  static final Predicate<Plan> MOVES = any(FaultKind.JOIN);
+
+  /** Servers that leave. */
+  static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
 
   private Needs() {}
 

@@ -9,16 +9,22 @@ public final class Checks {
   public static final List<String> NAMES =
       List.of(
           "canonical-history",
+          "configurations",
           "connection-order",
           "convergence",
+          "death-seen",
           "determinism",
           "durability",
+          "equal-maps",
           "exactly-once",
+          "false-death",
+          "hosting",
           "leader-completeness",
           "linearizable",
           "log-matching",
           "never-back",
           "one-leader-a-term",
+          "placement",
           "sessions-in-use",
           "snapshot-image",
           "state-digest");

@@ -63,6 +63,16 @@ public record Plan(
         List.of());
   }
 
+  /** Whether the cluster has spare servers, or somebody changes its map. */
+  public boolean changesCluster() {
+    return cluster.spares() > 0 || faults.stream().anyMatch(fault -> fault.kind().isChange());
+  }
+
+  /** Whether half of the reads ask to be served by any replica: where replicas come and go. */
+  public boolean readsAtReplicas() {
+    return changesCluster();
+  }
+
   /** The same plan but for these. */
   private Plan with(
       Shapes newShapes,
@@ -125,7 +135,8 @@ public record Plan(
   public String print() {
     StringBuilder text = new StringBuilder();
     line(text, "seed", seed);
-    line(text, "cluster", cluster.nodes() + " nodes, " + cluster.groups() + " groups");
+    String spares = cluster.spares() == 0 ? "" : cluster.spares() + " of them spare, ";
+    line(text, "cluster", cluster.nodes() + " nodes, " + spares + cluster.groups() + " groups");
     line(
         text,
         "timing",
@@ -133,6 +144,9 @@ public record Plan(
             + seconds(cluster.timing().electionTimeoutNanos())
             + ", heartbeat "
             + seconds(cluster.timing().heartbeatNanos()));
+    if (cluster.timing().gossip().isOn()) {
+      line(text, "gossip", "every " + seconds(cluster.timing().gossip().intervalNanos()));
+    }
     line(
         text,
         "memory",

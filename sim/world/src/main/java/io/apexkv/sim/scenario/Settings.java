@@ -1,6 +1,7 @@
 package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.client.Values;
@@ -45,12 +46,16 @@ final class Settings {
       add("seed", ValueFormats.wide(Long.MIN_VALUE, Long.MAX_VALUE), 1L, Plan::seed);
   private static final Setting<Integer> NODES =
       add("nodes", ValueFormats.number(1, 9), 3, plan -> plan.cluster().nodes());
+  private static final Setting<Integer> SPARES =
+      add("spares", ValueFormats.number(0, 8), 0, plan -> plan.cluster().spares());
   private static final Setting<Integer> GROUPS =
       add("groups", ValueFormats.number(1, 64), 1, plan -> plan.cluster().groups());
   private static final Setting<Long> ELECTION =
       duration("election", 150 * MILLI, plan -> plan.cluster().timing().electionTimeoutNanos());
   private static final Setting<Long> HEARTBEAT =
       duration("heartbeat", 30 * MILLI, plan -> plan.cluster().timing().heartbeatNanos());
+  private static final Setting<Long> GOSSIP =
+      duration("gossip", 0, plan -> plan.cluster().timing().gossip().intervalNanos());
   private static final Setting<Integer> CHUNK =
       bytes("chunk", 64 << 10, plan -> plan.cluster().chunkBytes());
   private static final Setting<Integer> CHUNKS =
@@ -311,6 +316,11 @@ final class Settings {
     return get(NODES);
   }
 
+  /** How many of the nodes are founders. */
+  int founders() {
+    return nodes() - get(SPARES);
+  }
+
   /** How many Raft groups there are. */
   int groups() {
     return get(GROUPS);
@@ -372,11 +382,12 @@ final class Settings {
         new Cluster(
             get(NODES),
             get(GROUPS),
-            new Timing(get(ELECTION), get(HEARTBEAT)),
+            new Timing(get(ELECTION), get(HEARTBEAT), GossipTiming.every(get(GOSSIP))),
             limits,
             get(CHUNK),
             get(CHUNKS),
-            get(DURABILITY));
+            get(DURABILITY),
+            get(SPARES));
     Shapes shapes =
         new Shapes(
             get(PEER_LINK),

@@ -135,6 +135,7 @@ final class Effects implements Host {
     if (happens(1, peer, frames, offset, length)) {
       world.observer().sent(node, peer, frames, offset, length);
       world.lookout().sent(node, frames, offset, length);
+      world.changes().sent(node, frames, offset, length);
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
     }
   }
@@ -142,7 +143,10 @@ final class Effects implements Host {
   @Override
   public void datagram(int peer, ByteBuffer payload, int offset, int length) {
     owes(length <= 1400, "a datagram is at most 1,400 bytes");
-    happens(2, peer, payload, offset, length); // nobody listens to datagrams yet
+    owes(peer >= 1 && peer <= world.size() && peer != node.id(), "datagrams go to peers");
+    if (happens(2, peer, payload, offset, length)) {
+      world.datagrams().send(startNanos, node.id(), peer, payload, offset, length);
+    }
   }
 
   @Override
@@ -249,7 +253,12 @@ final class Effects implements Host {
     if (diskFailed) {
       world.mark(RarePath.HALT_AFTER_DISK_ERROR);
     }
-    if (diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
+    boolean isGone = reason == HaltReason.REMOVED && world.newestMap().isGone(node.id());
+    if (isGone) {
+      world.mark(RarePath.GONE_SERVER_HALTED);
+      node.retire();
+    }
+    if (isGone || diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
       node.isAware = isDamage;
       world.observer().halted(node, message);
       crashed = true;

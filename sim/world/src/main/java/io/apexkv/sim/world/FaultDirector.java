@@ -31,6 +31,7 @@ public final class FaultDirector {
   private final Agenda agenda;
   private final Cuts cuts;
   private final Deaths deaths;
+  private final Administrator administrator;
   private final long[] injected = new long[FaultKind.values().length];
   private final List<Fault> lateEngines = new ArrayList<>();
   private final List<Deposition> depositions = new ArrayList<>();
@@ -44,6 +45,11 @@ public final class FaultDirector {
     this.agenda = new Agenda(world.queue());
     this.cuts = new Cuts(reach, world.size(), plan.workload().clients());
     this.deaths = new Deaths(world, agenda);
+    this.administrator = new Administrator(world, agenda);
+  }
+
+  Administrator administrator() {
+    return administrator;
   }
 
   /** How often a kind was injected; for kinds that strike single frames: how many. */
@@ -117,11 +123,16 @@ public final class FaultDirector {
           each(
               struck,
               node -> {
-                node.disk().fill();
+                if (!node.needsRoom) {
+                  node.disk().fill();
+                }
                 agenda.untilLiveness(fault.untilNanos(), () -> node.disk().makeRoom());
               });
       case DISK_ERROR -> each(struck, node -> diskError(fault, node));
       case TRANSFER -> new TransferClient(world, agenda, fault.on(struck)).ask();
+      case JOIN, LEAVE, DESTROY, REPLACE, WIPE, ZONE, WEIGHT ->
+          each(struck, node -> administrator.order(fault.kind(), node.id(), fault.magnitude()));
+      case COPIES, DEAD_AFTER -> administrator.order(fault.kind(), 0, fault.magnitude());
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
@@ -145,7 +156,9 @@ public final class FaultDirector {
   /** Such a file is read only for others, and its node can save it again. */
   private static boolean isLoadedSnapshot(SimNode node, FileId file) {
     Subject subject = node.subject();
-    if (subject == null || file.kind() != FileId.Kind.SNAPSHOT) {
+    if (subject == null
+        || file.kind() != FileId.Kind.SNAPSHOT
+        || file.id() >>> 8 < subject.firstGroup()) {
       return false;
     }
     ReplicaView view = subject.replica((int) (file.id() >>> 8));
@@ -333,7 +346,7 @@ public final class FaultDirector {
     long newest = -1;
     for (int id = 1; id <= world.size(); id++) {
       Subject subject = world.node(id).subject();
-      if (subject != null && subject.bootId() != 0) {
+      if (subject != null && subject.bootId() != 0 && group >= subject.firstGroup()) {
         ReplicaView replica = subject.replica(group);
         if (replica.leads() && replica.term() > newest) {
           newest = replica.term();
@@ -390,6 +403,7 @@ public final class FaultDirector {
         }
       }
     }
+    administrator.endSafety();
     world.peers().reachChanged();
   }
 

@@ -35,8 +35,9 @@ class MutantsTest {
   void theMatrixHasTheMutantsThatItPromises() {
     assertEquals(
         List.of(
-            1, 4, 5, 6, 7, 8, 10, 11, 27, 28, 29, 31, 36, 37, 41, 42, 46, 47, 48, 49, 50, 51, 60,
-            61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 101, 102, 103, 104),
+            1, 4, 5, 6, 7, 8, 10, 11, 27, 28, 29, 31, 32, 33, 36, 37, 41, 42, 46, 47, 48, 49, 50,
+            51, 60, 61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 101, 102,
+            103, 104),
         Mutants.ALL.stream().map(Mutant::number).toList());
   }
 
@@ -77,7 +78,9 @@ class MutantsTest {
       on.removeAll(checker.offWhileHunting());
       assertTrue(on.contains(checker.check()), checker.check());
       boolean toldWhatIsCommitted =
-          checker == Checker.DURABILITY || checker == Checker.LEADER_COMPLETENESS;
+          checker == Checker.DURABILITY
+              || checker == Checker.LEADER_COMPLETENESS
+              || checker == Checker.HOSTING;
       assertEquals(toldWhatIsCommitted ? 2 : 1, on.size(), checker.check());
     }
   }

@@ -10,6 +10,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Kernel;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.record.EffectHash;
 import io.apexkv.kernel.record.InputEncoder;
 import io.apexkv.kernel.record.Recorder;
@@ -76,7 +77,7 @@ final class ReplayTest {
       EffectHash effects = new EffectHash(host);
       DigestingEngines engines = new DigestingEngines(EngineFactory.MEMORY);
       Kernel kernel = new Kernel(config, seed, effects, engines);
-      Subject plain = KernelSubject.of(kernel, engines, config.groups());
+      Subject plain = KernelSubject.of(kernel, engines);
       Inputs inputs = new InputEncoder(kernel, effects, recorder);
       return new Subject() {
         @Override
@@ -92,6 +93,21 @@ final class ReplayTest {
         @Override
         public ReplicaView replica(int group) {
           return plain.replica(group);
+        }
+
+        @Override
+        public int firstGroup() {
+          return plain.firstGroup();
+        }
+
+        @Override
+        public ClusterMap map() {
+          return plain.map();
+        }
+
+        @Override
+        public long mapVersion() {
+          return plain.mapVersion();
         }
       };
     }

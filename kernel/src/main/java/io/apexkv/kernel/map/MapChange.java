@@ -1,0 +1,43 @@
+package io.apexkv.kernel.map;
+
+import java.util.List;
+
+/**
+ * What a client can ask of the cluster's map. Each change can be repeated without harm, so none
+ * needs a session.
+ */
+public sealed interface MapChange {
+
+  /**
+   * Adds a server. It gets the next id.
+   *
+   * @param token random, and not 0; the new row has it, so the client can find that row
+   */
+  record Join(String address, String zone, int virtualNodes, long token) implements MapChange {}
+
+  /** Moves all replicas away from a server, and then removes it. */
+  record Leave(int server) implements MapChange {}
+
+  /** Calls off a {@link Leave} that has not ended yet. */
+  record Stay(int server) implements MapChange {}
+
+  /** Declares that a dead server will not come back. A new server may take its address. */
+  record Replace(int server) implements MapChange {}
+
+  /**
+   * Removes dead servers at once, though groups lose their majority by it. Such groups may be
+   * refounded afterwards: see {@link LostMajority}.
+   */
+  record GiveUp(List<Integer> servers) implements MapChange {
+
+    public GiveUp {
+      servers = List.copyOf(servers);
+    }
+  }
+
+  /** Gives a server another zone or weight. */
+  record Relabel(int server, String zone, int virtualNodes) implements MapChange {}
+
+  /** Sets what the cluster does by itself. */
+  record SetPolicy(ClusterMap.Policy policy) implements MapChange {}
+}
