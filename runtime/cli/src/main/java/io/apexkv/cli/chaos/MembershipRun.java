@@ -137,7 +137,7 @@ final class MembershipRun {
   /** A new client reads every key. */
   private int readAll(TrialCluster cluster, HistoryRecorder recorder)
       throws IOException, InterruptedException {
-    try (ClientPool pool = new ClientPool(new TrialChanges(cluster).addresses())) {
+    try (ClientPool pool = new ClientPool(cluster.presentAddresses())) {
       Invoker reader = watch.around(new SafeInvoker(pool.withDefaults()));
       return FinalReads.read(plan.keyNames(), reader, recorder, (key, value) -> {});
     }

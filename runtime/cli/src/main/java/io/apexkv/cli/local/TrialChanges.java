@@ -37,11 +37,6 @@ public final class TrialChanges {
     return view.nodes().stream().map(NodeView::node).filter(view::expects).toList();
   }
 
-  /** Addresses of the nodes that answer. */
-  public List<String> addresses() throws IOException {
-    return cluster.view().answering();
-  }
-
   /** Adds a server, and answers its id when it serves. Its replicas may come later. */
   public int join() throws IOException, InterruptedException {
     return add(0);
@@ -56,22 +51,22 @@ public final class TrialChanges {
   /** Makes a server leave, and waits until its process has ended by itself. */
   public void leave(int node) throws IOException, InterruptedException {
     cluster.expectToLeave(node);
-    new MapClient(addresses(), LIMIT).change(new MapChange.Leave(node));
+    new MapClient(cluster.presentAddresses(), LIMIT).change(new MapChange.Leave(node));
     await("server " + node + " did not leave", view -> cluster.hasLeft(node));
   }
 
   /** Declares a killed server lost, adds another at its address, and answers the id of that. */
   public int replace(int node) throws IOException, InterruptedException {
-    await("server " + node + " was not declared lost", view -> declareLost(view, node));
+    await("server " + node + " was not declared lost", view -> declareLost(node));
     int successor = add(node);
-    await("server " + node + " was not removed", view -> view.node(node) == null);
+    await("server " + node + " was not removed", view -> view.map() != null && view.node(node) == null);
     return successor;
   }
 
   /** The cluster refuses this until it has noticed that the server is silent. */
-  private static boolean declareLost(ClusterView view, int node) {
+  private boolean declareLost(int node) {
     try {
-      new MapClient(view.answering(), LIMIT).change(new MapChange.Replace(node));
+      new MapClient(cluster.presentAddresses(), LIMIT).change(new MapChange.Replace(node));
       return true;
     } catch (UserMistake failed) {
       if (failed.exitCode() != ExitCodes.WRONG_USE) {

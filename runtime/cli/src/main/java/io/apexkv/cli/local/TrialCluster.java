@@ -172,7 +172,7 @@ public final class TrialCluster implements AutoCloseable {
    */
   int add(int predecessor) throws IOException {
     int port = predecessor == 0 ? 0 : cluster.port(predecessor);
-    LocalCluster larger = NewNode.join(files, cluster, view().answering(), port, Labels.DEFAULT);
+    LocalCluster larger = NewNode.join(files, cluster, presentAddresses(), port, Labels.DEFAULT);
     synchronized (this) {
       cluster = larger;
       members.add(new Member());
@@ -194,7 +194,16 @@ public final class TrialCluster implements AutoCloseable {
 
   /** What the nodes and the map say now. */
   ClusterView view() throws IOException {
-    return ClusterView.of(files, cluster);
+    return ClusterView.of(files, present());
+  }
+
+  /** Addresses of the nodes that are not known to have left or to be lost. */
+  public List<String> presentAddresses() {
+    return present().addresses();
+  }
+
+  private LocalCluster present() {
+    return cluster.retain(node -> !files.isOut(node));
   }
 
   /** Makes a node stand still, as a machine that hangs. */

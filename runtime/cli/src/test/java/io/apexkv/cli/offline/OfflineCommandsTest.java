@@ -82,7 +82,7 @@ class OfflineCommandsTest {
   void eachKindOfFileIsExplained() {
     ApexRun superblock = inspect(SUPERBLOCK);
     assertTrue(superblock.out().contains("boot counter    1\n"), superblock::out);
-    assertTrue(superblock.out().contains("GROUP  TERM  VOTED FOR\n"), superblock::out);
+    assertTrue(superblock.out().contains("GROUP  TERM  VOTED FOR  REPLICA\n"), superblock::out);
     ApexRun log = inspect(LOG_FILE);
     assertTrue(log.out().contains("segment        1\n"), log::out);
     ApexRun state = inspect(snapshot);

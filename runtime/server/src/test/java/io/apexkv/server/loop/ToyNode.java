@@ -54,9 +54,12 @@ final class ToyNode implements AutoCloseable {
   ToyNode(
       int node, List<Member> members, ServerSocketChannel listener, NetBounds bounds, Clock clock)
       throws IOException {
+    this(node, members, new Layout(1, ids(members)), listener, bounds, clock);
+  }
+
+  private ToyNode(int node, List<Member> members, Layout layout, ServerSocketChannel listener, NetBounds bounds, Clock clock)
+      throws IOException {
     port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
-    int[] nodes = members.stream().mapToInt(Member::node).toArray();
-    Layout layout = new Layout(1, nodes);
     transport =
         new ServerTransport(
             listener, bounds, Protocols.of(node), CLUSTER, node, members, layout, clock.nowNanos());
@@ -69,6 +72,16 @@ final class ToyNode implements AutoCloseable {
     Thread thread = new Thread(() -> ending.complete(loop.run()), "node-" + node);
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** The last of the members, which has joined. */
+  static ToyNode joined(List<Member> members, ServerSocketChannel listener) throws IOException {
+    Layout layout = Layout.joined(1, ids(members));
+    return new ToyNode(members.getLast().node(), members, layout, listener, BOUNDS, Clock.SYSTEM);
+  }
+
+  private static int[] ids(List<Member> members) {
+    return members.stream().mapToInt(Member::node).toArray();
   }
 
   /** Node 1, alone. */
