@@ -2,7 +2,6 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.cli.chaos.MembershipResult.ServerShare;
-import io.apexkv.cli.local.TrialChanges;
 import io.apexkv.cli.local.TrialCluster;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;

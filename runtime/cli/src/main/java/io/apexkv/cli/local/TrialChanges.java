@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  */
 public final class TrialChanges {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final long POLL_MILLIS = 100;
+  private static final long POLL_MILLIS = 200;
 
   private final TrialCluster cluster;
 
@@ -59,7 +59,9 @@ public final class TrialChanges {
   public int replace(int node) throws IOException, InterruptedException {
     await("server " + node + " was not declared lost", view -> declareLost(node));
     int successor = add(node);
-    await("server " + node + " was not removed", view -> view.map() != null && view.node(node) == null);
+    await(
+        "server " + node + " was not removed",
+        view -> view.map() != null && view.node(node) == null);
     return successor;
   }
 

@@ -57,7 +57,13 @@ final class ToyNode implements AutoCloseable {
     this(node, members, new Layout(1, ids(members)), listener, bounds, clock);
   }
 
-  private ToyNode(int node, List<Member> members, Layout layout, ServerSocketChannel listener, NetBounds bounds, Clock clock)
+  private ToyNode(
+      int node,
+      List<Member> members,
+      Layout layout,
+      ServerSocketChannel listener,
+      NetBounds bounds,
+      Clock clock)
       throws IOException {
     port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
     transport =
