@@ -58,7 +58,8 @@ class MapCodecTest {
   void whatIsWrittenIsReadBackFromTheMiddleOfABuffer() {
     for (ClusterMap map : List.of(moving(), ClusterMap.UNKNOWN)) {
       ByteBuffer bytes = MapCodec.encode(map);
-      ByteBuffer larger = ByteBuffer.allocate(bytes.capacity() + 9).put(5, bytes.array());
+      ByteBuffer larger =
+          ByteBuffer.allocate(bytes.capacity() + 9).put(5, bytes, 0, bytes.capacity());
       assertEquals(map, MapCodec.decodeMap(larger, 5, bytes.capacity()));
     }
     for (MapChange change : CHANGES) {

@@ -23,7 +23,7 @@ final class ChangeTest {
   private static List<Row> target(int voters, int learners) {
     List<Row> rows = new ArrayList<>();
     for (int server = 1; server <= 6; server++) {
-      int bit = 1 << server - 1;
+      int bit = 1 << (server - 1);
       if (((voters | learners) & bit) != 0) {
         rows.add(new Row(server, server, (voters & bit) != 0, false));
       }
@@ -40,7 +40,7 @@ final class ChangeTest {
     int now = 0;
     int before = 0;
     for (Row row : configuration.rows()) {
-      int counts = (servers >> row.server() - 1 & 1) == 0 ? -1 : 1;
+      int counts = ((servers >> (row.server() - 1)) & 1) == 0 ? -1 : 1;
       now += row.votes() ? counts : 0;
       before += row.votedBefore() ? counts : 0;
     }

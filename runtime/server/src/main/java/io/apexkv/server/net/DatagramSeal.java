@@ -25,6 +25,7 @@ import javax.crypto.spec.SecretKeySpec;
  * GCM is broken if a nonce repeats under one key. Boot and number do repeat when a disk or a
  * machine is restored from a copy. So each datagram has a key of its own, by its random salt.
  */
+@SuppressWarnings("ByteBufferBackingArray") // its buffers are whole arrays
 final class DatagramSeal {
 
   static final String DERIVATION = "HmacSHA256";

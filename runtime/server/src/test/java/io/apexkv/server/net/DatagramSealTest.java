@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,11 @@ class DatagramSealTest {
   @Test
   void onlyTheReceiverInTheSameClusterWithTheSameKeyOpensIt() {
     ByteBuffer sealed = forServerTwo(server(1, OLD));
-    assertFalse(new String(sealed.array(), StandardCharsets.ISO_8859_1).contains("alive"));
+    assertFalse(
+        StandardCharsets.ISO_8859_1
+            .decode(sealed.duplicate().clear())
+            .toString()
+            .contains("alive"));
     assertEquals(TEXT, open(server(2, OLD), sealed));
     assertEquals(REFUSED, open(server(3, OLD), sealed));
     assertEquals(REFUSED, open(server(2, NEW), sealed));
@@ -80,8 +85,8 @@ class DatagramSealTest {
 
   @Test
   void aReplayIsDroppedAndDoesNotChangeWhereAnswersGo() {
-    InetSocketAddress real = new InetSocketAddress("127.0.0.1", 1);
-    InetSocketAddress thief = new InetSocketAddress("127.0.0.1", 2);
+    InetSocketAddress real = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    InetSocketAddress thief = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2);
     GossipPeer peer = new GossipPeer(null);
     assertTrue(peer.admits(0, 3, 7, real));
     assertFalse(peer.admits(0, 3, 7, thief));
@@ -95,8 +100,8 @@ class DatagramSealTest {
   @Test
   void aConfiguredAddressCountsMoreThanTheSourceOfADatagram() {
     GossipPeer peer = new GossipPeer(new PeerAddress("127.0.0.1:1"));
-    peer.admits(0, 1, 1, new InetSocketAddress("127.0.0.1", 2));
-    assertEquals(new InetSocketAddress("127.0.0.1", 1), peer.address(0));
+    peer.admits(0, 1, 1, new InetSocketAddress(InetAddress.getLoopbackAddress(), 2));
+    assertEquals(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), peer.address(0));
   }
 
   @Test

@@ -88,7 +88,7 @@ final class ChangePlanner {
     }
     List<Fault> faults = new ArrayList<>();
     // The changes follow each other at once, or are spread over most of the phase.
-    long gapNanos = (safetyNanos - 1000 * MILLI) / wishes.size() >> below(3);
+    long gapNanos = ((safetyNanos - 1000 * MILLI) / wishes.size()) >> below(3);
     long atNanos = 300 * MILLI;
     if (beginning == Beginning.SLEEP) {
       faults.add(new Fault(FaultKind.CRASH, atNanos, safetyNanos, 1 << 2, 0, 0, 0));
@@ -178,7 +178,7 @@ final class ChangePlanner {
     if (!hasLosses || members.size() < 3 || nodes == MOST_NODES) {
       return;
     }
-    int node = members.remove(below(members.size()));
+    int node = members.remove(/* index */ below(members.size()));
     FaultKind kind = List.of(FaultKind.DESTROY, FaultKind.REPLACE, FaultKind.WIPE).get(below(3));
     wish(kind, node, 0);
     if (kind == FaultKind.WIPE) {

@@ -133,6 +133,6 @@ final class AdministratorLink implements ClientPort {
 
   private static String text(ByteBuffer answer) {
     int at = ClientFrame.HEADER_BYTES;
-    return new String(answer.array(), at + 4, answer.getInt(at), StandardCharsets.UTF_8);
+    return StandardCharsets.UTF_8.decode(answer.slice(at + 4, answer.getInt(at))).toString();
   }
 }
