@@ -30,6 +30,7 @@ public final class MapCodec {
   private static final int RELABEL = 4;
   private static final int SET_POLICY = 5;
   private static final int STAY = 6;
+  private static final int GIVE_UP = 7;
 
   /** By their codes. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
@@ -55,6 +56,7 @@ public final class MapCodec {
                   .number(join.virtualNodes())
                   .number(join.token());
           case MapChange.Leave leave -> out.number(LEAVE).number(leave.server());
+          case MapChange.GiveUp giveUp -> out.number(GIVE_UP).row(ids(giveUp.servers()));
           case MapChange.Stay stay -> out.number(STAY).number(stay.server());
           case MapChange.Replace replace -> out.number(REPLACE).number(replace.server());
           case MapChange.Relabel relabel ->
@@ -192,6 +194,7 @@ public final class MapCodec {
   private static List<Integer> ids(FieldReader in) {
     List<Integer> servers = new ArrayList<>();
     while (in.hasMore()) {
+      require(servers.size() < 2 * ClusterMap.MAX_SERVERS);
       servers.add(in.intUpTo(MAX_SERVER_ID));
     }
     return servers;
@@ -208,6 +211,7 @@ public final class MapCodec {
     return switch (in.intUpTo(any)) {
       case JOIN -> new MapChange.Join(in.text(), in.text(), in.intUpTo(any), in.bits());
       case LEAVE -> new MapChange.Leave(in.intUpTo(any));
+      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()));
       case STAY -> new MapChange.Stay(in.intUpTo(any));
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));

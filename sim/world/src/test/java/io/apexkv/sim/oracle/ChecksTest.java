@@ -49,7 +49,11 @@ class ChecksTest {
   @Test
   void everyOracleIsListedUnderItsNameAndSoIsTheCheckOfCampaigns() {
     Stream<String> oracles = ORACLES.stream().map(Oracle::name);
-    assertEquals(Checks.NAMES, Stream.concat(oracles, Stream.of("determinism")).sorted().toList());
+    assertEquals(
+        Checks.NAMES,
+        Stream.concat(oracles, Stream.of("determinism", "false-death", "death-seen"))
+            .sorted()
+            .toList());
   }
 
   @Test
