@@ -2,6 +2,7 @@ package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
@@ -56,6 +57,11 @@ public final class Oracles implements WorldObserver {
     long life;
     long id;
     long ledTerm;
+    boolean isDown;
+
+    /** It was told to break the rules of Raft in this batch. */
+    boolean isRefounded;
+
     long commit;
     long applied;
   }
@@ -160,6 +166,9 @@ public final class Oracles implements WorldObserver {
     follow(node, view, replica);
     long commit = view.commitIndex();
     DurabilityMode mode = group == ClusterMap.GROUP ? DurabilityMode.DURABLE : this.mode;
+    if (replica.isRefounded) {
+      refounded(view, replica);
+    }
     judgeConfiguration(node.id(), view, replica);
     if (on(neverBack)) {
       neverBack.shows(
@@ -219,10 +228,31 @@ public final class Oracles implements WorldObserver {
     }
     neverBack.beginsAnew(node.id(), group);
     replica.life = node.lives();
+    replica.isDown = false;
     replica.id = view.replica();
     replica.log = new LogChain();
     replica.commit = 0;
     replica.applied = 0;
+  }
+
+  /**
+   * Its configuration follows no other. Committed entries may be lost, but none that a survivor
+   * has.
+   */
+  private void refounded(ReplicaView view, Replica replica) {
+    int group = view.group();
+    replica.isRefounded = false;
+    configurations.learns(group, replica.log, view.term(), view.configuration());
+    LogChain history = canonical.of(group);
+    long index = replica.log.firstDifference(history);
+    for (int node = 1; node < mapVersions.length; node++) {
+      if (!replica(node, group).isDown && replica(node, group).log.agrees(history, index)) {
+        return;
+      }
+    }
+    if (index <= history.last()) {
+      lose(group, index);
+    }
   }
 
   private void judgeConfiguration(int node, ReplicaView view, Replica replica) {
@@ -265,7 +295,11 @@ public final class Oracles implements WorldObserver {
         return;
       }
     }
-    for (long lost = index; lost <= history.last(); lost++) {
+    lose(group, index);
+  }
+
+  private void lose(int group, long index) {
+    for (long lost = index; lost <= canonical.of(group).last(); lost++) {
       digests.forget(group, lost);
     }
     canonical.lose(group, index);
@@ -393,7 +427,17 @@ public final class Oracles implements WorldObserver {
   }
 
   @Override
+  public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.REFOUNDED) {
+      replica(node.id(), (int) group).isRefounded = true;
+    }
+  }
+
+  @Override
   public void died(SimNode node) {
+    for (int group = 0; group <= groups; group++) {
+      replica(node.id(), group).isDown = true;
+    }
     if (node.isOutdated()) {
       return;
     }

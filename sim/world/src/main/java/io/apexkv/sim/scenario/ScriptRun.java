@@ -149,6 +149,12 @@ final class ScriptRun {
       }
       case Step.Inject fault -> inject(fault, some(fault.who()));
       case Step.ChangeCluster change -> change(change);
+      case Step.Refound refound -> {
+        List<Integer> lost = new ArrayList<>();
+        eachOf(refound.lost(), lost::add);
+        world.administrator().refound(lost);
+        awaitAdministrator();
+      }
       case Step.Elect elect -> eachOf(elect.who(), this::elect);
       case Step.RunFor run -> world.runUntil(world.nowNanos() + run.nanos());
       case Step.Await await -> await(await.condition(), await.withinNanos());
@@ -176,6 +182,10 @@ final class ScriptRun {
 
   private void change(Step.ChangeCluster change) {
     inject(new Step.Inject(change.kind(), change.who(), 0, change.magnitude()), some(change.who()));
+    awaitAdministrator();
+  }
+
+  private void awaitAdministrator() {
     Administrator administrator = world.administrator();
     if (!waitUntil(administrator::isIdle, MOST_WAIT_NANOS)) {
       disappoint("the cluster has neither granted nor refused the change");

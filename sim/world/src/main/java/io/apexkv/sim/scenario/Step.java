@@ -52,6 +52,9 @@ sealed interface Step {
    */
   record ChangeCluster(FaultKind kind, NodeSelector who, int magnitude) implements Step {}
 
+  /** {@code refound without WHO}: these are lost for good, and the others go on. */
+  record Refound(NodeSelector lost) implements Step {}
+
   /** {@code elect WHO}: frames by which others could win or keep an election are lost meanwhile. */
   record Elect(NodeSelector who) implements Step {}
 

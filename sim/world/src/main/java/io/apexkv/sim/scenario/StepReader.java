@@ -44,6 +44,7 @@ final class StepReader {
           "leave",
           "destroy",
           "replace",
+          "refound",
           "wipe",
           "set");
 
@@ -95,6 +96,11 @@ final class StepReader {
       case "fault" -> inject(words);
       case "join", "leave", "destroy", "replace", "wipe" -> change(words);
       case "set" -> set(words);
+      case "refound" -> {
+        words.must("without");
+        processes.strike(FaultKind.DESTROY);
+        yield new Step.Refound(who(words));
+      }
       case "elect" -> {
         NodeSelector who = who(words);
         processes.elect(fixed(who), words);

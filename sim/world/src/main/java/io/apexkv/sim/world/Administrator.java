@@ -70,6 +70,12 @@ public final class Administrator {
     return refusal;
   }
 
+  /** Goes on without some servers that were a majority. The administrator is idle. */
+  public void refound(List<Integer> lost) {
+    isBusy = true;
+    new Refounding(world, client, lost, this::next).begin();
+  }
+
   void order(FaultKind kind, int node, int magnitude) {
     orders.addLast(new Order(kind, node, magnitude));
     if (!isBusy) {

@@ -14,6 +14,7 @@ import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -33,6 +34,9 @@ final class AdministratorLink implements ClientPort {
   private @Nullable ClientConnection connection;
   private long attempts;
 
+  /** The only node that the present request is for; 0 for any. */
+  private int onlyNode;
+
   AdministratorLink(World world, Agenda agenda) {
     this.world = world;
     this.agenda = agenda;
@@ -45,6 +49,7 @@ final class AdministratorLink implements ClientPort {
    */
   void change(MapChange change, Consumer<String> then) {
     ask(
+        0,
         ClientCommand.CHANGE_MAP,
         MapCodec.encode(change),
         answer -> {
@@ -61,6 +66,7 @@ final class AdministratorLink implements ClientPort {
   /** Asks for the map until a node has one that is wanted. */
   void awaitMap(Predicate<ClusterMap> isWanted, Consumer<ClusterMap> then) {
     ask(
+        0,
         ClientCommand.GET_MAP,
         ByteBuffer.allocate(0),
         answer -> {
@@ -81,18 +87,42 @@ final class AdministratorLink implements ClientPort {
         });
   }
 
-  private void ask(int command, ByteBuffer payload, Predicate<ByteBuffer> isLast) {
+  /** Asks one node to refound a group, until it does. */
+  void refound(int node, int group, long term, List<Integer> lost, Runnable then) {
+    ByteBuffer payload =
+        ByteBuffer.allocate(Long.BYTES * (2 + lost.size())).putLong(group).putLong(term);
+    for (int server : lost) {
+      payload.putLong(server);
+    }
+    ask(
+        node,
+        ClientCommand.REFOUND,
+        payload.flip(),
+        answer -> {
+          boolean isDone = ClientFrame.command(answer, 0) == ClientAnswer.OK;
+          if (isDone) {
+            later(then);
+          }
+          return isDone;
+        });
+  }
+
+  private void ask(int node, int command, ByteBuffer payload, Predicate<ByteBuffer> isLast) {
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
     ClientFrame.header(frame, 0, command, 0, 0, payload.remaining(), 1);
     request = frame.position(ClientFrame.HEADER_BYTES).put(payload).array();
     ends = isLast;
+    onlyNode = node;
     attempt();
   }
 
   private void attempt() {
-    int node = 1 + (int) world.luck().below(world.size(), Purpose.MEMBERSHIP, 1, ++attempts, 0);
+    int anyNode = 1 + (int) world.luck().below(world.size(), Purpose.MEMBERSHIP, 1, ++attempts, 0);
     ClientConnection made =
-        world.clients().connect(world.plan().workload().clients() + 1, node, this);
+        world
+            .clients()
+            .connect(
+                world.plan().workload().clients() + 1, onlyNode == 0 ? anyNode : onlyNode, this);
     connection = made;
     agenda.at(world.nowNanos() + PATIENCE_NANOS, () -> disconnected(made));
   }

@@ -29,7 +29,8 @@ class RarePathTest {
     for (RarePath path : RarePath.values()) {
       long enabled =
           LongStream.rangeClosed(1, 100).filter(s -> path.isEnabledBy(Planner.plan(s))).count();
-      assertTrue(enabled > 0, path::label);
+      // No seed loses a majority; only a script does.
+      assertEquals(path != RarePath.REFOUNDED, enabled > 0, path::label);
     }
   }
 

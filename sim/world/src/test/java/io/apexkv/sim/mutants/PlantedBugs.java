@@ -300,6 +300,9 @@ final class PlantedBugs {
   static final List<Edit> DROPS_WITH_AN_UNSAVED_TERM =
       List.of(new Edit(KERNEL + "Hosting", "isSaved && ", ""));
 
+  static final List<Edit> HEARS_GONE_SERVERS =
+      List.of(new Edit(KERNEL + "Membership", "if (!map.isGone(peer)) {", "if (true) {"));
+
   /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
   static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
       List.of(

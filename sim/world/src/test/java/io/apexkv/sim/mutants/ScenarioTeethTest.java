@@ -117,6 +117,7 @@ class ScenarioTeethTest {
         told("rolling-restart", NOTHING_IS_SENT_AGAIN, "node 2 has applied 0"),
         told("voter-on-its-way-out-campaigns", ONLY_NEW_VOTERS_CAMPAIGN, "nobody leads"),
         told("term-outlives-its-replica", DROPS_WITH_AN_UNSAVED_TERM, "node 3 is in term 1"),
+        told("majority-is-lost-for-good", HEARS_GONE_SERVERS, "node 1 is not down"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 
