@@ -115,6 +115,11 @@ record Census(List<Voice> voices) implements Liveness.Seen {
     return report().map();
   }
 
+  /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */
+  boolean isPlanned() {
+    return report().version() > 0;
+  }
+
   /** Where servers answered. */
   List<String> addresses() {
     return voices.stream().map(Voice::address).toList();
@@ -154,9 +159,15 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** The partitions that a server says it leads. */
   long leads(int server) {
-    return groups(server).stream()
-        .filter(status -> status.role() == ClusterDescription.Role.LEADER)
-        .count();
+    return groups(server).stream().filter(Census::isLeader).count();
+  }
+
+  boolean leads(int server, long group) {
+    return status(server, group).filter(Census::isLeader).isPresent();
+  }
+
+  private static boolean isLeader(GroupStatus status) {
+    return status.role() == ClusterDescription.Role.LEADER;
   }
 
   private List<GroupStatus> groups(int server) {

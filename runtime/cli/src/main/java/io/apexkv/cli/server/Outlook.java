@@ -28,9 +28,8 @@ final class Outlook {
     return obstacles().isEmpty() && !isBusy();
   }
 
-  /** The rebalancer runs only once the map has been changed, which gives it a version. */
   private boolean isBusy() {
-    return census.report().version() > 0
+    return census.isPlanned()
         && (!map.isSettled() || !Rebalancer.next(map, census).equals(map));
   }
 
@@ -44,9 +43,19 @@ final class Outlook {
     }
     sentences.addAll(obstacles());
     if (sentences.isEmpty()) {
-      sentences.add(isBusy() ? "The cluster is planning its next step." : "Nothing moves.");
+      sentences.add(isBusy() ? "The cluster is planning its next step." : "Nothing moves." + handOvers());
     }
     return sentences;
+  }
+
+  private String handOvers() {
+    long count =
+        map.partitions().stream()
+            .filter(one -> !census.leads(one.target().getFirst().server(), one.group()))
+            .count();
+    return count == 0 || !census.isPlanned()
+        ? ""
+        : " " + Amounts.count(count, "partition") + " will get another leader.";
   }
 
   /** What keeps the cluster from its goals. */

@@ -19,7 +19,7 @@ import java.util.Locale;
 /** The output of {@code apex ring}. */
 final class RingTable {
 
-  private static final String LEGEND = "L shall lead, v votes, l learns, + comes, - goes";
+  private static final String LEGEND = "L leads, v votes, l learns, + comes, - goes";
 
   /** So many fit into 80 columns. */
   private static final int MOST_PICTURED = 20;
@@ -55,7 +55,7 @@ final class RingTable {
               new Cell(
                   census.replicas(id) + " of " + fraction(share),
                   isNear ? Style.PLAIN : Style.WARNING),
-              Cell.of(census.leads(id) + " of " + firstPlaces(id)),
+              Cell.of(census.leads(id) + (census.isPlanned() ? " of " + firstPlaces(id) : "")),
               new Cell(remark(server), Style.WARNING)));
     }
     return table;
@@ -107,7 +107,7 @@ final class RingTable {
     if (!partition.isSettled() && new RunningMove(partition, census).to().contains(server)) {
       return '+';
     }
-    if (wanted.equals(partition.target().getFirst())) {
+    if (census.leads(server, partition.group())) {
       return 'L';
     }
     return wanted.votes() ? 'v' : 'l';

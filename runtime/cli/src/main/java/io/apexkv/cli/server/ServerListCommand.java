@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     description = {
-      "Shows the servers, what they hold, and whether they reach each other.",
+      "Shows the servers, what they hold, whom they reach and whom they suspect.",
       "MAP is a server's role in group 0, which holds the cluster's map."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
@@ -20,6 +20,7 @@ final class ServerListCommand extends MapCommand {
   void run(Census census) {
     ServerTable servers = new ServerTable(census);
     List<String> sentences = new ArrayList<>(new Outlook(census).obstacles());
+    servers.accusations().forEach(accusation -> sentences.add(accusation.sentence()));
     sentences.add(ServerTable.sentence(census.map().policy()));
     show(servers.table());
     say(servers.facts(), sentences);

@@ -56,6 +56,12 @@ record ServerTable(Census census) {
     return census.votesOnMap(id) ? "votes" : "learns";
   }
 
+  List<Accusation> accusations() {
+    return census.map().servers().stream()
+        .flatMap(server -> Accusation.against(server.id(), census).stream())
+        .toList();
+  }
+
   static String state(ServerRow server) {
     return server.state().name().toLowerCase(Locale.ROOT);
   }
@@ -78,7 +84,8 @@ record ServerTable(Census census) {
   Facts facts() {
     return facts(census.map().policy())
         .add("mapVersion", census.report().version())
-        .add("servers", census.map().servers().stream().map(this::facts).toList());
+        .add("servers", census.map().servers().stream().map(this::facts).toList())
+.add("suspects", accusations().stream().map(Accusation::facts).toList());
   }
 
   private Facts facts(ServerRow server) {

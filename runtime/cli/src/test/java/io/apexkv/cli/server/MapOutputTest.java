@@ -1,0 +1,159 @@
+package io.apexkv.cli.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
+import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.MapRules;
+import io.apexkv.kernel.swim.Opinion;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.Placement;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What {@code apex ring} and {@code apex server} say of a map. */
+class MapOutputTest {
+
+  private ClusterMap map =
+      ClusterMap.ofFounders(
+          List.of(new Member(1, "h:1"), new Member(2, "h:2"), new Member(3, "h:3")), 4);
+  private List<Opinion> opinions = List.of();
+
+  private void change(MapChange change) {
+    map = MapRules.apply(map, change, server -> Liveness.SILENT).map();
+  }
+
+  /** These servers answer, and are connected. The first of each target leads; server 4 lags. */
+  private Census census(Integer... servers) {
+    List<Census.Voice> voices = new ArrayList<>();
+    for (int server : servers) {
+      List<GroupStatus> groups = new ArrayList<>();
+      for (Assignment partition : map.partitions()) {
+        int leader = partition.target().getFirst().server();
+        Role role = leader == server ? Role.LEADER : Role.FOLLOWER;
+        long at = server == 4 ? 61 : 100;
+        groups.add(
+            new GroupStatus(partition.group(), role, leader, 1, at, at, at, false, false, false));
+      }
+      ClusterDescription description =
+          new ClusterDescription(
+              ClusterDescription.State.SERVING, ClusterDescription.Durability.DURABLE, server, 0, 1, 1, 0, 0, 0, 0,
+              new NodeMetrics(0, 0, 0, 0), "O_DIRECT", Placement.dealt(4), List.of(), groups);
+      MapReport report = new MapReport(5, 1, List.of(servers), map, opinions);
+      voices.add(new Census.Voice("h:" + server, description, report));
+    }
+    return new Census(voices);
+  }
+
+  @Test
+  void theRingShowsSharesAndARunningMoveWithItsReason() {
+    assertTrue(new Outlook(census(1, 2, 3)).isAtRest());
+    change(new MapChange.Join("h:4", "b", 150, 4));
+    List<Row> founders = map.assignment(3).reported().rows();
+    List<Row> reported = new ArrayList<>(founders);
+    reported.add(Row.learner(4, 65_536));
+    List<Row> target = List.of(founders.get(0), Row.voter(4, 65_536), founders.get(2));
+    map = map.with(new Assignment(3, target, new Configuration(9, reported), Assignment.Reason.SHARE));
+    Census census = census(1, 2, 3, 4);
+    RingTable ring = new RingTable(census);
+    assertEquals(
+        List.of(
+            "SERVER  ZONE  POINTS  SHARE  REPLICAS   LEADS",
+            "     1           150   25 %    4 of 3  1 of 1",
+            "     2           150   25 %    4 of 3  2 of 2",
+            "     3           150   25 %    4 of 3  1 of 1",
+            "     4  b        150   25 %    1 of 3  0 of 0"),
+        ring.table().lines(false));
+    assertEquals(
+        List.of("server 2   L  v  -  L", "server 3   v  L  v  v", "server 4   .  .  +  ."),
+        ring.picture(false).subList(2, 5));
+    assertEquals(
+        List.of(
+            "Partition 3 moves from server 2 to server 4, because the servers' shares were uneven:"
+                + " copying, at entry 61 of 100."),
+        new Outlook(census).sentences());
+    assertTrue(ring.facts().json().contains("\"atRest\":false"));
+    assertEquals(4 * 150 + 4, ring.points().rowCount());
+  }
+
+  @Test
+  void aClusterIsNotAtRestBetweenTwoMoves() {
+    change(new MapChange.Join("h:4", "", 150, 4));
+    Assignment mapGroup = map.assignment(0);
+    map = map.with(mapGroup.withReported(new Configuration(2, mapGroup.target())));
+    assertTrue(map.isSettled());
+    assertFalse(new Outlook(census(1, 2, 3, 4)).isAtRest());
+    assertTrue(new Outlook(census(1, 2, 3)).isAtRest(), "server 4 was never started");
+  }
+
+  @Test
+  void theListShowsWhoIsMissedAndSuspected() {
+    opinions = List.of(new Opinion(2, Opinion.State.DEAD, 9000, List.of(3)));
+    ServerTable servers = new ServerTable(census(1, 3));
+    assertEquals(
+        List.of(
+            "SERVER  STATE   ADDRESS  REPLICAS  LEADS  CONNECTED  MAP",
+            "     1  member  h:1             4      1  not to 2   leads",
+            "     2  member  h:2             4         no answer  votes",
+            "     3  member  h:3             4      1  not to 2   votes"),
+        servers.table().lines(false));
+    assertEquals(
+        List.of("Gossip: server 2 has been suspected for 9s by server 3, and is dead to servers 1 and 3."),
+        servers.accusations().stream().map(Accusation::sentence).toList());
+  }
+
+  @Test
+  void aLostServerOfThreeWaitsForASuccessor() {
+    change(new MapChange.Replace(2));
+    assertTrue(new Outlook(census(1, 3)).needsSuccessor(2));
+    assertFalse(new Outlook(census(1, 3)).isAtRest());
+    assertTrue(new Outlook(census(1)).obstacles().toString().contains("Most voters of partitions"));
+    change(new MapChange.Join("h:2", "", 150, 4));
+    assertEquals(List.of(), new Outlook(census(1, 3)).obstacles());
+  }
+
+  @Test
+  void timesAreReadAndWrittenWithTheirUnits() {
+    for (String time : List.of("100ms", "90s", "5m", "36h", "7d")) {
+      assertEquals(time, Millis.text(new Millis().convert(time)));
+    }
+    assertEquals(300_000, new Millis().convert("5m"));
+  }
+
+  @Test
+  void wrongUseIsRefusedBeforeAnyNodeIsAsked() {
+    for (String line :
+        List.of(
+            "server",
+            "server leave",
+            "server set 1",
+            "server set 1 --virtual-nodes 0",
+            "server policy --copies 10",
+            "server policy --dead-after 30",
+            "ring --points --why 1")) {
+      assertEquals(ExitCodes.WRONG_USE, ApexRun.of(List.of(line.split(" "))).exitCode(), line);
+    }
+  }
+
+  @Test
+  void eachCommandOfServerHasHelpWithExamplesAndExitCodes() {
+    for (String command : List.of("list", "leave", "replace", "set", "policy")) {
+      String help = ApexRun.of(List.of("server", command, "--help")).out();
+      assertTrue(help.contains("Examples:") && help.contains("Exit codes:"), help);
+    }
+  }
+}
