@@ -89,7 +89,7 @@ class RebalancerPropertiesTest {
       case 5 -> model.ask(new MapChange.Replace(server));
       case 6 -> model.ask(new MapChange.Relabel(server, zone(random, zones), weight));
       case 7 -> model.copies(1 + below(random, 6));
-      case 8, 9 -> model.seems(server, Liveness.values()[below(random, 4)]);
+      case 8, 9 -> model.seems(server, List.of(Liveness.values()).get(below(random, 4)));
       case 10 -> model.seems(server, Liveness.DEAD);
       default -> model.seems(server, Liveness.READY);
     }

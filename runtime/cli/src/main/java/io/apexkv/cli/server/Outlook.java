@@ -29,8 +29,7 @@ final class Outlook {
   }
 
   private boolean isBusy() {
-    return census.isPlanned()
-        && (!map.isSettled() || !Rebalancer.next(map, census).equals(map));
+    return census.isPlanned() && (!map.isSettled() || !Rebalancer.next(map, census).equals(map));
   }
 
   /** The moves and the obstacles; at least one sentence. */
@@ -43,7 +42,8 @@ final class Outlook {
     }
     sentences.addAll(obstacles());
     if (sentences.isEmpty()) {
-      sentences.add(isBusy() ? "The cluster is planning its next step." : "Nothing moves." + handOvers());
+      sentences.add(
+          isBusy() ? "The cluster is planning its next step." : "Nothing moves." + handOvers());
     }
     return sentences;
   }

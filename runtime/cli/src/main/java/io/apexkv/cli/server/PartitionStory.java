@@ -24,7 +24,9 @@ record PartitionStory(Assignment partition, Census census) {
             + (partition.isSettled() ? " is on " : " shall be on ")
             + Amounts.numbered("server", servers(partition.target(), row -> true))
             + "."
-            + (census.isPlanned() ? " Server " + partition.target().getFirst().server() + " shall lead it." : "")
+            + (census.isPlanned()
+                ? " Server " + partition.target().getFirst().server() + " shall lead it."
+                : "")
             + (learners.isEmpty() ? "" : " Server " + learners.getFirst() + " has no vote."));
     if (!partition.isSettled()) {
       sentences.add(new RunningMove(partition, census).sentence());

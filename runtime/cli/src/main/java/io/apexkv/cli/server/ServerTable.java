@@ -85,7 +85,7 @@ record ServerTable(Census census) {
     return facts(census.map().policy())
         .add("mapVersion", census.report().version())
         .add("servers", census.map().servers().stream().map(this::facts).toList())
-.add("suspects", accusations().stream().map(Accusation::facts).toList());
+        .add("suspects", accusations().stream().map(Accusation::facts).toList());
   }
 
   private Facts facts(ServerRow server) {

@@ -51,8 +51,21 @@ class MapOutputTest {
       }
       ClusterDescription description =
           new ClusterDescription(
-              ClusterDescription.State.SERVING, ClusterDescription.Durability.DURABLE, server, 0, 1, 1, 0, 0, 0, 0,
-              new NodeMetrics(0, 0, 0, 0), "O_DIRECT", Placement.dealt(4), List.of(), groups);
+              ClusterDescription.State.SERVING,
+              ClusterDescription.Durability.DURABLE,
+              server,
+              0,
+              1,
+              1,
+              0,
+              0,
+              0,
+              0,
+              new NodeMetrics(0, 0, 0, 0),
+              "O_DIRECT",
+              Placement.dealt(4),
+              List.of(),
+              groups);
       MapReport report = new MapReport(5, 1, List.of(servers), map, opinions);
       voices.add(new Census.Voice("h:" + server, description, report));
     }
@@ -67,7 +80,9 @@ class MapOutputTest {
     List<Row> reported = new ArrayList<>(founders);
     reported.add(Row.learner(4, 65_536));
     List<Row> target = List.of(founders.get(0), Row.voter(4, 65_536), founders.get(2));
-    map = map.with(new Assignment(3, target, new Configuration(9, reported), Assignment.Reason.SHARE));
+    map =
+        map.with(
+            new Assignment(3, target, new Configuration(9, reported), Assignment.Reason.SHARE));
     Census census = census(1, 2, 3, 4);
     RingTable ring = new RingTable(census);
     assertEquals(
@@ -112,7 +127,9 @@ class MapOutputTest {
             "     3  member  h:3             4      1  not to 2   votes"),
         servers.table().lines(false));
     assertEquals(
-        List.of("Gossip: server 2 has been suspected for 9s by server 3, and is dead to servers 1 and 3."),
+        List.of(
+            "Gossip: server 2 has been suspected for 9s by server 3, and is dead to servers 1 and"
+                + " 3."),
         servers.accusations().stream().map(Accusation::sentence).toList());
   }
 
