@@ -2,7 +2,6 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.cli.chaos.MembershipResult.ServerShare;
-import io.apexkv.cli.local.TrialChanges;
 import io.apexkv.cli.local.TrialCluster;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
@@ -137,7 +136,7 @@ final class MembershipRun {
   /** A new client reads every key. */
   private int readAll(TrialCluster cluster, HistoryRecorder recorder)
       throws IOException, InterruptedException {
-    try (ClientPool pool = new ClientPool(new TrialChanges(cluster).addresses())) {
+    try (ClientPool pool = new ClientPool(cluster.presentAddresses())) {
       Invoker reader = watch.around(new SafeInvoker(pool.withDefaults()));
       return FinalReads.read(plan.keyNames(), reader, recorder, (key, value) -> {});
     }
