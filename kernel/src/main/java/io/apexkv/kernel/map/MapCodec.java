@@ -32,7 +32,7 @@ public final class MapCodec {
   private static final int STAY = 6;
   private static final int GIVE_UP = 7;
 
-  /** By their codes. */
+  /** By their codes, which MapCodecTest holds fixed. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
 
   private static final Assignment.Reason[] REASONS = Assignment.Reason.values();
@@ -143,7 +143,6 @@ public final class MapCodec {
     return new FieldWriter().number(policy.copies()).number(policy.deadAfterMillis());
   }
 
-  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
   private static FieldWriter fieldsOf(ServerRow server) {
     return new FieldWriter()
         .number(server.id())
@@ -154,7 +153,6 @@ public final class MapCodec {
         .number(server.token());
   }
 
-  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
   private static FieldWriter fieldsOf(Assignment assignment) {
     return new FieldWriter()
         .number(assignment.reason().ordinal())
@@ -172,7 +170,6 @@ public final class MapCodec {
     return out;
   }
 
-  @SuppressWarnings("EnumOrdinal") // MapCodecTest holds the codes fixed
   private static FieldWriter fieldsOf(Opinion opinion) {
     return new FieldWriter()
         .number(opinion.server())
