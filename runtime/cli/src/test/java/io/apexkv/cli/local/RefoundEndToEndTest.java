@@ -1,9 +1,8 @@
-package io.apexkv.cli.server;
+package io.apexkv.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.local.Ports;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
