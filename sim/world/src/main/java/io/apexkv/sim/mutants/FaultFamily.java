@@ -25,6 +25,7 @@ public enum FaultFamily {
       FaultKind.TRANSFER,
       FaultKind.OLD_DISK,
       FaultKind.DISK_ERROR,
+      FaultKind.UNEVEN_MEMORY,
       FaultKind.JOIN,
       FaultKind.LEAVE,
       FaultKind.DESTROY,
