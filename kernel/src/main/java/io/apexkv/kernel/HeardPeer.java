@@ -10,6 +10,10 @@ final class HeardPeer {
 
   private final int node;
   private final boolean cameLater;
+
+  /** Whether it has left the cluster. */
+  boolean isGone;
+
   private long heardBootId;
   private long heardPosition;
 
@@ -28,6 +32,7 @@ final class HeardPeer {
   HeardPeer(Superblock.Voter saved) {
     node = (int) saved.node();
     cameLater = saved.cameLater();
+    isGone = saved.isGone();
     heardBootId = saved.heardBootId();
     heardPosition = saved.heardPosition();
   }
@@ -84,6 +89,6 @@ final class HeardPeer {
 
   /** What the superblock keeps. */
   Superblock.Voter row() {
-    return new Superblock.Voter(node, heardBootId, heardPosition, cameLater);
+    return new Superblock.Voter(node, heardBootId, heardPosition, cameLater, isGone);
   }
 }

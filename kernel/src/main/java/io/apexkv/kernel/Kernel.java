@@ -109,14 +109,15 @@ public final class Kernel implements Inputs, RaftListener {
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
-    membership = new Membership(this, wal, outbox, transfers);
+    rollbackGuard = new RollbackGuard(this, wal, outbox);
+    membership = new Membership(this, wal, outbox, transfers, rollbackGuard);
     service =
         new Service(
             config, pools, groups, slabs, traces, outbox, log, snapshots, transfers, membership);
     for (int group = 1; group <= config.groups(); group++) {
       group(group);
     }
-    rollbackGuard = new RollbackGuard(this, wal, outbox);
+
     PeerGate gate =
         (peer, position) -> membership.admits(peer) && rollbackGuard.admits(peer, position);
     router =

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -59,7 +60,7 @@ final class MapKeeper implements PeerReceiver {
     int body = offset + PeerFrame.HEADER_BYTES;
     int bytes = length - PeerFrame.HEADER_BYTES - Long.BYTES;
     Configuration configuration = Configuration.decode(buffer, body + Long.BYTES, bytes);
-    if (configuration == null || configuration.bytes() != bytes) {
+    if (configuration == null || configuration.bytes() != bytes || configuration.rows().isEmpty()) {
       return FrameError.BODY;
     }
     long group = buffer.getLong(body);
@@ -79,13 +80,16 @@ final class MapKeeper implements PeerReceiver {
 
   /** Writes the next map, if this node leads group 0 and there is news. */
   void tick(MapService maps) {
+    if (!mapGroup().isLeader()) {
+      reports.clear(); // much later one could undo a refounding
+    }
     if (!maps.isIdleLeader()) {
       return;
     }
     ClusterMap next = maps.map();
     for (int i = reports.first(); i >= 0; i = reports.next(i)) {
       Assignment assignment = next.assignment(reports.keyAt(i));
-      if (reports.valueAt(i).index() > assignment.reported().index()) {
+      if (reports.valueAt(i).index() > LostMajority.shownIndex(assignment)) {
         next = next.with(assignment.withReported(reports.valueAt(i)));
       }
     }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
@@ -28,6 +29,7 @@ final class Membership implements MapService.Owner {
   private final Kernel kernel;
   private final Wal wal;
   private final Outbox outbox;
+  private final RollbackGuard guard;
   private final Hosting hosting;
   private final MapKeeper keeper;
 
@@ -38,10 +40,11 @@ final class Membership implements MapService.Owner {
   private boolean isSettled;
   private long tickAtNanos = TimerQueue.NONE;
 
-  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers) {
+  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers, RollbackGuard guard) {
     this.kernel = kernel;
     this.wal = wal;
     this.outbox = outbox;
+    this.guard = guard;
     hosting = new Hosting(kernel, wal, transfers);
     keeper = new MapKeeper(kernel, outbox);
   }
@@ -82,7 +85,7 @@ final class Membership implements MapService.Owner {
 
   /** Whether the frames of a peer count. A server that is gone is told so. */
   boolean admits(int peer) {
-    if (!map.isGone(peer)) {
+    if (!map.isGone(peer) && !guard.isGone(peer)) {
       return true;
     }
     String sentence =
@@ -122,6 +125,7 @@ final class Membership implements MapService.Owner {
     version = maps.version();
     isSettled = map.isSettled();
     hosting.mapChanged();
+    guard.mapChanged(map);
     tellGossip(maps);
     for (Member member : kernel.config().members()) {
       if (map.isGone(member.node())
@@ -157,7 +161,7 @@ final class Membership implements MapService.Owner {
   private void steer(long nowNanos, Group group) {
     GroupView view = group.view();
     Assignment assignment = map.assignment(view.group());
-    long shownIndex = assignment.reported().index();
+    long shownIndex = LostMajority.shownIndex(assignment);
     if (group
         .reconfiguration()
         .steer(nowNanos, kernel.wallMillis(), assignment.target(), shownIndex)) {

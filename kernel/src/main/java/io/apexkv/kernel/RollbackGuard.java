@@ -73,14 +73,30 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
       boolean isFull = known.size() >= kernel.config().members().size() + MOST_LATER;
       known.removeIf(
           each ->
-              each.cameLater()
+              isFull
+                  && each.cameLater()
                   && !outbox.isUp(each.node())
-                  && (kernel.map().isGone(each.node())
-                      || (isFull && kernel.map().server(each.node()) == null)));
-      known.add(new HeardPeer(new Superblock.Voter(peer, 0, 0, true)));
+                  && kernel.map().server(each.node()) == null);
+      known.add(new HeardPeer(new Superblock.Voter(peer, 0, 0, true, false)));
       voters = known.toArray(new HeardPeer[0]);
     }
     voter(peer).connected(bootId);
+  }
+
+  /** Whether a peer is known to have left. After a boot, the disk knows that before the map. */
+  boolean isGone(int peer) {
+    HeardPeer known = find(peer);
+    return known != null && known.isGone;
+  }
+
+  /** Remembers which of the servers that this node has known are gone by a map. */
+  void mapChanged(ClusterMap map) {
+    for (HeardPeer voter : voters) {
+      if (!voter.isGone && map.isGone(voter.node())) {
+        voter.isGone = true;
+        saveAtNanos = Long.MIN_VALUE;
+      }
+    }
   }
 
   /** A connection is gone. The peer may come back with another disk, so the next flush saves. */

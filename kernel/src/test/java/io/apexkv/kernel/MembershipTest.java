@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
@@ -12,7 +13,10 @@ import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.GroupReport;
+import io.apexkv.kernel.wire.HeartbeatRow;
 import io.apexkv.kernel.wire.LastCampaign;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.VoteRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -262,7 +266,7 @@ final class MembershipTest {
     assertTrue(refound(1, 0, 50, 2).startsWith("REFUSED: group 0 has a majority"));
     assertTrue(refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
     assertEquals("OK", refound(1, 0, 50, 2, 3));
-    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(2, 3))));
+    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(2, 3), List.of())));
     for (int group = 1; group <= GROUPS; group++) {
       assertEquals("OK", refound(1, group, 50));
     }
@@ -276,6 +280,53 @@ final class MembershipTest {
     cluster.kill(cluster.server(2));
     cluster.kill(cluster.server(1));
     assertReadable(4);
+  }
+
+  @Test
+  void aServerRefusesAGoneOneBeforeItHasLoadedItsMap() {
+    join(1);
+    settle(1);
+    leave(1, 3);
+    fillLogs(1);
+    MiniServer first = cluster.server(1);
+    first.boot();
+    cluster.await(() -> first.kernel.bootId() != 0, "it has recovered");
+    assertTrue(first.kernel.mapVersion() < cluster.server(2).kernel.mapVersion());
+    long term = first.kernel.view(1).term();
+    first.kernel.peerUp(cluster.now, 3, cluster.server(3).kernel.bootId());
+    ByteBuffer vote = ByteBuffer.allocate(PeerFrame.HEADER_BYTES + VoteRequest.BYTES);
+    PeerFrame.putHeader(
+        vote, 0, PeerFrame.VOTE, Configs.CLUSTER, 1, 3, first.kernel.view(1).replica(), term + 5);
+    PeerFrame.putLogPosition(vote, 0, 1 << 30);
+    PeerFrame.seal(vote, 0, vote.capacity(), new Crc());
+    first.kernel.message(cluster.now, 3, vote, 0, vote.capacity());
+    assertEquals(term, first.kernel.view(1).term());
+  }
+
+  @Test
+  void aServerWithoutAReplicaAndInALaterTermFindsALeader() {
+    write(1, "a");
+    MiniServer fourth = join(1);
+    settle(1);
+    int group = 1;
+    while (fourth.kernel.view(group).replica() != 0) {
+      group++;
+    }
+    ByteBuffer answer = ByteBuffer.allocate(PeerFrame.HEADER_BYTES + HeartbeatRow.BYTES);
+    PeerFrame.putHeader(answer, 0, PeerFrame.HEARTBEAT_ANSWER, Configs.CLUSTER, 0, 1, 4, 0);
+    HeartbeatRow.put(answer, PeerFrame.HEADER_BYTES, group, 0, 0, 40, 0, 0);
+    PeerFrame.seal(answer, 0, answer.capacity(), new Crc());
+    fourth.kernel.message(cluster.now, 1, answer, 0, answer.capacity());
+    assertEquals(40, fourth.kernel.view(group).term());
+    assertReadable(4);
+  }
+
+  @Test
+  void aGroupThatWasGivenUpWronglyReportsItselfAgain() {
+    write(1, "a");
+    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(), List.of(1))));
+    settle(1);
+    assertTrue(refound(1, 1, 50).startsWith("REFUSED"));
   }
 
   @Test

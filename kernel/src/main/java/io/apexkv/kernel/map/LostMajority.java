@@ -20,9 +20,14 @@ public final class LostMajority {
 
   private LostMajority() {}
 
-  /** Whether a group waits to be refounded. */
+  /** Whether a group waits to be refounded, or for a leader that proves this wrong. */
   public static boolean awaitsRefounding(Assignment assignment) {
     return assignment.reported().rows().isEmpty();
+  }
+
+  /** The index of the configuration that the map shows; -1 if it shows none. */
+  public static long shownIndex(Assignment assignment) {
+    return awaitsRefounding(assignment) ? -1 : assignment.reported().index();
   }
 
   /** Whether the voters of each kind have a majority without some servers. */
@@ -44,18 +49,21 @@ public final class LostMajority {
     return survives(assignment.reported().rows(), lost) && survives(assignment.target(), lost);
   }
 
-  static ClusterMap without(ClusterMap before, List<Integer> lost, Liveness.Seen seen) {
+  static ClusterMap without(ClusterMap before, MapChange.GiveUp giveUp, Liveness.Seen seen) {
+    List<Integer> lost = giveUp.servers();
     List<ServerRow> servers = new ArrayList<>(before.servers());
-    servers.removeIf(server -> lost.contains(server.id()));
+    boolean removesAny = servers.removeIf(server -> lost.contains(server.id()));
     ClusterMap map =
         new ClusterMap(
             before.highestServer(),
-            before.highestReplica() + SKIPPED_REPLICAS,
+            before.highestReplica() + (removesAny ? SKIPPED_REPLICAS : 0),
             before.policy(),
             servers,
             before.assignments());
     for (Assignment assignment : before.assignments()) {
-      boolean survives = assignment.group() == ClusterMap.GROUP || survives(assignment, lost);
+      boolean survives =
+          assignment.group() == ClusterMap.GROUP
+              || (survives(assignment, lost) && !giveUp.stuck().contains((int) assignment.group()));
       List<Row> target = new ArrayList<>(assignment.target());
       if (!survives) {
         addVoters(assignment.reported(), target);

@@ -27,11 +27,14 @@ public sealed interface MapChange {
   /**
    * Removes dead servers at once, though groups lose their majority by it. Such groups may be
    * refounded afterwards: see {@link LostMajority}.
+   *
+   * @param stuck groups whose logs show that they need the lost servers. The map may not know
    */
-  record GiveUp(List<Integer> servers) implements MapChange {
+  record GiveUp(List<Integer> servers, List<Integer> stuck) implements MapChange {
 
     public GiveUp {
       servers = List.copyOf(servers);
+      stuck = List.copyOf(stuck);
     }
   }
 

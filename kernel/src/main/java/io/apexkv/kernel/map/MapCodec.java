@@ -56,7 +56,8 @@ public final class MapCodec {
                   .number(join.virtualNodes())
                   .number(join.token());
           case MapChange.Leave leave -> out.number(LEAVE).number(leave.server());
-          case MapChange.GiveUp giveUp -> out.number(GIVE_UP).row(ids(giveUp.servers()));
+          case MapChange.GiveUp giveUp ->
+              out.number(GIVE_UP).row(ids(giveUp.servers())).row(ids(giveUp.stuck()));
           case MapChange.Stay stay -> out.number(STAY).number(stay.server());
           case MapChange.Replace replace -> out.number(REPLACE).number(replace.server());
           case MapChange.Relabel relabel ->
@@ -194,7 +195,7 @@ public final class MapCodec {
   private static List<Integer> ids(FieldReader in) {
     List<Integer> servers = new ArrayList<>();
     while (in.hasMore()) {
-      require(servers.size() < 2 * ClusterMap.MAX_SERVERS);
+      require(servers.size() <= Config.MAX_GROUPS);
       servers.add(in.intUpTo(MAX_SERVER_ID));
     }
     return servers;
@@ -211,7 +212,7 @@ public final class MapCodec {
     return switch (in.intUpTo(any)) {
       case JOIN -> new MapChange.Join(in.text(), in.text(), in.intUpTo(any), in.bits());
       case LEAVE -> new MapChange.Leave(in.intUpTo(any));
-      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()));
+      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()), ids(in.row()));
       case STAY -> new MapChange.Stay(in.intUpTo(any));
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));

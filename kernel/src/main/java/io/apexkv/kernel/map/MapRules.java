@@ -45,7 +45,7 @@ public final class MapRules {
       case MapChange.Leave leave -> leave(map, leave.server(), seen);
       case MapChange.Stay stay -> stay(map, stay.server());
       case MapChange.Replace replace -> replace(map, replace.server(), seen);
-      case MapChange.GiveUp giveUp -> giveUp(map, giveUp.servers(), seen);
+      case MapChange.GiveUp giveUp -> giveUp(map, giveUp, seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy());
     };
@@ -165,18 +165,16 @@ public final class MapRules {
     return granted(map.with(server.with(State.LOST)));
   }
 
-  private static Verdict giveUp(ClusterMap map, List<Integer> ids, Liveness.Seen seen) {
-    boolean isAnyLeft = false;
-    for (int id : ids) {
+  private static Verdict giveUp(ClusterMap map, MapChange.GiveUp giveUp, Liveness.Seen seen) {
+    for (int id : giveUp.servers()) {
       if (id == 0 || id > map.highestServer()) {
         return noSuchServer(map, id);
       }
       if (!map.isGone(id) && seen.of(id).answers()) {
         return new Verdict(map, "server " + id + " answers, so it is not lost");
       }
-      isAnyLeft |= !map.isGone(id);
     }
-    return granted(isAnyLeft ? LostMajority.without(map, ids, seen) : map);
+    return granted(LostMajority.without(map, giveUp, seen));
   }
 
   private static Verdict relabel(ClusterMap map, MapChange.Relabel relabel) {

@@ -71,13 +71,17 @@ final class FollowerAnswers {
     stepped.run();
   }
 
-  /** Whether a follower's answer is for this leader in this term; a later term deposes it. */
-  private boolean isAnswerToLeader(long nowNanos, Replica from, long term) {
+  /** A node is in a term, which may be a later one. It need not have a replica. */
+  void onTerm(long nowNanos, long term) {
     if (term > hardState.term()) {
       standing.enterTerm(nowNanos, term);
       stepped.run();
-      return false;
     }
+  }
+
+  /** Whether a follower's answer is for this leader in this term; a later term deposes it. */
+  private boolean isAnswerToLeader(long nowNanos, Replica from, long term) {
+    onTerm(nowNanos, term);
     if (!standing.isLeader() || term != hardState.term() || !from.isMember) {
       return false;
     }

@@ -74,7 +74,9 @@ final class LeaderMessages {
   void onLeaderSeen(long nowNanos, Replica from, long term) {
     if (term >= hardState.term()) {
       standing.follow(nowNanos, from, term);
-      stepped.run();
+    } else {
+      from.heartbeatOwed = true; // else this node would never follow a leader of the group again
     }
+    stepped.run();
   }
 }

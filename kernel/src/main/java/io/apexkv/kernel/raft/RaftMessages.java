@@ -206,6 +206,14 @@ final class RaftMessages {
     if (group == null) {
       return FrameError.GROUP;
     }
+    long term = HeartbeatRow.term(buffer, row);
+    if (!isPlausible(term, group)) {
+      return FrameError.TERM;
+    }
+    if (kind == PeerFrame.HEARTBEAT_ANSWER && HeartbeatRow.sender(buffer, row) == Replicas.NONE) {
+      group.answers().onTerm(nowNanos, term);
+      return null;
+    }
     Replica sender = group.replicas().sender(peer, HeartbeatRow.sender(buffer, row));
     if (sender == null) {
       return FrameError.SENDER;
@@ -215,10 +223,6 @@ final class RaftMessages {
         receiver == Replicas.NONE || Configuration.isIdOn(node.config().node(), receiver);
     if (!isFor(group, receiver) && !(kind == PeerFrame.HEARTBEAT && isForNode)) {
       return FrameError.RECEIVER;
-    }
-    long term = HeartbeatRow.term(buffer, row);
-    if (!isPlausible(term, group)) {
-      return FrameError.TERM;
     }
     if (!isFor(group, receiver)) {
       group.fromLeader().onLeaderSeen(nowNanos, sender, term);

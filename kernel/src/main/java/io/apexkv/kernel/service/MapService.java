@@ -61,7 +61,10 @@ public final class MapService {
   private long version;
 
   /** The applied index at which the map was last read. */
-  private long readIndex;
+  private long seenIndex;
+
+  /** The last map is of a later program. A successor of an earlier one would use ids again. */
+  private boolean isUnreadable;
 
   /** The last map that this node wrote as a leader, with the index and term of its entry. */
   private ClusterMap written = ClusterMap.UNKNOWN;
@@ -133,15 +136,16 @@ public final class MapService {
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
     GroupService source = group;
-    if (source == null || source.applied() == readIndex || source.raft().view().isLoading()) {
+    if (source == null || source.applied() == seenIndex || source.raft().view().isLoading()) {
       return;
     }
-    readIndex = source.applied();
+    seenIndex = source.applied();
     Engine engine = source.engine();
     if (engine.get(engine.hash(key, 0, KEY.length), key, 0, KEY.length, value)
         && value.changed() > version) {
       ClusterMap read = MapCodec.decodeMap(value.buffer(), value.offset(), value.length());
-      if (read != null && read.partitions().size() == context.config.groups()) {
+      isUnreadable = read == null || read.partitions().size() != context.config.groups();
+      if (read != null && !isUnreadable) {
         map = read;
         version = value.changed();
         context.traces.add(Trace.MAP_CHANGED, ClusterMap.GROUP, version, map.servers().size());
@@ -170,12 +174,12 @@ public final class MapService {
     return group != null && leads(group) && !isWriting(group);
   }
 
-  private static boolean leads(GroupService leader) {
-    return leader.raft().leadsUpToDate() && !leader.raft().view().isStalled();
+  private boolean leads(GroupService leader) {
+    return !isUnreadable && leader.raft().leadsUpToDate() && !leader.raft().view().isStalled();
   }
 
   private boolean isWriting(GroupService leader) {
-    return writtenTerm == leader.raft().view().term() && writtenIndex > readIndex;
+    return writtenTerm == leader.raft().view().term() && writtenIndex > seenIndex;
   }
 
   /** Grants or refuses a client's change. The answer OK comes when the new map is committed. */

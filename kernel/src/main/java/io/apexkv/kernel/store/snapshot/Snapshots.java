@@ -8,6 +8,7 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
@@ -178,7 +179,11 @@ public final class Snapshots {
     nextSequence = (bootCounter << 40) + 1;
     for (GroupState group : groups) {
       if (files.newest(group.group()) != null) {
-        unloaded.add(group);
+        if (group.group() == ClusterMap.GROUP) {
+          unloaded.addFirst(group); // it is small, and a server that joined needs it to serve
+        } else {
+          unloaded.add(group);
+        }
       }
     }
     hasMore = !unloaded.isEmpty();

@@ -45,12 +45,14 @@ public record Superblock(
    * @param heardBootId which start of it this node has heard last ({@link BootId}), 0 if none
    * @param heardPosition how far its log was durable then: see {@link SuperblockNotes#logPosition}
    * @param cameLater whether it is not one of {@link io.apexkv.kernel.Config#members}
+   * @param isGone whether it has left the cluster
    */
-  public record Voter(long node, long heardBootId, long heardPosition, boolean cameLater) {
+  public record Voter(
+      long node, long heardBootId, long heardPosition, boolean cameLater, boolean isGone) {
 
     /** One of the servers that this one began with. */
     public Voter(long node, long heardBootId, long heardPosition) {
-      this(node, heardBootId, heardPosition, false);
+      this(node, heardBootId, heardPosition, false, false);
     }
   }
 
@@ -100,6 +102,7 @@ public record Superblock(
   private static final int ROW_BYTES = 32;
   private static final int FILE_ID_BYTES = 4;
   private static final long CAME_LATER = 1L << 32;
+  private static final long GONE = 1L << 33;
 
   public Superblock {
     voters = List.copyOf(voters);
@@ -127,7 +130,7 @@ public record Superblock(
       hasMap |= row.group() == ClusterMap.GROUP || row.life() != Life.FIRST;
     }
     for (Voter voter : voters) {
-      hasMap |= voter.cameLater();
+      hasMap |= voter.cameLater() || voter.isGone();
     }
     return hasMap ? VERSION_WITH_MAP : VERSION;
   }
@@ -296,7 +299,8 @@ public record Superblock(
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
     payload.putLong(durableSequence).putInt(voters.size()).putInt(0).putLong(mapCommitIndex);
     for (Voter voter : voters) {
-      payload.putLong(voter.node() | (voter.cameLater() ? CAME_LATER : 0));
+      payload.putLong(
+          voter.node() | (voter.cameLater() ? CAME_LATER : 0) | (voter.isGone() ? GONE : 0));
       payload.putLong(voter.heardBootId()).putLong(voter.heardPosition());
     }
     for (HardState row : hardStates) {
@@ -331,9 +335,14 @@ public record Superblock(
     List<Voter> voters = new ArrayList<>();
     int at = offset + HEADER_BYTES;
     for (int i = 0; i < voterCount; i++) {
-      long node = buffer.getLong(at) & ~CAME_LATER;
-      boolean cameLater = node != buffer.getLong(at);
-      voters.add(new Voter(node, buffer.getLong(at + 8), buffer.getLong(at + 16), cameLater));
+      long bits = buffer.getLong(at);
+      voters.add(
+          new Voter(
+              bits & ~(CAME_LATER | GONE),
+              buffer.getLong(at + 8),
+              buffer.getLong(at + 16),
+              (bits & CAME_LATER) != 0,
+              (bits & GONE) != 0));
       at += VOTER_BYTES;
     }
     List<HardState> hardStates = new ArrayList<>();

@@ -39,7 +39,7 @@ class SuperblockTest {
     Superblock changed =
         BLOCK
             .withMapCommitIndex(12)
-            .withVoters(List.of(new Voter(2, 0, 0), new Voter(65_535, 1L << 40, 7, true)))
+            .withVoters(List.of(new Voter(2, 0, 0), new Voter(65_535, 1L << 40, 7, true, true)))
             .withHardStates(
                 List.of(new HardState(0, 1, 2), new HardState(3, 9, 0, Life.after(70_000))));
     assertEquals(changed, decode(encode(changed, new byte[0])).copy());

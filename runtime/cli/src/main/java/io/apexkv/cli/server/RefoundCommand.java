@@ -11,6 +11,7 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.Configuration.Row;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,9 +96,14 @@ public final class RefoundCommand extends MapCommand {
             this::mapGroupLeads,
             any -> "refounding group 0 " + lastRefusal,
             TIMEOUT_SECONDS);
-    now = change(now, new MapChange.GiveUp(lost), next -> lost.stream().allMatch(next::isGone));
+    List<Integer> ids = stuck.stream().map(said -> (int) said.group()).toList();
+    now =
+        change(now, new MapChange.GiveUp(lost, ids), next -> lost.stream().allMatch(next::isGone));
     await(
-        now, this::partitionsLead, any -> "refounding partitions " + lastRefusal, TIMEOUT_SECONDS);
+        now,
+        next -> partitionsLead(next, ids),
+        any -> "refounding partitions " + lastRefusal,
+        TIMEOUT_SECONDS);
     say(
         facts(stuck),
         List.of(
@@ -111,8 +117,13 @@ public final class RefoundCommand extends MapCommand {
   }
 
   private boolean isStuck(Testimony said, ClusterMap map) {
+    List<Integer> absent =
+        said.rows(map).stream()
+            .map(Row::server)
+            .filter(id -> lost.contains(id) || map.isGone(id))
+            .toList();
     return said.leader().isEmpty()
-        && (!LostMajority.survives(said.rows(map), lost)
+        && (!LostMajority.survives(said.rows(map), absent)
             || LostMajority.awaitsRefounding(map.assignment(said.group())));
   }
 
@@ -189,7 +200,7 @@ public final class RefoundCommand extends MapCommand {
     return false;
   }
 
-  private boolean partitionsLead(Census census) {
+  private boolean partitionsLead(Census census, List<Integer> stuck) {
     ClusterMap map = census.map();
     List<Long> waiting =
         map.partitions().stream()
@@ -203,7 +214,9 @@ public final class RefoundCommand extends MapCommand {
             .ifPresent(best -> refound(census, said, best));
       }
     }
-    return waiting.isEmpty();
+    return waiting.isEmpty()
+        && Testimony.take(census, stuck.stream().map(Long::valueOf).toList()).stream()
+            .allMatch(said -> said.leader().isPresent());
   }
 
   private void refound(Census census, Testimony said, int server) {
