@@ -182,4 +182,13 @@ final class ValidationTest {
           () -> ClusterId.parse(wrong));
     }
   }
+
+  @Test
+  void theTimesOfGossipFitEachOther() {
+    assertThrows(IllegalArgumentException.class, () -> new GossipTiming(30, 0, 60, 60));
+    assertThrows(IllegalArgumentException.class, () -> new GossipTiming(30, 11, 60, 60));
+    assertThrows(IllegalArgumentException.class, () -> new GossipTiming(30, 10, 59, 60));
+    assertThrows(IllegalArgumentException.class, () -> new GossipTiming(30, 10, 60, 59));
+    assertEquals(30, new GossipTiming(30, 10, 60, 60).intervalNanos());
+  }
 }

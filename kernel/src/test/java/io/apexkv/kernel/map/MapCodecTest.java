@@ -8,6 +8,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.ClusterMap.Policy;
+import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.nio.ByteBuffer;
@@ -30,6 +31,11 @@ class MapCodecTest {
           new MapChange.Relabel(2, "", 1500),
           new MapChange.SetPolicy(new Policy(5, 300_000)),
           new MapChange.Stay(4));
+
+  private static final List<Opinion> OPINIONS =
+      List.of(
+          new Opinion(1, Opinion.State.ALIVE, 0, List.of()),
+          new Opinion(301, Opinion.State.DEAD, 86_400_000, List.of(1, 2)));
 
   /** With a joint configuration, and a learner on a server that has no row. */
   private static ClusterMap moving() {
@@ -65,7 +71,7 @@ class MapCodecTest {
       ByteBuffer bytes = MapCodec.encode(change);
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
-    MapReport report = new MapReport(77, 300, List.of(1, 301), moving());
+    MapReport report = new MapReport(77, 300, List.of(1, 301), moving(), OPINIONS);
     ByteBuffer bytes = MapCodec.encode(report);
     assertEquals(report, MapCodec.decodeReport(bytes, 0, bytes.capacity()));
   }
@@ -80,6 +86,7 @@ class MapCodecTest {
     assertEquals(
         List.of(1, 2, 3, 4, 5, 6),
         CHANGES.stream().map(change -> (int) MapCodec.encode(change).get(0)).toList());
+    assertEquals("[ALIVE, SUSPECT, DEAD]", Arrays.toString(Opinion.State.values()));
     assertEquals("[MEMBER, LEAVING, LOST]", Arrays.toString(ServerRow.State.values()));
     assertEquals(
         "[FOUNDED, COPIES, LEAVING, LOST, DEAD, ZONES, SHARE]",
@@ -145,7 +152,7 @@ class MapCodecTest {
     int malformed = 0;
     for (int i = 0; i < 10_000; i++) {
       ByteBuffer bytes =
-          damaged(MapCodec.encode(new MapReport(9, 1, List.of(2), moving())), random);
+          damaged(MapCodec.encode(new MapReport(9, 1, List.of(2), moving(), OPINIONS)), random);
       malformed += MapCodec.decodeReport(bytes, 0, bytes.capacity()) == null ? 1 : 0;
     }
     assertTrue(malformed > 0);
