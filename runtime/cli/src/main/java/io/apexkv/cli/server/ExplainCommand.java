@@ -2,6 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -9,13 +10,9 @@ import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import io.apexkv.cli.text.Amounts;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.apexkv.cli.text.Amounts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -121,9 +118,19 @@ public final class ExplainCommand extends MapCommand {
     List<String> sentences = new ArrayList<>();
     Map<String, List<Long>> byReason = new LinkedHashMap<>();
     for (Testimony said : leaderless) {
-      byReason.computeIfAbsent(GroupStory.of(said, census).whyNoLeader(), any -> new ArrayList<>()).add(said.group());
+      byReason
+          .computeIfAbsent(GroupStory.of(said, census).whyNoLeader(), any -> new ArrayList<>())
+          .add(said.group());
     }
-    byReason.forEach((reason, ids) -> sentences.add("No leader in " + (ids.size() > MOST_GROUPS ? Amounts.count(ids.size(), "group") : Amounts.numbered("group", ids)) + ". " + reason));
+    byReason.forEach(
+        (reason, ids) ->
+            sentences.add(
+                "No leader in "
+                    + (ids.size() > MOST_GROUPS
+                        ? Amounts.count(ids.size(), "group")
+                        : Amounts.numbered("group", ids))
+                    + ". "
+                    + reason));
     if (leaderless.isEmpty()) {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());

@@ -122,7 +122,7 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
     }
     if (voters.stream().noneMatch(this::reachesMajority)) {
       return "Enough voters run, but none is connected to a majority. Check the network between"
-                 + " them; 'apex server list' shows the missing connections.";
+          + " them; 'apex server list' shows the missing connections.";
     }
     List<Integer> inDoubt = said.servers(report -> report.has(GroupReport.IN_DOUBT));
     if (!silent.isEmpty()

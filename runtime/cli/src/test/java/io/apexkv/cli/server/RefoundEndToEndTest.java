@@ -25,7 +25,8 @@ class RefoundEndToEndTest {
 
   @Test
   void theSurvivorGoesOnOnlyWhenTheOperatorNamesTheLostAndAcceptsTheLoss() {
-    apex("up", "--ports", Ports.someFree(3).toString(), "--segment-bytes", "8m", "--memory", "128m");
+    apex(
+        "up", "--ports", Ports.someFree(3).toString(), "--segment-bytes", "8m", "--memory", "128m");
     assertSays("No group has lost its majority", apex("refound"));
     apex("kill", "3"); // so that server 1 has the write
     assertSays("OK", apex("cli", "PUT", "k", "kept"));

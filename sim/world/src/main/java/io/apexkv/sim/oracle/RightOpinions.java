@@ -27,8 +27,8 @@ import java.util.Set;
  */
 public final class RightOpinions {
 
-  private static final String FALSE_DEATH = "false-death";
-  private static final String DEATH_SEEN = "death-seen";
+  static final String FALSE_DEATH = "false-death";
+  static final String DEATH_SEEN = "death-seen";
 
   private final World world;
   private final GossipTiming timing;

@@ -108,7 +108,8 @@ final class Tracer implements WorldObserver {
           MEMORY_FULL ->
           true;
       case DISK_FULL, DISK_HAS_ROOM, DISK_HANGS, DISK_GOES_ON, MAP_CHANGED, SERVER_GONE -> true;
-      case SERVER_SUSPECT, SERVER_DEAD, SERVER_ALIVE, SUSPICION_REFUTED, DATAGRAMS_UNANSWERED -> true;
+      case SERVER_SUSPECT, SERVER_DEAD, SERVER_ALIVE, SUSPICION_REFUTED, DATAGRAMS_UNANSWERED ->
+          true;
       default -> false;
     };
   }

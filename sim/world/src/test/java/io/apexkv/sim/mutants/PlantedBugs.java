@@ -250,6 +250,12 @@ final class PlantedBugs {
           "case INVALID -> Verdict.DAMAGED;",
           "case INVALID -> Verdict.TORN;");
 
+  static final List<Edit> ASKS_NO_GOSSIP =
+      edit("MapKeeper", " && !kernel.gossip().mayBeAlive(server)", "");
+
+  static final List<Edit> NOBODY_IS_DEAD =
+      edit("swim.Belief", "? State.DEAD : State.SUSPECT", "? State.SUSPECT : State.SUSPECT");
+
   static final List<Edit> FORGETS_NOTHING =
       edit("store.wal.LogFront", "if (begin > segments.begin()) {", "if (begin < 0) {");
 

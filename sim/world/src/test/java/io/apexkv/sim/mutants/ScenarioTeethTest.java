@@ -114,6 +114,7 @@ class ScenarioTeethTest {
         told("leader-hands-over", HAND_OVER_HOLDS_NOTHING, "client b was told"),
         told("late-transfer-does-nothing", TAKES_OVER_WITHOUT_CONSENT, "node 2 leads"),
         told("all-disks-hang", GIVES_UP_WITHOUT_A_SUCCESSOR, "client c was told"),
+        told("gossip-and-leader-must-agree", ASKS_NO_GOSSIP, "node 1 has voters 1,2,4"),
         told("rolling-restart", NOTHING_IS_SENT_AGAIN, "node 2 has applied 0"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
@@ -136,6 +137,14 @@ class ScenarioTeethTest {
         mutant(tooth.bug).runScenario(tooth.scenario + ".scenario", text, allBut(tooth.check));
     assertEquals(tooth.check, found.failedCheck(), found::message);
     assertTrue(found.message().contains(tooth.saying), found::message);
+  }
+
+  /** Scripts do not run this check, so it gets a plan. */
+  @Test
+  void deathSeenFindsGossipThatTakesNobodyForDead() {
+    String plan = "nodes 3\ngossip 50ms\nsafety 100ms\nliveness 100ms\n";
+    SeedResult found = mutant(NOBODY_IS_DEAD).runScenario("plan", plan, allBut("death-seen"));
+    assertEquals("death-seen", found.failedCheck(), found::message);
   }
 
   private static Set<String> allBut(String check) {

@@ -49,7 +49,9 @@ class ChecksTest {
   @Test
   void everyOracleIsListedUnderItsNameAndSoIsTheCheckOfCampaigns() {
     Stream<String> oracles = ORACLES.stream().map(Oracle::name);
-    assertEquals(Checks.NAMES, Stream.concat(oracles, Stream.of("determinism")).sorted().toList());
+    Stream<String> others =
+        Stream.of("determinism", RightOpinions.FALSE_DEATH, RightOpinions.DEATH_SEEN);
+    assertEquals(Checks.NAMES, Stream.concat(oracles, others).sorted().toList());
   }
 
   @Test
