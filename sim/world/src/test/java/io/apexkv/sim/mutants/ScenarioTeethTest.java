@@ -142,7 +142,7 @@ class ScenarioTeethTest {
   /** Scripts do not run this check, so it gets a plan. */
   @Test
   void deathSeenFindsGossipThatTakesNobodyForDead() {
-    String plan = "nodes 3\ngossip 50ms\nsafety 100ms\nliveness 100ms\n";
+    String plan = "# A quiet cluster.\n\nnodes 3\ngossip 50ms\nsafety 100ms\nliveness 100ms\n";
     SeedResult found = mutant(NOBODY_IS_DEAD).runScenario("plan", plan, allBut("death-seen"));
     assertEquals("death-seen", found.failedCheck(), found::message);
   }
