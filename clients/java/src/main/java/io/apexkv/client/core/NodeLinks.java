@@ -53,6 +53,7 @@ final class NodeLinks {
   private long lastConnection;
   private int lastSequence;
   private int turn;
+  private int seedTurn;
 
   NodeLinks(ClientSettings settings, Backoff backoff, Transport transport, Owner owner) {
     this.settings = settings;
@@ -115,6 +116,25 @@ final class NodeLinks {
     return usable;
   }
 
+  /**
+   * The seeds by turns; null if all have failed. One that has failed is connected again, and left
+   * out until it answers.
+   */
+  @Nullable
+  NodeLink nextSeed(long nowNanos) {
+    for (int i = 0; i < links.size(); i++) {
+      NodeLink link = links.get((seedTurn + i) % links.size());
+      if (link.isSeed && link.isUsable(nowNanos)) {
+        if (link.failures == 0) {
+          seedTurn = link.id + 1;
+          return link;
+        }
+        connect(link, nowNanos);
+      }
+    }
+    return null;
+  }
+
   /** Sends a call now or as soon as the link is connected. The link must be usable. */
   void send(NodeLink link, Call call, long nowNanos) {
     if (link.state == NodeLink.State.CONNECTED) {
@@ -123,6 +143,16 @@ final class NodeLinks {
     }
     link.waiting.addLast(call);
     connect(link, nowNanos);
+  }
+
+  /** Begins to connect to every seed that is not among some links, unless it rests. */
+  void connectSeedsBut(List<NodeLink> known, long nowNanos) {
+    for (int i = 0; i < links.size(); i++) {
+      NodeLink link = links.get(i);
+      if (link.isSeed && link.isUsable(nowNanos) && !known.contains(link)) {
+        connect(link, nowNanos);
+      }
+    }
   }
 
   /** Looks whether a leader that is out of reach can be reached by now. */

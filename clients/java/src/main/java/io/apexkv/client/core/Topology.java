@@ -163,6 +163,16 @@ final class Topology {
     }
   }
 
+  /**
+   * A node knows no leader. It may have left the cluster unawares, and all members that it has
+   * described too. So the other seeds are asked: their greetings may tell of newer servers.
+   */
+  void lookElsewhere(long nowNanos) {
+    if (tellsAddresses) {
+      links.connectSeedsBut(members, nowNanos);
+    }
+  }
+
   /** Forgets the cluster. */
   void forget() {
     placement = null;
@@ -176,7 +186,10 @@ final class Topology {
   @Nullable
   NodeLink choose(Call call, long nowNanos) {
     if (call.group != 0) {
-      return choose(call.group, nowNanos);
+      boolean isFirstTry = call.pauses == 0 && call.redirects == 0;
+      NodeLink seed =
+          isFirstTry && call.request.isForAnyReplica() ? links.nextSeed(nowNanos) : null;
+      return seed != null ? seed : choose(call.group, nowNanos);
     }
     String address = call.request.address();
     if (address == null) {

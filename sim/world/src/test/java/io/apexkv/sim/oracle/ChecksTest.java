@@ -49,9 +49,11 @@ class ChecksTest {
   @Test
   void everyOracleIsListedUnderItsNameAndSoIsTheCheckOfCampaigns() {
     Stream<String> oracles = ORACLES.stream().map(Oracle::name);
-    Stream<String> others =
-        Stream.of("determinism", RightOpinions.FALSE_DEATH, RightOpinions.DEATH_SEEN);
-    assertEquals(Checks.NAMES, Stream.concat(oracles, others).sorted().toList());
+    assertEquals(
+        Checks.NAMES,
+        Stream.concat(oracles, Stream.of("determinism", "false-death", "death-seen"))
+            .sorted()
+            .toList());
   }
 
   @Test

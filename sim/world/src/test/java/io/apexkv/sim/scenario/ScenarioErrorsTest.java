@@ -65,7 +65,7 @@ class ScenarioErrorsTest {
         "corrupt log 3|found '3', expected 'of'",
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer",
+            + " snapshot, fetch, piece, position, refused, transfer, report",
         "name leader = 1|found 'leader', expected a name of small letters that has no other"
             + " meaning",
         "name old 1|found '1', expected '='",
@@ -79,11 +79,11 @@ class ScenarioErrorsTest {
         "drop|found the end of the line, expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer",
+            + " snapshot, fetch, piece, position, refused, transfer, report",
         "hold append,forward|found 'append,forward', expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer",
+            + " snapshot, fetch, piece, position, refused, transfer, report",
         "copy append after x|found 'x', expected a whole number from 0 to 2147483647",
         "pass append until|found 'until', expected the end of the line",
         "fault crash on 1|found the end of the line, expected 'for'",
@@ -106,7 +106,8 @@ class ScenarioErrorsTest {
         "answer ok|found 'answer ok', expected an earlier 'send' by client a",
         // conditions
         "expect luck|found 'luck', expected a condition: leader, no leader, role, term, vote, log,"
-            + " commit, up, down, event, no event, no answer or converged",
+            + " commit, up, down, event, no event, no answer, voters, replica, no replica,"
+            + " settled or converged",
         "expect no luck|found 'luck', expected 'event'",
         "expect role 1 king|found 'king', expected one of leader, follower, candidate,"
             + " pre-candidate",
@@ -120,10 +121,11 @@ class ScenarioErrorsTest {
             + " session-opened, session-expired, duplicate-answered, log-full, busy, frame-dropped,"
             + " drained, memory-full, disk-full, disk-has-room, disk-hangs, disk-goes-on,"
             + " replica-stalled, replica-goes-on, session-refused, snapshot-written,"
-            + " snapshot-loaded, snapshot-damaged, snapshot-without-room,"
-            + " fetch-resumed, snapshot-fetched, log-given-up, peer-outdated,"
-            + " in-doubt, doubt-ended, fetch-abandoned, hands-over, hand-over-failed,"
-            + " leader-disconnected",
+            + " snapshot-loaded, snapshot-damaged, snapshot-without-room, fetch-resumed,"
+            + " snapshot-fetched, log-given-up, peer-outdated, in-doubt, doubt-ended,"
+            + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"
+            + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
+            + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {
@@ -135,7 +137,7 @@ class ScenarioErrorsTest {
     String answer = error("# A story.\nfly 3\n");
     String begin = "s.scenario:2: found 'fly', expected a setting (seed, nodes, ";
     assertEquals(begin, answer.substring(0, begin.length()));
-    assertEquals("send, answer)", answer.substring(answer.length() - 13));
+    assertEquals("wipe, set)", answer.substring(answer.length() - 10));
   }
 
   @ParameterizedTest
