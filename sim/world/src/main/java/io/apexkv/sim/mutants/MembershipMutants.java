@@ -100,6 +100,26 @@ final class MembershipMutants {
               Checker.PLACEMENT)
           .alsoIn("dead-server-is-replaced");
 
+  private static final Mutant NEWCOMER_SKIPS_THE_PAST =
+      new Mutant(
+          98,
+          "newcomer-skips-the-past",
+          "A new replica does not apply the entries from before its own configuration.",
+          "Every replica applies the same entries in the same order (Raft, figure 3).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.Applier",
+                  "int kind = EntryCodec.kind(buffer, entry.offset());",
+                  """
+                  long self = group.view().replica();
+                  boolean isPast = self >= io.apexkv.kernel.wire.Configuration.FIRST_GIVEN_ID
+                      && io.apexkv.kernel.wire.Configuration.ofReplica(
+                          group.view().configurationAt(applied + 1).rows(), self) == null;
+                  int kind = isPast ? EntryCodec.NOOP : EntryCodec.kind(buffer, entry.offset());\
+                  """)),
+          CHANGES,
+          Checker.LINEARIZABLE);
+
   static final List<Mutant> ALL =
       List.of(
           JOINT_COUNTS_THE_UNION,
@@ -107,7 +127,8 @@ final class MembershipMutants {
           LEARNER_REFUSES,
           DROPPED_MADE_ANEW,
           OUTRUNS_THE_MAP,
-          SHRINKS_FIRST);
+          SHRINKS_FIRST,
+          NEWCOMER_SKIPS_THE_PAST);
 
   private MembershipMutants() {}
 }
