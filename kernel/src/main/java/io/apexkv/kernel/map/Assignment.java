@@ -7,7 +7,8 @@ import java.util.List;
 /**
  * Where the replicas of one group shall be, and where they are.
  *
- * <p>A replica that leaves the target never returns to it, because its server may have dropped it.
+ * <p>A replica that leaves the target may return to it only while it is reported as a voter. Later
+ * its server may have dropped it.
  *
  * @param target at most one row on each server, none with an old vote; the first one shall lead
  * @param reported the newest committed configuration that a leader of the group has reported

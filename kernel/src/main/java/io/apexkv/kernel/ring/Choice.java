@@ -5,6 +5,7 @@ import static io.apexkv.kernel.ring.ServerSets.NONE;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.Assignment.Reason;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class Choice {
     if (best != null && gap == bestGap && distance >= bestDistance) {
       return;
     }
-    List<Row> target = target(partition.target(), from, to);
+    List<Row> target = target(partition, from, to);
     if (survey.hasMajority(target)) {
       best = partition.withTarget(target, reason);
       bestGap = gap;
@@ -57,8 +58,12 @@ final class Choice {
     }
   }
 
-  /** A successor takes the position and the vote of the replica that it follows. */
-  private List<Row> target(List<Row> old, int from, int to) {
+  /**
+   * A successor takes the position and the vote of the replica that it follows. A newcomer without
+   * a successor gives them back to the voter that it was to replace.
+   */
+  private List<Row> target(Assignment partition, int from, int to) {
+    List<Row> old = partition.target();
     long replica = survey.map.highestReplica() + 1;
     List<Row> rows = new ArrayList<>();
     for (Row row : old) {
@@ -66,6 +71,8 @@ final class Choice {
         rows.add(row);
       } else if (to != NONE) {
         rows.add(new Row(survey.id(to), replica, row.votes(), false));
+      } else {
+        rows.addAll(replacedVoters(partition));
       }
     }
     if (from == NONE) {
@@ -74,5 +81,16 @@ final class Choice {
     // A group that is short of a copy through bad luck must not lose a voter as well.
     boolean isShort = rows.size() < Math.min(old.size(), survey.map.policy().copies());
     return isShort && old.size() % 2 == 1 ? rows : Votes.give(rows, survey);
+  }
+
+  /** Those that vote still and are not in the target. No server has dropped such a replica. */
+  private static List<Row> replacedVoters(Assignment partition) {
+    List<Row> voters = new ArrayList<>();
+    for (Row row : partition.reported().rows()) {
+      if (row.votes() && Configuration.onServer(partition.target(), row.server()) == null) {
+        voters.add(row.with(true, false));
+      }
+    }
+    return voters;
   }
 }

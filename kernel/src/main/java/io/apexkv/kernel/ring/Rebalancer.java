@@ -19,8 +19,8 @@ import io.apexkv.kernel.map.ServerRow;
  * <p>It keeps these rules:
  *
  * <ul>
- *   <li>A replica that left a target never returns. A new one has a new id, and goes to a ready
- *       member that the group does not have.
+ *   <li>A replica that left a target returns only while it is reported as a voter. A new one has a
+ *       new id, and goes to a ready member that the group does not have.
  *   <li>A target's replicas change only when it is settled, or to take out a newcomer that is
  *       going.
  *   <li>A replica stays in the target until there is a successor, unless there are too many.

@@ -155,6 +155,10 @@ final class MapModel implements Liveness.Seen {
       assertTrue(after.target().size() >= map.policy().copies(), "no copy is given up");
     }
     for (Row row : come) {
+      Row reported = Configuration.ofReplica(before.reported().rows(), row.replica());
+      if (reported != null && reported.votes()) {
+        continue; // it stays after all
+      }
       moves++;
       assertEquals(old.highestReplica() + 1, row.replica());
       assertEquals(Liveness.READY, of(row.server()));

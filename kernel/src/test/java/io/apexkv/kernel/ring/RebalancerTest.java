@@ -145,7 +145,7 @@ class RebalancerTest {
   }
 
   @Test
-  void aNewcomerThatDiesIsTakenOutAndTheOthersKeepTheirVotes() {
+  void aNewcomerThatDiesIsTakenOutAndTheReplicaThatItWasToReplaceStays() {
     model.join();
     int group = (int) firstMove().group();
     model.seems(4, Liveness.SILENT);
@@ -155,7 +155,7 @@ class RebalancerTest {
     while (model.voters(group).contains(4)) {
       assertTrue(model.plan());
     }
-    assertEquals(2, model.voters(group).size());
+    assertEquals(List.of(1, 2, 3), model.voters(group));
     model.rest();
     assertTrue(model.map.isSettled());
     assertEquals(List.of(16, 16, 16, 0), replicas());

@@ -7,6 +7,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Rebalancer;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
@@ -19,14 +20,15 @@ import java.util.List;
  * of equal weight have equal shares. Servers that left or were lost are gone, unless there are too
  * few others. A gone server has halted, unless nobody has a connection with it to tell it.
  *
- * <p>At no time does a partition lose a replica that it needs for its copies, unless another one
+ * <p>At no time does a partition lose a voter that it needs for its copies, unless another one
  * takes its place.
  */
 public final class SettledPlacement implements Oracle {
-  /** By partition: the fewest replicas that its target may have now. */
-  private final LongLongMap leastReplicas = new LongLongMap(-1);
+  /** By partition: the fewest voters that its target may have now. */
+  private final LongLongMap leastVoters = new LongLongMap(-1);
 
   private long version;
+  private ClusterMap previous = ClusterMap.UNKNOWN;
 
   /** Ready to judge. */
   public SettledPlacement() {}
@@ -42,25 +44,34 @@ public final class SettledPlacement implements Oracle {
       return;
     }
     version = newVersion;
+    int copies = map.policy().copies();
+    int wanted = copies - (1 - copies % 2); // of an even number, one only learns
     for (Assignment group : map.partitions()) {
-      int size = group.target().size();
-      long least = Math.min(leastReplicas.get(group.group()), map.policy().copies());
-      if (size < least) {
+      long voters = group.target().stream().filter(Configuration.Row::votes).count();
+      long least = wasGivenUp(group, map) ? 0 : Math.min(leastVoters.get(group.group()), wanted);
+      if (voters < least) {
         throw violation(
             "map "
                 + version
                 + " leaves group "
                 + group.group()
                 + " with "
-                + size
+                + voters
                 + " of "
                 + least
-                + " replicas, before it has a successor");
+                + " voters, before it has a successor");
       }
-      leastReplicas.put(
-          group.group(),
-          Math.max(0, group.isSettled() ? Math.min(size, map.policy().copies()) : least));
+      leastVoters.put(
+          group.group(), Math.max(0, group.isSettled() ? Math.min(voters, wanted) : least));
     }
+    previous = map;
+  }
+
+  /** Whether a server went while the group still wanted it, as it does when a majority is lost. */
+  private boolean wasGivenUp(Assignment group, ClusterMap map) {
+    return !previous.partitions().isEmpty()
+        && previous.assignment(group.group()).target().stream()
+            .anyMatch(row -> map.isGone(row.server()));
   }
 
   /** What is not yet as it must be in the end, also by the other check; null if nothing is. */
