@@ -67,6 +67,7 @@ public final class RefoundCommand extends MapCommand {
   @Override
   void run(Census census) {
     ClusterMap map = census.map();
+    refuseUnknownSurvivors(census);
     lost =
         map.servers().stream().map(ServerRow::id).filter(id -> census.voice(id) == null).toList();
     List<Long> groups = map.assignments().stream().map(Assignment::group).toList();
@@ -109,6 +110,23 @@ public final class RefoundCommand extends MapCommand {
         List.of(
             "Every group has a leader again. The cluster has fewer copies than before. "
                 + howToAddServer()));
+  }
+
+  /** A survivor that was down for long has an old map. A later server may have better logs. */
+  private static void refuseUnknownSurvivors(Census census) {
+    for (Census.Voice voice : census.voices()) {
+      for (int server : voice.report().connected()) {
+        if (server > census.map().highestServer()) {
+          throw new UserMistake(
+              "server "
+                  + server
+                  + " runs, but the map at "
+                  + voice.address()
+                  + " is too old to have it.",
+              "Give the addresses of all running servers with --servers.");
+        }
+      }
+    }
   }
 
   /** Whether --lost has the servers that do not answer, and besides them only gone ones. */
@@ -166,6 +184,7 @@ public final class RefoundCommand extends MapCommand {
     if (partitions.size() > MOST_LINES) {
       sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
     }
+    sentences.add("The versions of lost writes will be given again, to other writes.");
     sentences.add(
         "Never start the lost servers again. The survivors refuse them, but among themselves they"
             + " could serve clients with other data.");

@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 final class Peer {
   final int node;
 
-  /** Where we dial it. Null if it connects to us, or is gone; then it is kept only with a link. */
+  /** Where we dial it. Null if it connects to us; then it is kept only with a link. */
   @Nullable PeerAddress address;
 
   /** The connection under way or up, or null. */

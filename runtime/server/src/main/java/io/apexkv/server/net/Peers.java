@@ -21,12 +21,15 @@ import org.slf4j.event.Level;
 
 /**
  * The other servers. This node connects to those that it {@linkplain Layout#dials dials}, again and
- * again, until they are gone; the others connect to it. It greets nobody before it has recovered,
- * since a HELLO has its boot id.
+ * again; the others connect to it. It greets nobody before it has recovered, since a HELLO has its
+ * boot id.
  */
 final class Peers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+
+  /** The pause between two attempts to reach a server that is gone. */
+  private static final long GONE_DIAL_NANOS = 5_000_000_000L;
 
   private final ServerTransport transport;
   private final NetBounds bounds;
@@ -34,7 +37,7 @@ final class Peers {
   private final int self;
   private final Layout layout;
 
-  /** Those that are dialled or connected: at most {@link NetBounds#MOST_PEERS}. */
+  /** Those that are dialled or connected: at most {@link NetBounds#MOST_PEERS}, and gone ones. */
   private final List<Peer> others = new ArrayList<>();
 
   /** Lost servers whose address this node has taken. */
@@ -71,15 +74,14 @@ final class Peers {
     }
   }
 
-  /** A server has left for good. A connection that is up stays, so that the server hears of it. */
+  /**
+   * A server has left for good. It is still dialled now and then, until another one has its
+   * address: if it runs again, it must hear that it is gone.
+   */
   void gone(int node) {
     Peer peer = byNode(node);
     if (peer != null) {
       peer.isGone = true;
-      peer.address = null;
-      if (peer.link == null) {
-        others.remove(peer);
-      }
     }
   }
 
@@ -118,6 +120,9 @@ final class Peers {
       long nowNanos) {
     Refusal told = Refusal.read(bytes, offset, length, crc);
     if (told != null) {
+      if (dialled != null && dialled.isGone) {
+        dialled.address = null;
+      }
       link.fail("it refused us: " + told.sentence());
       return;
     }
@@ -168,7 +173,9 @@ final class Peers {
       return new Refusal(
           Refusal.SENDER, "node " + self + " connects to node " + sender + ", not the other way");
     }
-    if (byNode(sender) == null && others.size() >= NetBounds.MOST_PEERS) {
+    if (byNode(sender) == null
+        && others.stream().filter(peer -> !peer.isGone || peer.link != null).count()
+            >= NetBounds.MOST_PEERS) {
       return new Refusal(
           Refusal.SENDER,
           "node "
@@ -248,13 +255,15 @@ final class Peers {
   }
 
   private void retry(Peer peer, PeerAddress address, long nowNanos) {
-    peer.dialAtNanos = nowNanos + DialBackoff.nanos(bounds, peer.failures, random);
+    peer.dialAtNanos =
+        nowNanos
+            + (peer.isGone ? GONE_DIAL_NANOS : DialBackoff.nanos(bounds, peer.failures, random));
     peer.failures++;
     address.refresh();
   }
 
   private static void logFailure(Peer peer, String reason) {
-    var line = LOG.atLevel(peer.isGone ? Level.INFO : Level.WARN).addKeyValue("peer", peer.node);
+    var line = LOG.atLevel(peer.isGone ? Level.DEBUG : Level.WARN).addKeyValue("peer", peer.node);
     if (peer.address != null) {
       line = line.addKeyValue("address", peer.address.toString());
     }

@@ -206,7 +206,7 @@ class PeerConnectionsTest {
   }
 
   @Test
-  void aServerThatIsGoneKeepsItsConnectionButIsNotDialledAgain() throws Exception {
+  void aServerThatIsGoneKeepsItsConnectionAndIsDialledOnlyRarely() throws Exception {
     try (RawPeer gone = acceptThird()) {
       gone.readHello();
       gone.sayHello(ToyNode.CLUSTER, 3, 2, 13);
@@ -222,6 +222,8 @@ class PeerConnectionsTest {
     node.kernel.await("down 3");
     third.setSoTimeout(200); // ten times the first wait of a dialler
     assertThrows(SocketTimeoutException.class, third::accept);
+    third.setSoTimeout(30_000);
+    third.accept().close();
   }
 
   @Test
