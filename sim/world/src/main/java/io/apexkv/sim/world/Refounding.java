@@ -37,7 +37,7 @@ final class Refounding {
 
   private void giveUp() {
     link.change(
-        new MapChange.GiveUp(lost),
+        new MapChange.GiveUp(lost, List.of()),
         refusal -> {
           if (refusal.isEmpty()) {
             refoundFrom(1);
