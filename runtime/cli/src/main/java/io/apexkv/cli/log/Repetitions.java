@@ -39,7 +39,7 @@ final class Repetitions extends Filter<ILoggingEvent> {
   private static final int MOST_LINES = 16;
 
   /** What a subject is told by, if a line has it; else every kind of line is a subject. */
-  private static final List<String> IDENTITIES = List.of("peer", "group");
+  private static final List<String> IDENTITIES = List.of("peer", "group", "server");
 
   /** Who was it; only the host, since every connection has another port. */
   private static final String REMOTE = "remote";

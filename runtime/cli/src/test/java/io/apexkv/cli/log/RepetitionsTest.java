@@ -93,6 +93,14 @@ class RepetitionsTest {
     assertEquals(2, written.list.size());
   }
 
+  @Test
+  void eachChangeOfGossipsOpinionIsWritten() {
+    for (String event : List.of("SERVER_ALIVE", "SERVER_DEAD", "SERVER_ALIVE")) {
+      log.atInfo().addKeyValue("server", 5).log(event);
+    }
+    assertEquals(3, written.list.size());
+  }
+
   private void noConnection(int peer, String reason) {
     log.atWarn().addKeyValue("peer", peer).log("no connection with peer: {}", reason);
   }
