@@ -22,7 +22,7 @@ final class Leases {
           "waitingCookies.addLast(cookie);",
           """
           waitingCookies.addLast(cookie);
-              if (nowNanos < leaseEndsNanos()) {
+              if (!replicas.isAlone() && nowNanos < leaseEndsNanos()) {
                 while (!waitingRounds.isEmpty()) {
                   waitingRounds.removeFirst();
                   confirmedIndexes.addLast(waitingIndexes.removeFirst());

@@ -45,7 +45,9 @@ final class MembershipMutants {
                       "standing.mayCampaign() && askedTerm > hardState.term()")),
               CHANGES,
               Checker.PLACEMENT)
-          .alsoIn("promoted-learner-votes");
+          .alsoIn("promoted-learner-votes")
+          .rareSince(
+              "A learner must miss its promotion, and then another voter must be lost for good.");
 
   private static final Mutant DROPPED_MADE_ANEW =
       new Mutant(
