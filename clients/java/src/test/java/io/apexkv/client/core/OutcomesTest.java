@@ -20,7 +20,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OutcomesTest {
 
   private static final List<ErrorWord> ENDS_AT_ONCE =
-      List.of(ErrorWord.MALFORMED, ErrorWord.TOO_LARGE, ErrorWord.UNSUPPORTED, ErrorWord.LOG_FULL);
+      List.of(
+          ErrorWord.MALFORMED,
+          ErrorWord.TOO_LARGE,
+          ErrorWord.UNSUPPORTED,
+          ErrorWord.LOG_FULL,
+          ErrorWord.REFUSED);
 
   private static final List<ErrorWord> TRIED_AGAIN =
       List.of(

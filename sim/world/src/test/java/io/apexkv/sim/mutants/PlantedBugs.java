@@ -168,14 +168,13 @@ final class PlantedBugs {
                   + "{ fullUntilNanos = context.nowNanos + 2_000_000_000L;"),
           new Edit(
               KERNEL + "service.GroupService",
-              "    context.admission.admit(request);\n    int slot",
+              "    int slot = keep(",
               """
                   if (context.nowNanos < fullUntilNanos) {
                     context.answers.error(request, "BUSY: memory was full");
                     return;
                   }
-                  context.admission.admit(request);
-                  int slot\
+                  int slot = keep(\
               """));
 
   // Keys that clients choose.

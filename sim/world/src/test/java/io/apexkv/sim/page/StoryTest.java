@@ -48,7 +48,9 @@ class StoryTest {
       String voter = forgotten.group(1);
       String first = voter + " votes for " + forgotten.group(2) + " in " + forgotten.group(3);
       int given = story.indexOf(first);
-      Pattern again = Pattern.compile(voter + " votes for node \\d in " + forgotten.group(3));
+      // To campaign is to vote for oneself.
+      Pattern again =
+          Pattern.compile(voter + " (votes for node \\d in|campaigns for) " + forgotten.group(3));
       told = given >= 0 && given < forgotten.start() && again.matcher(story).find(forgotten.end());
     }
     assertTrue(told, story);
