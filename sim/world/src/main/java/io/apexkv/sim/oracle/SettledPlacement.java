@@ -44,8 +44,7 @@ public final class SettledPlacement implements Oracle {
       return;
     }
     version = newVersion;
-    int copies = map.policy().copies();
-    int wanted = copies - (1 - copies % 2); // of an even number, one only learns
+    long wanted = odd(map.policy().copies());
     for (Assignment group : map.partitions()) {
       long voters = group.target().stream().filter(Configuration.Row::votes).count();
       long least = wasGivenUp(group, map) ? 0 : Math.min(leastVoters.get(group.group()), wanted);
@@ -62,9 +61,14 @@ public final class SettledPlacement implements Oracle {
                 + " voters, before it has a successor");
       }
       leastVoters.put(
-          group.group(), Math.max(0, group.isSettled() ? Math.min(voters, wanted) : least));
+          group.group(), Math.max(0, group.isSettled() ? Math.min(odd(voters), wanted) : least));
     }
     previous = map;
+  }
+
+  /** Of an even number of replicas, one may only learn. */
+  private static long odd(long replicas) {
+    return replicas - (1 - replicas % 2);
   }
 
   /** Whether a server went while the group still wanted it, as it does when a majority is lost. */
