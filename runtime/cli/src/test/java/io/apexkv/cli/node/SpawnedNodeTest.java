@@ -146,13 +146,12 @@ class SpawnedNodeTest {
     try (SpawnedNode node = SpawnedNode.startWithFiles(files, temporary, arguments());
         KeyValueClient client = KeyValueClient.await(port)) {
       client.put("k", "v");
+      int refused = 0;
+      // One after the other: in a burst, a busy node may close some before it has told them why.
       for (int i = 0; i < files; i++) {
         idle.add(new RawSocketClient(port));
         idle.getLast().send(RawSocketClient.frame(ClientCommand.PING, 1, new byte[0]));
-      }
-      int refused = 0;
-      for (RawSocketClient each : idle) {
-        refused += each.read().code() == ClientAnswer.ERROR ? 1 : 0;
+        refused += idle.getLast().read().code() == ClientAnswer.ERROR ? 1 : 0;
       }
       assertTrue(refused > 0 && refused < files, refused + " clients were refused");
       for (int i = 0; i < 20; i++) { // a segment holds 7

@@ -306,7 +306,7 @@ final class PlantedBugs {
       List.of(new Edit(KERNEL + "Hosting", "isSaved && ", ""));
 
   static final List<Edit> HEARS_GONE_SERVERS =
-      List.of(new Edit(KERNEL + "Membership", "if (!map.isGone(peer)) {", "if (true) {"));
+      List.of(new Edit(KERNEL + "Membership", "!map.isGone(peer) && !guard.isGone(peer)", "true"));
 
   /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
   static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
