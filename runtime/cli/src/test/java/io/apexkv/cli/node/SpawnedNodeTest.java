@@ -141,7 +141,7 @@ class SpawnedNodeTest {
 
   @Test
   void idleClientsLeaveFilesForTheLog() throws Exception {
-    int files = 256; // the jars of this test and the room for later servers take about 150
+    int files = 256; // the jars of this test and HTTP take about 140
     List<RawSocketClient> idle = new ArrayList<>();
     try (SpawnedNode node = SpawnedNode.startWithFiles(files, temporary, arguments());
         KeyValueClient client = KeyValueClient.await(port)) {

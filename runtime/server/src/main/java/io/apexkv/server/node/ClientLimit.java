@@ -19,6 +19,9 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   /** For the selector, jars that are opened late, and whatever a JVM opens for a moment. */
   private static final int SPARE_FILES = 12;
 
+  /** Servers that may join get at most one part in so many of the files that are left. */
+  private static final int LATER_PARTS = 16;
+
   /** What an idle client costs, with a margin: measured 2.5 KiB. */
   private static final int HEAP_BYTES_A_CLIENT = 8 << 10;
 
@@ -47,7 +50,9 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
    * @throws StartRefused if there is room for none
    */
   NetBounds applyTo(NetBounds bounds, int peers) throws StartRefused {
-    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + NetBounds.MOST_PEERS + peers;
+    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + 2L * peers;
+    needed +=
+        Math.clamp((mostFiles - needed) / LATER_PARTS, 0, NetBounds.MOST_PEERS); // for later ones
     long left = mostFiles - needed;
     int standing = Math.clamp(left / 8, 2, bounds.standing());
     long clients = Math.min(left - standing, heapBytes / HEAP_SHARE / HEAP_BYTES_A_CLIENT);

@@ -26,6 +26,11 @@ class ClientLimitTest {
   }
 
   @Test
+  void roomForServersThatMayJoinDoesNotRefuseAStart() throws StartRefused {
+    assertTrue(new ClientLimit(80, 35, HEAP).applyTo(NetBounds.DEFAULT, 0).connections() > 0);
+  }
+
+  @Test
   void aSmallHeapHasRoomForFewer() throws StartRefused {
     NetBounds few = new ClientLimit(20_000, 40, 24L << 20).applyTo(NetBounds.DEFAULT, 2);
     assertEquals(1024, few.connections());

@@ -43,8 +43,9 @@ public final class UsedDirectory {
       for (int i = 0; !hasAllFiles(directory); i++) {
         client.put("key-" + i % KEYS, VALUE_BYTES);
       }
+      // Entries that no snapshot covers. The last one may begin among them, so they change one key.
       for (int i = 0; i < KEYS; i++) {
-        client.put("key-" + i, 1); // so that there are entries which no snapshot covers
+        client.put("key-0", 1);
       }
     }
   }
