@@ -20,7 +20,7 @@ import io.apexkv.kernel.store.wal.Wal;
  * </pre>
  *
  * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
- * used up its budget, it takes only what a new leader needs to serve reads.
+ * used up its budget, it takes only what a new leader needs to serve reads, and overdue entries.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -72,6 +72,14 @@ final class DiskWatch implements DiskRoom {
   @Override
   public boolean isOverBudget() {
     return isOverBudget;
+  }
+
+  /** Leaders hold uncommitted entries in memory, so that much more room is enough for them. */
+  @Override
+  public boolean takesOverdue() {
+    Limits limits = kernel.config().limits();
+    return !staysOverBudget
+        && wal.usedBytes() < limits.logBudgetBytes() + 8 * eighth + limits.tailBytes();
   }
 
   private long leftBytes() {

@@ -13,6 +13,12 @@ import java.nio.ByteBuffer;
  */
 final class AppendReceiver {
 
+  /**
+   * An entry is <em>overdue</em> if its leader has offered it so often, each half election timeout,
+   * and has not committed it without this replica.
+   */
+  private static final int OVERDUE_OFFERS = 16;
+
   private final long group;
   private final Replicas replicas;
   private final RaftLog log;
@@ -40,6 +46,9 @@ final class AppendReceiver {
 
   /** Whether the log has taken an entry of the message at hand. */
   private boolean took;
+
+  /** How often uncommitted entries were offered in vain since the log is over its budget. */
+  private int vainOffers;
 
   private boolean refusalOwed;
 
@@ -114,12 +123,21 @@ final class AppendReceiver {
       index++;
       added++;
     }
+    countOffer(added < count, leaderCommit > index);
     verifiedIndex = Math.max(verifiedIndex, index);
     // With no memory or no disk for the rest there is no answer, only what becomes durable: the
     // leader tries again when it has waited.
     answerOwed |= added == count;
     learnCommit(leaderCommit);
     return took;
+  }
+
+  private void countOffer(boolean isRefused, boolean isCommitted) {
+    if (!room.isOverBudget() || isCommitted) {
+      vainOffers = 0;
+    } else if (isRefused && vainOffers < OVERDUE_OFFERS) {
+      vainOffers++;
+    }
   }
 
   /** The log matches the leader's up to an index for another reason than its appends. */
@@ -200,6 +218,9 @@ final class AppendReceiver {
     boolean first = EntryCodec.kind(buffer, at) == EntryCodec.NOOP;
     // Entries of older terms stand before it, so they may exceed the budget.
     boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;
+    // An uncommitted entry keeps its leader's log from forgetting. Two nodes that each refuse the
+    // other's entries would wait for ever.
+    isAllowed |= vainOffers == OVERDUE_OFFERS && room.takesOverdue();
     boolean fits =
         (first || (isAllowed && room.takes(EntryCodec.bytes(buffer, at))))
             && log.appendEncoded(buffer, at);

@@ -36,6 +36,11 @@ public interface DiskRoom {
     return false;
   }
 
+  /** Whether a log that is over its budget still takes entries that can't commit without it. */
+  default boolean takesOverdue() {
+    return true;
+  }
+
   /** Whether a write of the log has been under way for so long that another node should lead. */
   boolean hangs();
 }

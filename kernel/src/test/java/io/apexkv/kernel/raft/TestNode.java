@@ -55,6 +55,7 @@ final class TestNode implements RaftListener {
   static final class Room implements DiskRoom {
     int level = RoomLevel.ENOUGH;
     boolean hangs;
+    boolean isOverBudget;
     int left = Integer.MAX_VALUE;
     Runnable asked = () -> {};
 
@@ -67,6 +68,11 @@ final class TestNode implements RaftListener {
     public boolean takes(int entryBytes) {
       asked.run();
       return entryBytes <= left;
+    }
+
+    @Override
+    public boolean isOverBudget() {
+      return isOverBudget;
     }
 
     @Override
