@@ -5,12 +5,14 @@ final class Activity {
 
   private final int place;
   private final GroupSet active;
+  private final GroupSet answering;
   private final GroupSet led;
   private boolean visitAgain;
 
   Activity(int place, RaftNode node) {
     this.place = place;
     active = node.active();
+    answering = node.answering();
     led = node.led();
   }
 
@@ -24,7 +26,17 @@ final class Activity {
     active.add(place);
   }
 
-  /** The same, and the flush after this one visits it too, though nothing may happen until then. */
+  /** Whether the next flush visits the group. */
+  boolean isDue() {
+    return active.contains(place);
+  }
+
+  /** The next flush writes the group's answer to a heartbeat, and needs no visit for that. */
+  void owesAnswer() {
+    answering.add(place);
+  }
+
+  /** As {@link #happened}, and the flush after this one visits it too, though nothing may happen until then. */
   void visitAgain() {
     active.add(place);
     visitAgain = true;

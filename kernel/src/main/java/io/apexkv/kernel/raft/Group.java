@@ -67,6 +67,7 @@ public final class Group {
   private final Reconfiguration reconfiguration;
   private final Invariants invariants = new Invariants();
   private final Activity activity;
+  private final Rest rest;
 
   Group(long group, long replica, int place, RaftNode node) {
     Config config = node.config();
@@ -101,6 +102,7 @@ public final class Group {
     fromLeader =
         new LeaderMessages(hardState, log, clock, standing, receiver, activity, this::stepped);
     reconfiguration = new Reconfiguration(this, node, leadership, successors);
+    rest = new Rest(this, node, standing, leadership, activity);
   }
 
   /** Where the {@link GroupRegistry} has it, and sets, timers and arrays too. */
@@ -432,6 +434,10 @@ public final class Group {
 
   LeaderMessages fromLeader() {
     return fromLeader;
+  }
+
+  Rest rest() {
+    return rest;
   }
 
   FollowerAnswers answers() {

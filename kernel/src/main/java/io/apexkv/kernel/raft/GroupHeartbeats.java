@@ -81,6 +81,11 @@ final class GroupHeartbeats {
     return false;
   }
 
+  /** The latest round that the leader has announced. */
+  long heardRound() {
+    return receiver.readRound();
+  }
+
   /** The round that an answer echoes: the leader's own, nothing to anybody else. */
   long answeredRound(Replica sender) {
     return sender == standing.leader() ? receiver.readRound() : 0;

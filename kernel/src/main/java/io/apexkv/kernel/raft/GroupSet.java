@@ -28,6 +28,17 @@ public final class GroupSet {
     bits[word] |= 1L << place;
   }
 
+  /** Adds all groups of another set. */
+  void addAll(GroupSet other) {
+    for (int place = other.first(); place >= 0; place = other.next(place)) {
+      add(place);
+    }
+  }
+
+  boolean contains(int place) {
+    return place >>> 6 < bits.length && (bits[place >>> 6] & 1L << place) != 0;
+  }
+
   /** Removes a group. */
   public void remove(int place) {
     if (place >>> 6 < bits.length) {

@@ -67,8 +67,9 @@ public final class Groups implements PeerReceiver {
       DiskRoom room,
       RaftListener listener) {
     EntryTail tail = new EntryTail(config.memory(), pools.tailBytes());
-    GroupSet led = new GroupSet();
-    node = new RaftNode(config, seed, tail, outbox, reads, transfer, room, listener, active, led);
+    node =
+        new RaftNode(
+            config, seed, tail, outbox, reads, transfer, room, listener, active, new GroupSet(), new GroupSet(), timers);
     tail.pins(this::lowestPinned);
     this.outbox = outbox;
     heartbeats = new Heartbeats(groups, node);
@@ -280,9 +281,7 @@ public final class Groups implements PeerReceiver {
    */
   public long unpromisedBytes() {
     GroupSet waiting = unpromised.waiting();
-    for (int place = active.first(); place >= 0; place = active.next(place)) {
-      waiting.add(place);
-    }
+    waiting.addAll(active);
     for (int place = waiting.first(); place >= 0; place = waiting.next(place)) {
       unpromised.set(place, groups.at(place).unpromisedBytes());
     }
@@ -448,6 +447,7 @@ public final class Groups implements PeerReceiver {
     setTimers(nowNanos);
     for (int place = active.first(); place >= 0; place = active.next(place)) {
       if (!groups.at(place).isActive()) {
+        groups.at(place).rest().end();
         active.remove(place);
       }
     }

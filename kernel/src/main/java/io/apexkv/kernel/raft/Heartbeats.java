@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.HeartbeatRow;
@@ -19,6 +20,7 @@ final class Heartbeats {
 
   private final GroupRegistry groups;
   private final GroupSet active;
+  private final GroupSet answering;
   private final GroupSet led;
   private final int node;
 
@@ -39,6 +41,7 @@ final class Heartbeats {
   Heartbeats(GroupRegistry groups, RaftNode node) {
     this.groups = groups;
     active = node.active();
+    answering = node.answering();
     led = node.led();
     this.node = node.config().node();
 
@@ -63,38 +66,52 @@ final class Heartbeats {
 
   /** Writes the answers that groups owe. */
   void sendAnswers() {
+    answering.addAll(active);
     for (int peer : outbox.peers()) {
-      int rows = 0;
-      for (int place = active.first(); place >= 0; place = active.next(place)) {
-        Group group = groups.at(place);
-        Replica sender = group.replicas().newestOn(peer);
-        rows += sender != null && group.heartbeats().owesAnswer(sender) ? 1 : 0;
+      if (!sendAnswers(peer)) {
+        active.addAll(answering); // so that the next flush tries again
       }
-      int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT_ANSWER, rows);
-      if (row < 0) {
-        continue;
-      }
-      for (int place = active.first(); place >= 0; place = active.next(place)) {
-        Group group = groups.at(place);
-        Replica sender = group.replicas().newestOn(peer);
-        if (sender != null && group.heartbeats().owesAnswer(sender)) {
-          HeartbeatRow.putAnswer(
-              outbox.buffer(),
-              row,
-              group.view().group(),
-              group.view().replica(),
-              sender.id(),
-              group.view().term(),
-              group.heartbeats().answeredRound(sender),
-              group.heartbeats().memoryLevel(memoryIsShort),
-              group.heartbeats().diskLevel(),
-              group.heartbeats().canTakeOver());
-          sender.heartbeatOwed = false;
-          row += HeartbeatRow.BYTES;
-        }
-      }
-      outbox.end(rows * HeartbeatRow.BYTES);
     }
+    answering.clear();
+  }
+
+  /** False if the frame found no room. */
+  private boolean sendAnswers(int peer) {
+    int rows = 0;
+    for (int place = answering.first(); place >= 0; place = answering.next(place)) {
+      rows += owed(groups.at(place), peer) == null ? 0 : 1;
+    }
+    int row = rows == 0 ? Outbox.NO_ROOM : begin(peer, PeerFrame.HEARTBEAT_ANSWER, rows);
+    if (row < 0) {
+      return rows == 0;
+    }
+    for (int place = answering.first(); place >= 0; place = answering.next(place)) {
+      Group group = groups.at(place);
+      Replica sender = owed(group, peer);
+      if (sender != null) {
+        HeartbeatRow.putAnswer(
+            outbox.buffer(),
+            row,
+            group.view().group(),
+            group.view().replica(),
+            sender.id(),
+            group.view().term(),
+            group.heartbeats().answeredRound(sender),
+            group.heartbeats().memoryLevel(memoryIsShort),
+            group.heartbeats().diskLevel(),
+            group.heartbeats().canTakeOver());
+        sender.heartbeatOwed = false;
+        row += HeartbeatRow.BYTES;
+      }
+    }
+    outbox.end(rows * HeartbeatRow.BYTES);
+    return true;
+  }
+
+  /** The replica on a peer to which a group owes an answer, or null. */
+  private static @Nullable Replica owed(Group group, int peer) {
+    Replica sender = group.replicas().newestOn(peer);
+    return sender != null && group.heartbeats().owesAnswer(sender) ? sender : null;
   }
 
   /** Writes the rows of all led groups to every peer, if the interval is over. */

@@ -83,6 +83,11 @@ final class Leadership {
         : replication.majorityHeardNanos(nowNanos) + electionTimeoutNanos;
   }
 
+  /** Whether this leader waits for nothing but the answers to its heartbeats. */
+  boolean isSettled() {
+    return !replicas.isAlone() && replication.isComplete();
+  }
+
   /** Whether an entry of this term is committed. */
   boolean hasCommitted() {
     return log.commitIndex() >= firstIndexOfTerm;

@@ -75,6 +75,11 @@ public final class LeadershipTransfer {
     return target != null;
   }
 
+  /** Whether none is under way or asked for. */
+  boolean isIdle() {
+    return target == null && asked == null;
+  }
+
   /** Whether new requests must wait for the end of a hand-over. */
   public boolean holdsRequests() {
     return target != null && holdsRequests;

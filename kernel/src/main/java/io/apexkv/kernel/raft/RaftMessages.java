@@ -206,6 +206,11 @@ final class RaftMessages {
     if (group == null) {
       return FrameError.GROUP;
     }
+    if (kind == PeerFrame.HEARTBEAT
+        ? group.rest().takesHeartbeat(nowNanos, peer, buffer, row)
+        : group.rest().takesAnswer(nowNanos, peer, buffer, row)) {
+      return null;
+    }
     long term = HeartbeatRow.term(buffer, row);
     if (!isPlausible(term, group)) {
       return FrameError.TERM;

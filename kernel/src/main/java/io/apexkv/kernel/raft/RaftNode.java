@@ -1,6 +1,7 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
 
 /**
@@ -15,7 +16,9 @@ import io.apexkv.kernel.peer.Outbox;
  * @param room what the disk takes
  * @param listener who hears of changed roles
  * @param active the groups that the next flush visits
+ * @param answering the groups that owe an answer to a heartbeat, though they {@linkplain Rest rest}
  * @param led the groups that this node leads
+ * @param timers by group: when it next needs time
  */
 record RaftNode(
     Config config,
@@ -27,4 +30,6 @@ record RaftNode(
     DiskRoom room,
     RaftListener listener,
     GroupSet active,
-    GroupSet led) {}
+    GroupSet answering,
+    GroupSet led,
+    TimerQueue timers) {}

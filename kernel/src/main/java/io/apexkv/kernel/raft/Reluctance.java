@@ -58,6 +58,10 @@ final class Reluctance {
     return stalled || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
   }
 
+  boolean isStopping() {
+    return stopping;
+  }
+
   /** How much longer than others it waits for a leader before it campaigns. */
   long moreNanos(long electionTimeoutNanos) {
     return isReluctant() ? MORE_TIMEOUTS * electionTimeoutNanos : 0;

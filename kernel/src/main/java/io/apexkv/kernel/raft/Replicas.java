@@ -26,13 +26,8 @@ final class Replicas {
   private Replica[] members = NOBODY;
   private Replica[] followers = NOBODY;
   private Replica[] others = NOBODY;
-  private VoterSet voters = new VoterSet(NOBODY);
+  private VoterSet voters = new VoterSet(NOBODY, NOBODY);
   private boolean isAlone;
-
-  /** The replicas of a partition when the cluster is founded. */
-  Replicas(Config config) {
-    this(config, config.node());
-  }
 
   /** The replicas of the first configuration, as the one with this id sees them. */
   Replicas(Config config, long id) {
@@ -119,6 +114,16 @@ final class Replicas {
   /** These and the strangers; not to be changed. */
   Replica[] others() {
     return others;
+  }
+
+  /** Whether no server is known with two replicas, of which only the newer one is heard. */
+  boolean hasOneOnEachNode() {
+    for (Replica other : others) {
+      if (other != newestOn(other.node())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Those that vote. */

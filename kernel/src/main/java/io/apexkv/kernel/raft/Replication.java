@@ -116,6 +116,16 @@ final class Replication {
     }
   }
 
+  /** Whether every follower has the whole log, and no answer is awaited. */
+  boolean isComplete() {
+    for (Replica follower : replicas.followers()) {
+      if (follower.progress.matchIndex() < log.lastIndex() || follower.progress.wantsAppend(0)) {
+        return false;
+      }
+    }
+    return nextRetryNanos() == TimerQueue.NONE;
+  }
+
   long nextRetryNanos() {
     long next = TimerQueue.NONE;
     for (Replica follower : replicas.followers()) {

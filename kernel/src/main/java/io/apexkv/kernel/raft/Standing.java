@@ -222,9 +222,23 @@ final class Standing {
     if (isLater || role != Role.FOLLOWER || leader != newLeader) {
       becomeFollower(nowNanos, newLeader);
     }
-    leaderHeardNanos = nowNanos;
     failover.end();
-    resetElectionTimer(nowNanos);
+    heardLeader(nowNanos, waitNanos());
+  }
+
+  /** It has heard the leader that it follows, and begins its {@linkplain #waitNanos wait} anew. */
+  void heardLeader(long nowNanos, long waitNanos) {
+    leaderHeardNanos = nowNanos;
+    electionAtNanos = draining ? TimerQueue.NONE : nowNanos + waitNanos;
+  }
+
+  /** Whether it knows the leader, and has no reason to act by itself. */
+  boolean isSettled() {
+    return leader != null
+        && !draining
+        && !reluctance.isReluctant()
+        && !reluctance.isStopping()
+        && !doubt.isInDoubt();
   }
 
   /** From now on it never campaigns. */
@@ -236,18 +250,20 @@ final class Standing {
     }
   }
 
-  /**
-   * Waits anew; before the first election of all, the voter that it prefers waits less. A reluctant
-   * replica leaves the others time to elect one of them, and campaigns as they do if they can't.
-   */
+  /** Waits anew. */
   void resetElectionTimer(long nowNanos) {
-    if (draining) {
-      return;
+    if (!draining) {
+      boolean isQuick = failover.isOn(nowNanos, hardState.term()) && !reluctance.isReluctant();
+      electionAtNanos = nowNanos + (isQuick ? failover.roundNanos() : waitNanos());
     }
-    if (failover.isOn(nowNanos, hardState.term()) && !reluctance.isReluctant()) {
-      electionAtNanos = nowNanos + failover.roundNanos();
-      return;
-    }
+  }
+
+  /**
+   * The silence after which it campaigns. Before the first election of all, the voter that it
+   * prefers waits less. A reluctant replica leaves the others time to elect one of them, and
+   * campaigns as they do if they can't.
+   */
+  long waitNanos() {
     long replica = replicas.self().id();
     VoterSet voters = replicas.voters();
     long term = hardState.term();
@@ -255,12 +271,10 @@ final class Standing {
         term == 0
             && replicas.self().isVoter
             && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
-    electionAtNanos =
-        nowNanos
-            + (isPreferred
-                ? ElectionTimeout.preferredNanos(electionTimeoutNanos, seed, replica, group)
-                : ElectionTimeout.nanos(electionTimeoutNanos, seed, replica, group, term))
-            + (role == Role.FOLLOWER ? reluctance.moreNanos(electionTimeoutNanos) : 0);
+    return (isPreferred
+            ? ElectionTimeout.preferredNanos(electionTimeoutNanos, seed, replica, group)
+            : ElectionTimeout.nanos(electionTimeoutNanos, seed, replica, group, term))
+        + (role == Role.FOLLOWER ? reluctance.moreNanos(electionTimeoutNanos) : 0);
   }
 
   private void change(Role next, @Nullable Replica nextLeader) {

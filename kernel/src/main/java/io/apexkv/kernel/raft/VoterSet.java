@@ -25,10 +25,6 @@ final class VoterSet {
   /** Those that voted before; none unless the configuration is joint. */
   private final Replica[] before;
 
-  VoterSet(Replica[] voters) {
-    this(voters, new Replica[0]);
-  }
-
   VoterSet(Replica[] voters, Replica[] before) {
     this.voters = voters.clone();
     this.before = before.clone();

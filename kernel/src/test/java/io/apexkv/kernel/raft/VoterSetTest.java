@@ -14,7 +14,7 @@ class VoterSetTest {
       replicas[i] = new Replica(i + 1, i + 1, Configs.of(1, 3));
       replicas[i].heldIndex = reached[i];
     }
-    return new VoterSet(replicas);
+    return new VoterSet(replicas, new Replica[0]);
   }
 
   private static long reachedByMajority(long... reached) {
