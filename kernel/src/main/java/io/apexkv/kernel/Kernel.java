@@ -65,6 +65,7 @@ public final class Kernel implements Inputs, RaftListener {
   private final DiskWatch diskWatch;
   private final MemoryPools pools;
   private final Membership membership;
+  private final Levels levels;
   private final Gossip gossip;
 
   private long nowNanos;
@@ -93,6 +94,11 @@ public final class Kernel implements Inputs, RaftListener {
    * @throws IllegalArgumentException if the config's memory and limits do not fit together
    */
   public Kernel(Config config, long seed, Host host, EngineFactory engines) {
+    this(config, seed, host, engines, Levels.PROGRAM);
+  }
+
+  /** The kernel of a program with another level, for tests of upgrades. */
+  Kernel(Config config, long seed, Host host, EngineFactory engines, int level) {
     this.config = config;
     this.seed = seed;
     this.host = host;
@@ -109,8 +115,9 @@ public final class Kernel implements Inputs, RaftListener {
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
-    rollbackGuard = new RollbackGuard(this, wal, outbox);
-    membership = new Membership(this, wal, outbox, transfers, rollbackGuard);
+    levels = new Levels(this, level);
+    rollbackGuard = new RollbackGuard(this, wal, outbox, level);
+    membership = new Membership(this, wal, outbox, transfers, rollbackGuard, levels);
     service =
         new Service(
             config, pools, groups, slabs, traces, outbox, log, snapshots, transfers, membership);
@@ -122,7 +129,7 @@ public final class Kernel implements Inputs, RaftListener {
         (peer, position) -> membership.admits(peer) && rollbackGuard.admits(peer, position);
     router =
         new PeerRouter(
-            config, groups, service, transfers, rollbackGuard, membership.reports(), gate);
+            config, groups, service, transfers, rollbackGuard, membership.reports(), levels, gate);
   }
 
   /** A group, which is made if this is its first use. */
@@ -181,6 +188,7 @@ public final class Kernel implements Inputs, RaftListener {
   @Override
   public void peerDown(long nowNanos, int peer) {
     rollbackGuard.peerDown();
+    levels.peerDown(peer);
     outbox.peerDown(peer);
     groups.peerDown(nowNanos, peer);
     service.peerDown(peer);
@@ -321,7 +329,7 @@ public final class Kernel implements Inputs, RaftListener {
     }
   }
 
-  /** Another node has refused this one, which halts as soon as its log has ended. */
+  /** This node must not take part any more, and halts as soon as its log has ended. */
   void endAs(HaltReason kind, String reason) {
     if (!ending) {
       haltAtEnd = kind;

@@ -32,6 +32,7 @@ final class Membership implements MapService.Owner {
   private final RollbackGuard guard;
   private final Hosting hosting;
   private final MapKeeper keeper;
+  private final Levels levels;
 
   /** The map as of the last flush, and its version. */
   private ClusterMap map = ClusterMap.UNKNOWN;
@@ -40,11 +41,12 @@ final class Membership implements MapService.Owner {
   private boolean isSettled;
   private long tickAtNanos = TimerQueue.NONE;
 
-  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers, RollbackGuard guard) {
+  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers, RollbackGuard guard, Levels levels) {
     this.kernel = kernel;
     this.wal = wal;
     this.outbox = outbox;
     this.guard = guard;
+    this.levels = levels;
     hosting = new Hosting(kernel, wal, transfers);
     keeper = new MapKeeper(kernel, outbox);
   }
@@ -67,6 +69,11 @@ final class Membership implements MapService.Owner {
   @Override
   public List<Opinion> opinions() {
     return kernel.opinions();
+  }
+
+  @Override
+  public int programLevel() {
+    return levels.own();
   }
 
   /** Gossip begins. */
@@ -100,6 +107,10 @@ final class Membership implements MapService.Owner {
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   void flush(long nowNanos) {
     MapService maps = kernel.service().maps();
+    levels.flush(maps);
+    if (maps.map().level() > levels.own()) {
+      return; // this program would act on half of the map, and write it without the rest
+    }
     if (maps.version() != version) {
       changed(maps);
       tickAtNanos = nowNanos;

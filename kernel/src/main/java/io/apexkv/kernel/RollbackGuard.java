@@ -39,6 +39,10 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   private final Wal wal;
   private final Outbox outbox;
   private final int node;
+
+  /** What POSITION tells besides: see {@link Levels}. */
+  private final int level;
+
   private final Crc crc = new Crc();
 
   /** All servers that it has known, this node too; none before recovery. */
@@ -50,10 +54,11 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   private long announceAtNanos = Long.MIN_VALUE;
   private long saveAtNanos = Long.MIN_VALUE;
 
-  RollbackGuard(Kernel kernel, Wal wal, Outbox outbox) {
+  RollbackGuard(Kernel kernel, Wal wal, Outbox outbox, int level) {
     this.kernel = kernel;
     this.wal = wal;
     this.outbox = outbox;
+    this.level = level;
     node = kernel.config().node();
   }
 
@@ -145,7 +150,7 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
     for (HeardPeer peer : voters) {
       if (peer.toldPosition < announcedPosition
           && peer.node() != node
-          && outbox.begin(peer.node(), PeerFrame.POSITION, 0, node, peer.node(), 0, 0) >= 0) {
+          && outbox.begin(peer.node(), PeerFrame.POSITION, 0, node, peer.node(), level, 0) >= 0) {
         outbox.end(0);
         peer.toldPosition = announcedPosition;
       }

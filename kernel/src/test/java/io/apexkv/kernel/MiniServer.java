@@ -55,6 +55,9 @@ final class MiniServer extends BareHost {
   private final List<Runnable> snapshotDone = new ArrayList<>();
   private final List<Runnable> sent = new ArrayList<>();
 
+  /** Of the program that the next boot starts. */
+  int level = Levels.PROGRAM;
+
   MiniServer(MiniCluster cluster, Config config, HeapMemory memory, EngineFactory factory) {
     this.cluster = cluster;
     this.config = config;
@@ -74,7 +77,7 @@ final class MiniServer extends BareHost {
     answers.clear();
     memory.reclaim();
     engines = new DigestingEngines(factory);
-    kernel = new Kernel(config, seed, this, engines);
+    kernel = new Kernel(config, seed, this, engines, level);
     kernel.booted(cluster.now, cluster.wallMillis());
     kernel.flush(cluster.now);
   }

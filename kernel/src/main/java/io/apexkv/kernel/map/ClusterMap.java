@@ -12,6 +12,7 @@ import java.util.List;
  *
  * @param highestServer the highest id that any server ever had
  * @param highestReplica the highest id that any replica ever had
+ * @param level of the oldest program that may run in the cluster; 0 until it is upgraded
  * @param servers ascending by id
  * @param assignments by group, from group 0 on
  */
@@ -19,6 +20,7 @@ public record ClusterMap(
     int highestServer,
     long highestReplica,
     Policy policy,
+    int level,
     List<ServerRow> servers,
     List<Assignment> assignments) {
 
@@ -47,7 +49,7 @@ public record ClusterMap(
 
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =
-      new ClusterMap(0, 0, new Policy(0, 0), List.of(), List.of());
+      new ClusterMap(0, 0, new Policy(0, 0), 0, List.of(), List.of());
 
   public ClusterMap {
     servers = List.copyOf(servers);
@@ -82,6 +84,7 @@ public record ClusterMap(
         founders.get(founders.size() - 1).node(),
         Configuration.FIRST_GIVEN_ID - 1,
         new Policy(copies, Policy.DEFAULT_DEAD_AFTER_MILLIS),
+        0,
         servers,
         assignments);
   }
@@ -149,14 +152,14 @@ public record ClusterMap(
       rows.set(place, server);
     }
     int highest = Math.max(highestServer, server.id());
-    return new ClusterMap(highest, highestReplica, policy, rows, assignments);
+    return new ClusterMap(highest, highestReplica, policy, level, rows, assignments);
   }
 
   /** The same without a server, which is gone from now on. */
   public ClusterMap without(int server) {
     List<ServerRow> rows = new ArrayList<>(servers);
     rows.remove(server(server));
-    return new ClusterMap(highestServer, highestReplica, policy, rows, assignments);
+    return new ClusterMap(highestServer, highestReplica, policy, level, rows, assignments);
   }
 
   /** The same with another assignment of one group. The ids of its replicas are used up. */
@@ -167,10 +170,14 @@ public record ClusterMap(
     for (Row row : assignment.target()) {
       highest = Math.max(highest, row.replica());
     }
-    return new ClusterMap(highestServer, highest, policy, servers, rows);
+    return new ClusterMap(highestServer, highest, policy, level, servers, rows);
   }
 
   public ClusterMap with(Policy newPolicy) {
-    return new ClusterMap(highestServer, highestReplica, newPolicy, servers, assignments);
+    return new ClusterMap(highestServer, highestReplica, newPolicy, level, servers, assignments);
+  }
+
+  public ClusterMap withLevel(int newLevel) {
+    return new ClusterMap(highestServer, highestReplica, policy, newLevel, servers, assignments);
   }
 }

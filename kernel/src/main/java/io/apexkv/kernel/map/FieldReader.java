@@ -60,6 +60,11 @@ final class FieldReader {
     return (int) longUpTo(most);
   }
 
+  /** Reads a number, or 0 if the row ends before it. */
+  int optionalInt() {
+    return hasMore() ? intUpTo(Integer.MAX_VALUE) : 0;
+  }
+
   String text() {
     FieldReader field = row();
     byte[] bytes = new byte[field.end - field.at];

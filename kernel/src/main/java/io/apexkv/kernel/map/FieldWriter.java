@@ -22,6 +22,11 @@ final class FieldWriter {
     return this;
   }
 
+  /** Writes a number at the end of a row, unless it is 0. */
+  FieldWriter lastNumber(long value) {
+    return value == 0 ? this : number(value);
+  }
+
   FieldWriter text(String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
     return withLength(encoded, encoded.length);

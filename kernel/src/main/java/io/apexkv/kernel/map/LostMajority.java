@@ -58,6 +58,7 @@ public final class LostMajority {
             before.highestServer(),
             before.highestReplica() + (removesAny ? SKIPPED_REPLICAS : 0),
             before.policy(),
+            before.level(),
             servers,
             before.assignments());
     for (Assignment assignment : before.assignments()) {

@@ -81,6 +81,7 @@ public final class MapCodec {
         .row(ids(report.connected()))
         .row(fieldsOf(report.map()))
         .row(opinions)
+        .lastNumber(report.programLevel())
         .toBuffer();
   }
 
@@ -114,7 +115,7 @@ public final class MapCodec {
       for (FieldReader table = in.row(); table.hasMore(); ) {
         opinions.add(opinion(table.row()));
       }
-      return new MapReport(version, mapLeader, connected, map, opinions);
+      return new MapReport(version, mapLeader, connected, map, opinions, in.optionalInt());
     } catch (FieldReader.Malformed e) {
       return null;
     }
@@ -137,7 +138,8 @@ public final class MapCodec {
         .number(map.highestReplica())
         .row(fieldsOf(map.policy()))
         .row(servers)
-        .row(assignments);
+        .row(assignments)
+        .lastNumber(map.level());
   }
 
   private static FieldWriter fieldsOf(Policy policy) {
@@ -237,7 +239,8 @@ public final class MapCodec {
       require(assignments.size() <= Config.MAX_GROUPS);
       assignments.add(assignment(assignments.size(), table.row()));
     }
-    return new ClusterMap(highestServer, highestReplica, policy, servers, assignments);
+    int level = in.optionalInt();
+    return new ClusterMap(highestServer, highestReplica, policy, level, servers, assignments);
   }
 
   private static Policy policy(FieldReader in) {

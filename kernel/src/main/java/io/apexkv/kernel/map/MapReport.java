@@ -11,17 +11,13 @@ import java.util.List;
  * @param connected the servers to which the node has a connection, ascending
  * @param opinions what its gossip says of each server, ascending; none if it has no gossip that
  *     works
+ * @param programLevel the highest {@link ClusterMap#level} at which the node can run
  */
 public record MapReport(
-    long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions) {
+    long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions, int programLevel) {
 
   public MapReport {
     connected = List.copyOf(connected);
     opinions = List.copyOf(opinions);
-  }
-
-  /** The report of a node without gossip. */
-  public MapReport(long version, int mapLeader, List<Integer> connected, ClusterMap map) {
-    this(version, mapLeader, connected, map, List.of());
   }
 }

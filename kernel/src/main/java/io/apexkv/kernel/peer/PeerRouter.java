@@ -18,6 +18,7 @@ public final class PeerRouter {
   private final PeerReceiver transfers;
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
+  private final PeerReceiver levels;
   private final PeerGate gate;
   private final Crc crc = new Crc();
 
@@ -27,6 +28,7 @@ public final class PeerRouter {
    * @param transfers takes pieces of snapshots, and requests for them
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
+   * @param levels takes POSITION, for the level of the peer's program
    * @param gate sees each intact frame first
    */
   public PeerRouter(
@@ -36,6 +38,7 @@ public final class PeerRouter {
       PeerReceiver transfers,
       PeerReceiver refusals,
       PeerReceiver reports,
+      PeerReceiver levels,
       PeerGate gate) {
     cluster = config.cluster();
     node = config.node();
@@ -44,6 +47,7 @@ public final class PeerRouter {
     this.transfers = transfers;
     this.refusals = refusals;
     this.reports = reports;
+    this.levels = levels;
     this.gate = gate;
   }
 
@@ -75,7 +79,7 @@ public final class PeerRouter {
           acceptForNode(transfers, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);
-      case PeerFrame.POSITION -> null; // it has nothing but what the gate has seen
+      case PeerFrame.POSITION -> acceptForNode(levels, nowNanos, peer, buffer, offset, length);
       default -> FrameError.KIND;
     };
   }

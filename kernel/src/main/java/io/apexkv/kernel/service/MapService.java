@@ -44,6 +44,9 @@ public final class MapService {
 
     /** What this node's gossip says of the servers. */
     List<Opinion> opinions();
+
+    /** The highest {@link ClusterMap#level} at which this node can run. */
+    int programLevel();
   }
 
   private static final byte[] KEY = {'m', 'a', 'p'};
@@ -161,7 +164,7 @@ public final class MapService {
     }
     int leader = group == null ? 0 : group.raft().leaderNode();
     ByteBuffer report =
-        MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions()));
+        MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions(), owner.programLevel()));
     int bytes = report.capacity();
     context.answers.encoded(
         request, ClientAnswer.MAP, bytes, (buffer, at) -> Bytes.copy(report, 0, buffer, at, bytes));

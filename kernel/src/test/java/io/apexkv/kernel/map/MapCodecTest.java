@@ -72,7 +72,7 @@ class MapCodecTest {
       ByteBuffer bytes = MapCodec.encode(change);
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
-    MapReport report = new MapReport(77, 300, List.of(1, 301), moving(), OPINIONS);
+    MapReport report = new MapReport(77, 300, List.of(1, 301), moving().withLevel(2), OPINIONS, 3);
     ByteBuffer bytes = MapCodec.encode(report);
     assertEquals(report, MapCodec.decodeReport(bytes, 0, bytes.capacity()));
   }
@@ -99,7 +99,7 @@ class MapCodecTest {
     assertEquals(
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
-            "01 01 ffff03 0503e0a71277 0c 0b0103613a31009601000077 0a 09000205010002050177 0177"));
+            "01 01 ffff03 0503e0a71277 0c 0b0103613a31009601000077 0a 09000205010002050177 00 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
 
@@ -153,7 +153,7 @@ class MapCodecTest {
     int malformed = 0;
     for (int i = 0; i < 10_000; i++) {
       ByteBuffer bytes =
-          damaged(MapCodec.encode(new MapReport(9, 1, List.of(2), moving(), OPINIONS)), random);
+          damaged(MapCodec.encode(new MapReport(9, 1, List.of(2), moving(), OPINIONS, 0)), random);
       malformed += MapCodec.decodeReport(bytes, 0, bytes.capacity()) == null ? 1 : 0;
     }
     assertTrue(malformed > 0);

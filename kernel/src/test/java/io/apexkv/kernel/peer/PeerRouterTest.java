@@ -29,6 +29,7 @@ class PeerRouterTest {
           receiver("transfers"),
           receiver("refusals"),
           receiver("reports"),
+          receiver("levels"),
           (peer, position) -> true);
   private final ByteBuffer buffer = ByteBuffer.allocate(128);
 

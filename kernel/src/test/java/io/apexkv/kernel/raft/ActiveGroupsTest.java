@@ -1,9 +1,14 @@
 package io.apexkv.kernel.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.wire.HeartbeatRow;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,6 +77,36 @@ class ActiveGroupsTest {
     node.outbox.sendSpace(2, 1 << 20);
     assertEquals(1, node.flushed().size());
     assertEquals(List.of(), active());
+  }
+
+  @Test
+  void aHeartbeatWithoutNewsIsAnsweredWithoutAVisit() {
+    heartbeat(5, 0);
+    node.flush();
+    node.diskDone();
+    node.flush();
+    for (int i = 0; i < 20; i++) { // longer than any election timeout
+      node.elapse(30 * TestNode.MILLI);
+      node.flush();
+      heartbeat(5, 0);
+      assertEquals(List.of(), active());
+      assertTrue(node.flushed().toString().contains("HEARTBEAT_ANSWER"));
+      assertEquals(2, node.group(7).leaderNode());
+    }
+    heartbeat(5, 1);
+    assertEquals(List.of(6), active(), "a new round of reads is news");
+    node.flush();
+    heartbeat(6, 1);
+    assertEquals(6, node.group(7).view().term());
+  }
+
+  /** From node 2, for group 7. */
+  private void heartbeat(long term, long readRound) {
+    int bytes = PeerFrame.HEADER_BYTES + HeartbeatRow.BYTES;
+    ByteBuffer frame = ByteBuffer.allocate(bytes);
+    PeerFrame.putHeader(frame, 0, PeerFrame.HEARTBEAT, Configs.CLUSTER, 0, 2, 1, 0);
+    HeartbeatRow.put(frame, PeerFrame.HEADER_BYTES, 7, 2, 1, term, 0, readRound);
+    assertNull(node.groups.accept(node.nowNanos, 2, frame, 0, bytes));
   }
 
   /** Else a leader would promise memory that another group's log needs. */

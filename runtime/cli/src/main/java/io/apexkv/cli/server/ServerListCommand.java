@@ -21,6 +21,7 @@ final class ServerListCommand extends MapCommand {
     ServerTable servers = new ServerTable(census);
     List<String> sentences = new ArrayList<>(new Outlook(census).obstacles());
     servers.accusations().forEach(accusation -> sentences.add(accusation.sentence()));
+    servers.upgrade().ifPresent(sentences::add);
     sentences.add(ServerTable.sentence(census.map().policy()));
     show(servers.table());
     say(servers.facts(), sentences);

@@ -1,13 +1,16 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The output of {@code apex server list}. */
@@ -62,6 +65,26 @@ record ServerTable(Census census) {
         .toList();
   }
 
+  /** What an operator must know during a rolling upgrade; empty at other times. */
+  Optional<String> upgrade() {
+    int level = census.map().level();
+    List<Integer> awaited =
+        census.map().servers().stream()
+            .filter(server -> server.state() != ServerRow.State.LOST)
+            .map(ServerRow::id)
+            .filter(id -> !isUpgraded(census.voice(id)))
+            .toList();
+    return awaited.isEmpty() || census.voices().stream().noneMatch(this::isUpgraded)
+        ? Optional.empty()
+        : Optional.of(
+            "The cluster stays at level " + level + " until the newer program runs on "
+                + Amounts.numbered("server", awaited) + ", too.");
+  }
+
+  private boolean isUpgraded(Census.@Nullable Voice voice) {
+    return voice != null && voice.report().programLevel() > census.map().level();
+  }
+
   static String state(ServerRow server) {
     return server.state().name().toLowerCase(Locale.ROOT);
   }
@@ -84,6 +107,7 @@ record ServerTable(Census census) {
   Facts facts() {
     return facts(census.map().policy())
         .add("mapVersion", census.report().version())
+        .add("level", census.map().level())
         .add("servers", census.map().servers().stream().map(this::facts).toList())
         .add("suspects", accusations().stream().map(Accusation::facts).toList());
   }

@@ -1,5 +1,7 @@
 package io.apexkv.cli.server;
 
+import java.util.Optional;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,6 +34,7 @@ class MapOutputTest {
       ClusterMap.ofFounders(
           List.of(new Member(1, "h:1"), new Member(2, "h:2"), new Member(3, "h:3")), 4);
   private List<Opinion> opinions = List.of();
+  private Map<Integer, Integer> levels = Map.of();
 
   private void change(MapChange change) {
     map = MapRules.apply(map, change, server -> Liveness.SILENT).map();
@@ -66,7 +69,7 @@ class MapOutputTest {
               Placement.dealt(4),
               List.of(),
               groups);
-      MapReport report = new MapReport(5, 1, List.of(servers), map, opinions);
+      MapReport report = new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
       voices.add(new Census.Voice("h:" + server, description, report));
     }
     return new Census(voices);
@@ -113,6 +116,15 @@ class MapOutputTest {
     assertTrue(map.isSettled());
     assertFalse(new Outlook(census(1, 2, 3, 4)).isAtRest());
     assertTrue(new Outlook(census(1, 2, 3)).isAtRest(), "server 4 was never started");
+  }
+
+  @Test
+  void theListSaysWhomAnUpgradeWaitsFor() {
+    assertEquals(Optional.empty(), new ServerTable(census(1, 2)).upgrade());
+    levels = Map.of(1, 1, 3, 1);
+    assertEquals(
+        Optional.of("The cluster stays at level 0 until the newer program runs on servers 2 and 3, too."),
+        new ServerTable(census(1, 2)).upgrade());
   }
 
   @Test

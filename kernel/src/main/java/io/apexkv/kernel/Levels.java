@@ -1,0 +1,98 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * Lets servers be upgraded one by one. A program's <em>level</em> says which entries, frames and
+ * fields it understands. The cluster's level is in the map, and no server uses anything above it.
+ *
+ * <p>The cluster's level rises when all servers run a program of a higher one. Until then each can
+ * go back to the old program. It never falls: a server with an older program halts.
+ */
+final class Levels implements PeerReceiver {
+
+  /** The level of this program. Add 1 when servers begin to write what older ones can't read. */
+  static final int PROGRAM = 0;
+
+  private static final int UNKNOWN = -1;
+
+  private final Kernel kernel;
+  private final int own;
+
+  /** By peer: what it has told on the present connection. */
+  private final LongLongMap told = new LongLongMap(UNKNOWN);
+
+  /** The lowest level of all servers of a map; that map is null if there is news. */
+  private int lowest;
+
+  private @Nullable ClusterMap lowestOf;
+
+  Levels(Kernel kernel, int own) {
+    this.kernel = kernel;
+    this.own = own;
+  }
+
+  int own() {
+    return own;
+  }
+
+  /** Takes POSITION, which has the level in place of a term. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    long level = PeerFrame.term(buffer, offset);
+    if (level < 0 || level > Integer.MAX_VALUE) {
+      return FrameError.TERM;
+    }
+    told.put(peer, level);
+    lowestOf = null;
+    return null;
+  }
+
+  /** The peer may come back with another program. */
+  void peerDown(int peer) {
+    told.remove(peer);
+    lowestOf = null;
+  }
+
+  /** Halts if the cluster's level is too high for this program, and raises it if all allow that. */
+  void flush(MapService maps) {
+    ClusterMap map = maps.map();
+    if (map.level() > own) {
+      kernel.endAs(
+          HaltReason.WRONG_IDENTITY,
+          "the cluster is at level "
+              + map.level()
+              + ", but this program knows only level "
+              + own
+              + ". Start this server with the version of ApexKV that the others run");
+    } else if (map.level() < own && lowest(map) > map.level()) {
+      kernel.group(ClusterMap.GROUP);
+      if (maps.isIdleLeader()) {
+        maps.write(map.withLevel(lowest(map)));
+      }
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a map never changes
+  private int lowest(ClusterMap map) {
+    if (lowestOf != map) {
+      lowestOf = map;
+      lowest = map.servers().isEmpty() ? UNKNOWN : own;
+      for (ServerRow server : map.servers()) {
+        if (server.id() != kernel.config().node() && server.state() != ServerRow.State.LOST) {
+          lowest = (int) Math.min(lowest, told.get(server.id()));
+        }
+      }
+    }
+    return lowest;
+  }
+}

@@ -1,0 +1,80 @@
+package io.apexkv.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+/** Whole kernels, whose programs are exchanged one by one. */
+final class RollingUpgradeTest {
+
+  private MiniCluster cluster = new MiniCluster(3, 2);
+
+  private void start(int node, int level) {
+    cluster.server(node).level = level;
+    cluster.restart(cluster.server(node));
+    cluster.run(1_000);
+  }
+
+  private void assertLevel(int level) {
+    assertTrue(
+        Arrays.stream(cluster.servers).allMatch(server -> server.kernel.map().level() == level));
+  }
+
+  @Test
+  void theClusterHasTheLevelOfItsOldestProgram() {
+    start(1, 2);
+    start(2, 1);
+    assertLevel(0);
+    assertFalse(cluster.server(1).kernel.hasMapGroup());
+    start(3, 2);
+    assertLevel(1);
+    start(2, 2);
+    assertLevel(2);
+  }
+
+  @Test
+  void aServerMayGoBackUntilAllAreUpgraded() {
+    start(1, 1);
+    start(2, 1);
+    start(1, 0);
+    start(3, 1);
+    assertLevel(0);
+    assertEquals("", cluster.server(1).halted);
+  }
+
+  @Test
+  void aServerThatIsDownMayComeBackWithAnyProgram() {
+    start(1, 1);
+    cluster.kill(cluster.server(1));
+    start(2, 1);
+    start(3, 1);
+    assertLevel(0);
+  }
+
+  @Test
+  void anOlderProgramHaltsAndTheNewerOneGoesOnWithItsData() {
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    start(2, 0);
+    assertEquals(
+        "WRONG_IDENTITY: the cluster is at level 1, but this program knows only level 0. Start"
+            + " this server with the version of ApexKV that the others run",
+        cluster.server(2).halted);
+    cluster.server(2).halted = "";
+    start(2, 1);
+    MiniClient client = MiniClient.ordered(cluster, cluster.server(2), 1);
+    client.put("key", "value");
+    assertEquals("OK", client.text());
+  }
+
+  @Test
+  void aSingleServerRisesByItself() {
+    cluster = new MiniCluster(1, 1);
+    start(1, 1);
+    assertLevel(1);
+  }
+}
