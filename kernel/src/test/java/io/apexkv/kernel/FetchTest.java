@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.raft.GroupView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -113,6 +114,28 @@ final class FetchTest {
     cluster.await(() -> pieces[0] > 1, "pieces");
     cluster.restart(lagging);
     assertCaughtUp(1);
+  }
+
+  /** Found by seed 1750 with changes of membership: the node halted at every start. */
+  @Test
+  void aSnapshotMayReachTheDiskBeforeTheTermOfItsLastEntry() {
+    lag();
+    cluster.kill(leader);
+    cluster.run(10);
+    leader.isDead = false;
+    leader.boot();
+    cluster.await(() -> leader.kernel.bootId() != 0, "the end of the recovery");
+    cluster.connect(leader.node, other.node);
+    cluster.run(1_000);
+    write(other, 3, 400);
+    lagging.logHangs = true;
+    cluster.connectAll();
+    cluster.await(() -> lagging.traced("SNAPSHOT_FETCHED 1") == 1, "the snapshot");
+    GroupView view = lagging.kernel.view(1);
+    assertTrue(view.durableTerm() < view.termAt(view.lastIndex()));
+    lagging.logHangs = false;
+    cluster.restart(lagging);
+    cluster.assertEqualReplicas(1);
   }
 
   /** The follower answers heartbeats, but no entry reaches it. */

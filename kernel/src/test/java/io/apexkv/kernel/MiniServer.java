@@ -37,6 +37,9 @@ final class MiniServer extends BareHost {
   /** While set, no write to a snapshot ends. */
   boolean snapshotsHeld;
 
+  /** While set, all writes but those to snapshots are lost, and never end. */
+  boolean logHangs;
+
   /** While set, it does nothing. */
   boolean isDead;
 
@@ -174,6 +177,8 @@ final class MiniServer extends BareHost {
     done(ticket, buffer, length, () -> buffer.get(offset, content(file), (int) fileOffset, length));
     if (file.kind() == FileId.Kind.SNAPSHOT) {
       snapshotDone.add(diskDone.removeLast());
+    } else if (logHangs) {
+      diskDone.removeLast();
     }
   }
 

@@ -76,6 +76,10 @@ final class GroupSnapshots {
    */
   boolean arrived(
       long nowNanos, long index, long term, long logTimeMillis, Configuration configuration) {
+    if (term > hardState.term()) {
+      // A crash came when the snapshot was durable, but the term of its offer was not yet.
+      standing.enterTerm(nowNanos, term);
+    }
     if (lacks(index, term)) {
       listener.trace(Trace.LOG_GIVEN_UP, group, index, log.lastIndex());
       log.beginBehind(index, term, logTimeMillis);
