@@ -67,7 +67,7 @@ public final class LostMajority {
               || (survives(assignment, lost) && !giveUp.stuck().contains((int) assignment.group()));
       List<Row> target = new ArrayList<>(assignment.target());
       if (!survives) {
-        addVoters(assignment.reported(), target);
+        addReported(assignment.reported(), target);
       }
       target.removeIf(row -> lost.contains(row.server()) || before.isGone(row.server()));
       if (target.isEmpty()) {
@@ -88,11 +88,15 @@ public final class LostMajority {
     return map;
   }
 
-  /** A voter that was about to leave may have the best log. It can't have been dropped yet. */
-  private static void addVoters(Configuration reported, List<Row> target) {
+  /**
+   * A replica that was about to leave may have the best log. It can't have been dropped yet, so its
+   * server has no other one.
+   */
+  private static void addReported(Configuration reported, List<Row> target) {
     for (Row row : reported.rows()) {
-      if (!row.isLearner() && Configuration.onServer(target, row.server()) == null) {
-        target.add(row.with(true, false));
+      if (Configuration.ofReplica(target, row.replica()) == null) {
+        target.removeIf(wanted -> wanted.server() == row.server());
+        target.add(row.with(!row.isLearner(), false));
       }
     }
   }

@@ -128,7 +128,7 @@ public final class MapRules {
               + (others == 1 ? " there is 1 live member" : " there are " + others + " live members")
               + "; add a server first, or run 'apex server policy --copies "
               + others
-              + "'");
+              + (others < 3 ? "', which survives no loss of a server" : "'"));
     }
     return granted(map.with(server.with(State.LEAVING)));
   }

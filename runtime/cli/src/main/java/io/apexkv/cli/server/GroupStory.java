@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Says who leads a group and why, or why nobody does.
@@ -124,14 +123,12 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
       return "Enough voters run, but none is connected to a majority. Check the network between"
           + " them; 'apex server list' shows the missing connections.";
     }
-    List<Integer> inDoubt = said.servers(report -> report.has(GroupReport.IN_DOUBT));
-    if (!silent.isEmpty()
-        && !hasMajorityWithout(Stream.concat(silent.stream(), inDoubt.stream()).toList())) {
+    if (!said.canElectWithout(silent, map)) {
       return "After a crash with unsafe durability, "
-          + Amounts.numbered("server", inDoubt)
+          + Amounts.numbered("server", said.inDoubt())
           + " may lack writes. So an election needs all voters. Start "
           + Amounts.numbered("server", silent)
-          + " again.";
+          + " again. If that is impossible, see 'apex refound'.";
     }
     return "A majority is there, so an election is under way. Ask again in a moment.";
   }

@@ -75,20 +75,22 @@ public final class RefoundCommand extends MapCommand {
         Testimony.take(census, groups).stream().filter(said -> isStuck(said, map)).toList();
     if (stuck.isEmpty()) {
       say(
-          facts(stuck),
+          facts(stuck, map),
           List.of(
               "No group has lost its majority. For a server that is lost, use 'apex server"
                   + " replace'."));
       return;
     }
     if (!acceptsLoss || !isNamed(map)) {
-      say(facts(stuck), warning(stuck));
+      say(facts(stuck, map), warning(stuck, map));
       String option =
           lost.isEmpty()
               ? ""
               : lost.stream().map(String::valueOf).collect(Collectors.joining(",", " --lost ", ""));
       throw new UserMistake(
-          "nothing was changed.",
+          acceptsLoss
+              ? "nothing was changed, because --lost must name all servers that do not answer."
+              : "nothing was changed.",
           "If you are sure: " + pasted("refound" + option + " --accept-loss"));
     }
     Census now =
@@ -106,7 +108,7 @@ public final class RefoundCommand extends MapCommand {
         any -> "refounding partitions " + lastRefusal,
         TIMEOUT_SECONDS);
     say(
-        facts(stuck),
+        facts(stuck, map),
         List.of(
             "Every group has a leader again. The cluster has fewer copies than before. "
                 + howToAddServer()));
@@ -141,11 +143,11 @@ public final class RefoundCommand extends MapCommand {
             .filter(id -> lost.contains(id) || map.isGone(id))
             .toList();
     return said.leader().isEmpty()
-        && (!LostMajority.survives(said.rows(map), absent)
+        && (!said.canElectWithout(absent, map)
             || LostMajority.awaitsRefounding(map.assignment(said.group())));
   }
 
-  private List<String> warning(List<Testimony> stuck) {
+  private List<String> warning(List<Testimony> stuck, ClusterMap map) {
     List<Testimony> partitions = stuck.stream().filter(said -> said.group() != 0).toList();
     List<String> sentences = new ArrayList<>();
     if (!lost.isEmpty()) {
@@ -164,15 +166,20 @@ public final class RefoundCommand extends MapCommand {
               + " survivor has are lost: usually the last ones, or all since a survivor fell"
               + " behind.");
     }
+    if (partitions.stream().anyMatch(said -> !said.inDoubt().isEmpty())) {
+      sentences.add(
+          "Servers that crashed with unsafe durability do not count toward a majority, because"
+              + " they may have lost their last writes.");
+    }
     partitions.stream()
-        .sorted(Comparator.comparing(said -> said.mostUpToDate(any -> true).isPresent()))
+        .sorted(Comparator.comparing(said -> said.bestSurvivor(map).isPresent()))
         .limit(MOST_LINES)
         .forEach(
             said ->
                 sentences.add(
                     "Partition "
                         + said.group()
-                        + said.mostUpToDate(any -> true)
+                        + said.bestSurvivor(map)
                             .map(
                                 best ->
                                     " keeps the log of server "
@@ -191,15 +198,15 @@ public final class RefoundCommand extends MapCommand {
     return sentences;
   }
 
-  private Facts facts(List<Testimony> stuck) {
+  private Facts facts(List<Testimony> stuck, ClusterMap map) {
     return new Facts()
         .add("lost", lost)
         .add("refounded", !done.isEmpty())
-        .add("groups", stuck.stream().map(RefoundCommand::facts).toList());
+        .add("groups", stuck.stream().map(said -> facts(said, map)).toList());
   }
 
-  private static Facts facts(Testimony said) {
-    Optional<Integer> best = said.mostUpToDate(any -> true);
+  private static Facts facts(Testimony said, ClusterMap map) {
+    Optional<Integer> best = said.bestSurvivor(map);
     return new Facts()
         .add("group", said.group())
         .add("survivor", best.orElse(0))
@@ -229,7 +236,7 @@ public final class RefoundCommand extends MapCommand {
     for (Testimony said : Testimony.take(census, waiting)) {
       // Without the word of each survivor, the best log might be missed.
       if (said.leader().isEmpty() && said.reports().size() == map.servers().size()) {
-        said.mostUpToDate(map.assignment(said.group())::hasReplica)
+        said.bestSurvivor(map)
             .ifPresent(best -> refound(census, said, best));
       }
     }

@@ -1,5 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.kernel.map.LostMajority;
+import java.util.stream.Stream;
 import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -65,6 +67,23 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
         .max(
             Comparator.<Integer>comparingLong(server -> of(server).lastTerm())
                 .thenComparingLong(server -> of(server).lastIndex()));
+  }
+
+  /** The server whose log goes on if the group is refounded; its replica must be in the map. */
+  Optional<Integer> bestSurvivor(ClusterMap map) {
+    return mostUpToDate(map.assignment(group)::hasReplica);
+  }
+
+  /** The servers whose votes do not count toward a majority after a crash. */
+  List<Integer> inDoubt() {
+    return servers(report -> report.has(GroupReport.IN_DOUBT));
+  }
+
+  /** Whether the others can elect a leader: as a majority without doubt, or as all voters. */
+  boolean canElectWithout(List<Integer> absent, ClusterMap map) {
+    List<Row> rows = rows(map);
+    return rows.stream().noneMatch(row -> !row.isLearner() && absent.contains(row.server()))
+        || LostMajority.survives(rows, Stream.concat(absent.stream(), inDoubt().stream()).toList());
   }
 
   /** The rows of the newest configuration that any server knows; else those of the map. */
