@@ -249,7 +249,7 @@ final class Recovery {
         && matches("groups", found.groups(), config.groups())
         && matches("partitions", found.partitions(), config.groups())
         && matches("origin", origin(found.has(Superblock.JOINED)), origin(config.joined()))
-        && (found.voters().isEmpty() || matches("voters", nodes(found.voters()), nodes(members())));
+        && (found.voters().isEmpty() || matches("voters", nodes(found.voters()), nodes(members()), "--peers always names the founders, also after servers have come or gone"));
   }
 
   private static String origin(boolean hasJoined) {
@@ -257,6 +257,10 @@ final class Recovery {
   }
 
   private boolean matches(String what, Object found, Object expected) {
+    return matches(what, found, expected, "correct the configuration, or name another directory");
+  }
+
+  private boolean matches(String what, Object found, Object expected, String advice) {
     if (!found.equals(expected)) {
       halt.halt(
           HaltReason.WRONG_IDENTITY,
@@ -268,7 +272,8 @@ final class Recovery {
               + what
               + " "
               + expected
-              + ": correct the configuration, or name another directory");
+              + ": "
+              + advice);
     }
     return found.equals(expected);
   }

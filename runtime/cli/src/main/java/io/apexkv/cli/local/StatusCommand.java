@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import java.util.stream.Stream;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.Version;
 import io.apexkv.cli.text.HelpText;
@@ -20,7 +21,8 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Shows the nodes of the local cluster, or of the cluster that the given nodes belong to.",
-      "LOG is the share of its budget that a node's log has used: at 100%% it refuses writes."
+      "LOG is the share of its budget that a node's log has used. Snapshots keep it below 100%%, where"
+          + " writes would wait; their size is shown below the table."
           + " BEHIND is how many committed entries a node has not applied yet. GETS and PUTS count"
           + " since the node started. A wider terminal shows more, --json shows everything."
     },
@@ -48,6 +50,13 @@ public final class StatusCommand implements Callable<Integer> {
       description = "Nodes of another cluster. One that answers is enough.")
   private List<String> addresses = List.of();
 
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "The same as an option, as other commands have it.")
+  private List<String> servers = List.of();
+
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
 
@@ -57,12 +66,13 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
-    ClusterView view = addresses.isEmpty() ? local() : ClusterView.require(addresses);
+    List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
+    ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
     if (json) {
       screen.say(StatusJson.of(view));
     } else {
       int columns = TerminalWidth.of(screen);
-      new StatusTable(view, addresses.isEmpty(), dir.toPaste(), screen, columns).print();
+      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print();
     }
     return view.health().isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
   }

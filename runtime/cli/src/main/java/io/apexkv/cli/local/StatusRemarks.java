@@ -105,7 +105,7 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     return remarks;
   }
 
-  /** Which nodes leave, and how many groups move; mostly nothing. */
+  /** Which nodes leave, whether copies are missing, and how many groups move; mostly nothing. */
   static List<String> moves(ClusterView view, String toPaste) {
     ClusterMap map = view.map();
     if (map == null) {
@@ -117,6 +117,7 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
         remarks.add("node " + server.id() + " is leaving");
       }
     }
+    MissingCopies.of(map).ifPresent(remarks::add);
     long moving = map.partitions().stream().filter(one -> !one.isSettled()).count();
     if (moving > 0) {
       remarks.add(

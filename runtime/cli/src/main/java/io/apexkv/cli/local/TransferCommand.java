@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.OptionRange;
 import io.apexkv.cli.UserMistake;
@@ -31,7 +32,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Gives groups another leader, without an outage.",
       "Each leader finishes its open requests and hands over to a follower. New requests wait for a"
-          + " moment. A node that is stopped does this by itself."
+          + " moment. A node that is stopped does this by itself.",
+      "A cluster whose servers or policy were ever changed spreads its leaders evenly. It takes a"
+          + " transfer back after about 10 seconds."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -92,9 +95,8 @@ public final class TransferCommand implements Callable<Integer> {
         servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
     int target = target(cluster);
-    Quorums quorums =
-        new Quorums(
-            cluster.members().size(), NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE));
+    ClusterMap map = NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE);
+    Quorums quorums = new Quorums(cluster.members().size(), map);
     List<Move> moves =
         new LeaderMoves(
                 withVoteOf(target, quorums, chosen(cluster)),
@@ -107,6 +109,14 @@ public final class TransferCommand implements Callable<Integer> {
           new Facts().add("groups", moves.stream().map(TransferCommand::facts).toList()).json());
     } else {
       lines(moves, true).forEach(screen::say);
+      List<Long> skipped = new ArrayList<>(chosen(cluster));
+      moves.forEach(move -> skipped.remove((Long) move.group));
+      if (!skipped.isEmpty()) {
+        screen.say(named(skipped) + ": unchanged, because node " + target + " has no vote there");
+      }
+      if (map != null) {
+        screen.say("This cluster spreads its leaders evenly, so it soon moves them back.");
+      }
     }
     List<String> problems = lines(moves, false);
     if (!problems.isEmpty()) {

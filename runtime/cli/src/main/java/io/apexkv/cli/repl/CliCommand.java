@@ -79,6 +79,13 @@ public final class CliCommand implements Callable<Integer> {
   private List<String> words = new ArrayList<>();
 
   @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "The same nodes as an option, as other commands have it.")
+  private List<String> servers = List.of();
+
+  @Option(
       names = {"-c", "--command"},
       paramLabel = "COMMAND",
       description = "Runs this command and exits. Can be given several times.")
@@ -117,8 +124,9 @@ public final class CliCommand implements Callable<Integer> {
     if (raw && json) {
       throw new UserMistake("both --raw and --json are given.", "Give one of them.");
     }
-    List<String> addresses = words.stream().takeWhile(CliArguments::isAddress).toList();
-    List<Statement> statements = statements(words.subList(addresses.size(), words.size()));
+    List<String> addresses = new ArrayList<>(servers);
+    words.stream().takeWhile(CliArguments::isAddress).forEach(addresses::add);
+    List<Statement> statements = statements(words.stream().dropWhile(CliArguments::isAddress).toList());
     if (statements.size() == 1 && statements.getFirst() instanceof Statement.Help(Verb about)) {
       Interpreter.help(about, screen);
       return ExitCodes.OK;

@@ -87,7 +87,7 @@ public final class ExplainCommand extends MapCommand {
     String why =
         partitions == 1
             ? ", the only one."
-            : " of " + partitions + ", by its hash, or by that of its part in braces.";
+            : " of " + partitions + ", by its hash" + (key.contains("{") ? ", or by that of its part in braces." : ".");
     explainGroup(census, group, "The key '" + key + "' is in partition " + group + why);
   }
 
@@ -97,10 +97,10 @@ public final class ExplainCommand extends MapCommand {
       sentences.add(introduction);
     }
     GroupStory story = GroupStory.of(Testimony.take(census, group), census);
+    sentences.addAll(story.sentences());
     if (group != ClusterMap.GROUP) {
       sentences.addAll(new PartitionStory(census.map().assignment(group), census).sentences());
     }
-    sentences.addAll(story.sentences());
     tell(story.facts(), sentences);
   }
 

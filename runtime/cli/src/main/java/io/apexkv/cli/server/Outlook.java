@@ -1,5 +1,6 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.local.MissingCopies;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -45,7 +46,25 @@ final class Outlook {
       sentences.add(
           isBusy() ? "The cluster is planning its next step." : "Nothing moves." + handOvers());
     }
+    sentences.addAll(remarks());
     return sentences;
+  }
+
+  /** What no move will mend. */
+  List<String> remarks() {
+    if (!census.isPlanned()) {
+      return List.of();
+    }
+    List<String> remarks = new ArrayList<>();
+    MissingCopies.of(map).ifPresent(warning -> remarks.add(warning + "."));
+    int replicas = map.partitions().size() * map.policy().copies();
+    if (replicas < map.servers().stream().filter(ServerRow::isMember).count()) {
+      remarks.add(
+          "Not every server gets a replica, because the cluster has only "
+              + Amounts.count(map.partitions().size(), "partition")
+              + ". A new cluster gets more with --groups.");
+    }
+    return remarks;
   }
 
   private String handOvers() {

@@ -23,8 +23,8 @@ record RunningMove(Assignment partition, Census census) {
   static String because(Assignment.Reason reason) {
     return switch (reason) {
       case FOUNDED -> "the cluster began so";
-      case COPIES -> "it had too few or too many copies";
-      case LEAVING -> "a server leaves";
+      case COPIES -> "its number of copies was not that of the policy";
+      case LEAVING -> "a server was told to leave";
       case LOST -> "a server was declared lost";
       case DEAD -> "a server was dead for too long";
       case ZONES -> "its replicas shared a zone";

@@ -19,7 +19,9 @@ final class ServerListCommand extends MapCommand {
   @Override
   void run(Census census) {
     ServerTable servers = new ServerTable(census);
-    List<String> sentences = new ArrayList<>(new Outlook(census).obstacles());
+    Outlook outlook = new Outlook(census);
+    List<String> sentences = new ArrayList<>(outlook.obstacles());
+    sentences.addAll(outlook.remarks());
     servers.accusations().forEach(accusation -> sentences.add(accusation.sentence()));
     servers.upgrade().ifPresent(sentences::add);
     sentences.add(ServerTable.sentence(census.map().policy()));

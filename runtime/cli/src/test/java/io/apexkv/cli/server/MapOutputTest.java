@@ -128,6 +128,18 @@ class MapOutputTest {
   }
 
   @Test
+  void whatNoMoveWillMendIsSaid() {
+    assertEquals(List.of(), new Outlook(census(1, 2, 3)).remarks());
+    change(new MapChange.SetPolicy(new ClusterMap.Policy(5, 1_000)));
+    assertEquals(
+        List.of("Copies are missing: each partition shall have 5, but the cluster has only 3 servers."),
+        new Outlook(census(1, 2, 3)).remarks());
+    map = ClusterMap.ofFounders(List.of(new Member(1, "h:1"), new Member(2, "h:2")), 1);
+    change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 1_000)));
+    assertTrue(new Outlook(census(1, 2)).remarks().getFirst().startsWith("Not every server gets"));
+  }
+
+  @Test
   void theListShowsWhoIsMissedAndSuspected() {
     opinions = List.of(new Opinion(2, Opinion.State.DEAD, 9000, List.of(3)));
     ServerTable servers = new ServerTable(census(1, 3));
