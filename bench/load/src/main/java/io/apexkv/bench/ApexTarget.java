@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster of ApexKV. With one group, all connections go to its leader, like those of a client.
- * With more groups they are spread over the nodes, which forward requests and answer in order.
+ * With more groups they are spread over the nodes, which forward requests and answer in order; but
+ * a measurement is {@linkplain RoutedTarget routed} if it can be.
  */
 final class ApexTarget implements Target {
 
@@ -50,7 +51,7 @@ final class ApexTarget implements Target {
     this.own = own;
     ClusterView view = view(servers);
     spread = view.groups() > 1;
-    this.ordered = ordered || spread;
+    this.ordered = ordered;
     leader = view.leaderOf(GROUP);
     for (NodeView node : view.nodes()) {
       if (spread || node.node() == leader) {
@@ -130,7 +131,13 @@ final class ApexTarget implements Target {
 
   @Override
   public Wire wire(Load load) {
-    return new ApexWire(load, load.sessions(), ordered);
+    return new ApexWire(load, load.sessions(), ordered || spread);
+  }
+
+  /** With noted writes each key belongs to one connection, whichever node leads it. */
+  @Override
+  public Target routed(Load load) {
+    return spread && !ordered && writes == null ? RoutedTarget.orElse(this, view(servers), load) : this;
   }
 
   @Override

@@ -172,11 +172,21 @@ final class Applier {
     long end = Math.min(group.view().commitIndex(), applied + Ahead.KEYS);
     touched = applied + 1;
     ahead.add(entry);
-    while (touched < end && group.entryInTail(touched + 1, next)) {
+    next.set(entry.buffer(), entry.offset());
+    while (touched < end && findFollowing()) {
       ahead.add(next);
       touched++;
     }
     ahead.touch();
+  }
+
+  /** Moves {@link #next} on to the entry behind the last touched one, if that is in memory. */
+  private boolean findFollowing() {
+    if (touched - applied >= entryRun.count()) {
+      return group.entryInTail(touched + 1, next);
+    }
+    next.set(next.buffer(), next.offset() + EntryCodec.bytes(next.buffer(), next.offset()));
+    return true;
   }
 
   /** Applies the entry that was found; false if it has to wait, for its key or for memory. */

@@ -73,6 +73,11 @@ final class EntryRun {
     return true;
   }
 
+  /** How many entries are left, from the one that {@link #entry} points at. */
+  int count() {
+    return entries == null ? 0 : count;
+  }
+
   /** Steps behind the entry that {@link #entry} pointed at. */
   void next() {
     ByteBuffer buffer = entries;

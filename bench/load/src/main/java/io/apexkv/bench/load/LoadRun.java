@@ -1,5 +1,8 @@
 package io.apexkv.bench.load;
 
+import java.util.function.IntPredicate;
+import java.util.HashMap;
+import java.util.Map;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,7 +48,7 @@ public final class LoadRun {
    */
   public static Measurement measure(
       Target target, String name, Load load, Consumer<String> progress) throws IOException {
-    return new LoadRun(target, name, load, progress).measure();
+    return new LoadRun(target.routed(load), name, load, progress).measure();
   }
 
   /**
@@ -130,8 +133,10 @@ public final class LoadRun {
   private List<LoadConnection> connect(int count, Operations operations, Tally tally)
       throws IOException {
     List<LoadConnection> own = new ArrayList<>();
+    Map<IntPredicate, Operations> byKeys = new HashMap<>(Map.of(Target.ALL_KEYS, operations));
     for (int i = 0; i < count; i++) {
-      LoadConnection connection = new LoadConnection(target, all.size(), load, operations, tally);
+      Operations its = byKeys.computeIfAbsent(target.keys(all.size()), operations::only);
+      LoadConnection connection = new LoadConnection(target, all.size(), load, its, tally);
       all.add(connection);
       own.add(connection);
     }

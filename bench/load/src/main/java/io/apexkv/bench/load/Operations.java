@@ -1,5 +1,7 @@
 package io.apexkv.bench.load;
 
+import java.util.function.IntPredicate;
+import java.util.Arrays;
 import java.util.Random;
 
 /**
@@ -53,6 +55,12 @@ public final class Operations {
   /** The same, but each key belongs to one connection; there are at least as many keys. */
   Operations owned(int connections) {
     return new Operations(sequence, connections, keys);
+  }
+
+  /** The same without the operations on other keys; all, if none would be left. */
+  Operations only(IntPredicate wanted) {
+    int[] left = Arrays.stream(sequence).filter(operation -> wanted.test(key(operation))).toArray();
+    return new Operations(left.length == 0 ? sequence : left, owners, keys);
   }
 
   /** The next operation of a connection: {@link #key} and {@link #isRead} tell what it is. */

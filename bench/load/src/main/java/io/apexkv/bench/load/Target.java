@@ -1,5 +1,6 @@
 package io.apexkv.bench.load;
 
+import java.util.function.IntPredicate;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,6 +8,8 @@ import java.util.List;
 
 /** The system under load. */
 public interface Target {
+
+  IntPredicate ALL_KEYS = key -> true;
 
   /**
    * A process whose CPU time counts.
@@ -21,6 +24,16 @@ public interface Target {
    * @throws IOException if that can't be found out
    */
   InetSocketAddress address(int index) throws IOException;
+
+  /** The same system as a client sees it that sends each key to its leader. */
+  default Target routed(Load load) {
+    return this;
+  }
+
+  /** The keys that connection {@code index} may ask for; equal for connections with equal keys. */
+  default IntPredicate keys(int index) {
+    return ALL_KEYS;
+  }
 
   /** What a new connection speaks. */
   Wire wire(Load load);
