@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import java.util.List;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
@@ -45,8 +46,17 @@ final class ChangeDetector {
       newestMap = subject.map();
     }
     for (int group = 0; group <= groups; group++) {
-      configured[node.id()][group] = subject.replica(group).configuration().index();
+      Configuration configuration = subject.replica(group).configuration();
+      if (configuration.index() != configured[node.id()][group]) {
+        node.wasOnlyVoter |= isOnlyVoter(node, configuration);
+      }
+      configured[node.id()][group] = configuration.index();
     }
+  }
+
+  private static boolean isOnlyVoter(SimNode node, Configuration configuration) {
+    List<Configuration.Row> voters = configuration.rows().stream().filter(Configuration.Row::votes).toList();
+    return voters.size() == 1 && voters.getFirst().server() == node.id();
   }
 
   void traced(SimNode node, Trace event, int group, long first) {
