@@ -80,6 +80,9 @@ public final class MapRules {
           + ServerRow.MAX_ADDRESS_LENGTH
           + " ASCII characters, for example 10.0.0.4:7001";
     }
+    if (join.address().startsWith("0.0.0.0:") || join.address().startsWith("[::]:")) {
+      return "nobody can connect to " + join.address() + "; give the address at which others reach the server";
+    }
     for (ServerRow server : map.servers()) {
       if (server.state() != State.LOST && server.address().equals(join.address())) {
         return "server "
@@ -161,6 +164,17 @@ public final class MapRules {
     if (seen.of(id).answers()) {
       return new Verdict(
           map, "server " + id + " answers, so it is not lost; use 'apex server leave " + id + "'");
+    }
+    for (Assignment partition : map.partitions()) {
+      if (!LostMajority.survives(partition.reported().rows(), List.of(id))) {
+        return new Verdict(
+            map,
+            "partition "
+                + partition.group()
+                + " has no majority without server "
+                + id
+                + "; start it again, or see 'apex refound'");
+      }
     }
     return granted(map.with(server.with(State.LOST)));
   }

@@ -49,6 +49,16 @@ class MapRulesTest {
   }
 
   @Test
+  void whatCanNeverWorkIsRefused() {
+    refused(new Join("0.0.0.0:7004", "", 150, 4), "nobody can connect");
+    List<Row> alone = List.of(Row.voter(2, 2), Row.learner(3, 3));
+    map = map.with(new Assignment(2, alone, new Configuration(9, alone), Assignment.Reason.COPIES));
+    liveness.putAll(Map.of(2, Liveness.DEAD, 3, Liveness.DEAD));
+    refused(new MapChange.Replace(2), "partition 2 has no majority without server 2");
+    granted(new MapChange.Replace(3));
+  }
+
+  @Test
   void everyReplicaThatMayHaveTheBestLogOutlivesARefounding() {
     granted(join(4));
     granted(join(5));
