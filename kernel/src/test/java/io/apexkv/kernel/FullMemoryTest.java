@@ -247,7 +247,7 @@ final class FullMemoryTest {
   }
 
   @Test
-  void aLeaderThatIsFarBehindInAnotherGroupTakesNoWrites() {
+  void aLeaderThatIsFarBehindInAnotherGroupTakesTheWritesThatFitBesides() {
     LateEngine.Factory late = new LateEngine.Factory();
     late.delayNanos = 0;
     MiniCluster cluster = new MiniCluster(3, 3, LIMITS, late, 400);
@@ -262,12 +262,7 @@ final class FullMemoryTest {
       cluster.run(5);
     }
     client.put(newKey(leader, 1), VALUE);
-    assertEquals(FULL, client.text());
-    late.delayNanos = 0;
-    cluster.run(4_000);
-    assertEquals("OK", writer.text());
-    client.put(newKey(leader, 1), VALUE);
-    assertEquals("OK", client.text(), "it has caught up");
+    assertEquals("OK", client.text());
   }
 
   @Test

@@ -114,7 +114,7 @@ final class Leadership {
   /**
    * Bytes of the entries that will be applied here, as far as can be known, without this leader
    * having appended them: all that a follower has not applied, and of a leader those of earlier
-   * terms. {@link Long#MAX_VALUE} if the first of them has left memory, so that nobody knows.
+   * terms. {@link Long#MAX_VALUE} if nobody knows.
    */
   long unpromisedBytes() {
     return log.unappliedBytes(standing.isLeader() ? firstIndexOfTerm - 1 : log.lastIndex());

@@ -139,15 +139,16 @@ final class RaftLog {
   }
 
   /**
-   * Bytes of the entries up to an index that are not applied; {@link Long#MAX_VALUE} if the first
-   * of them has left memory, so that it is not known.
+   * Bytes of the entries up to an index that are not applied, or more if the first of them has left
+   * memory; {@link Long#MAX_VALUE} while the state before the log is not loaded.
    */
   long unappliedBytes(long toIndex) {
     if (toIndex <= appliedIndex) {
       return 0;
     }
-    boolean known = index.holds(appliedIndex + 1);
-    return known ? index.bytesBetween(appliedIndex + 1, toIndex + 1) : Long.MAX_VALUE;
+    return appliedIndex + 1 < firstIndex
+        ? Long.MAX_VALUE
+        : index.bytesBetween(appliedIndex + 1, toIndex + 1);
   }
 
   // Growing and shrinking.
@@ -390,7 +391,7 @@ final class RaftLog {
     lastIndex++;
     terms.append(term);
     lastLogTimeMillis = Math.max(lastLogTimeMillis, logTimeMillis);
-    index.append(position, bytes);
+    index.append(position, bytes, appliedIndex);
     if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       Configuration configuration = EntryCodec.configuration(lastIndex, buffer, at);
       if (configuration == null) {

@@ -8,6 +8,8 @@ import io.apexkv.kernel.base.LongQueue;
  */
 final class TailIndex {
 
+  private static final long NO_MARK = Long.MAX_VALUE;
+
   private final EntryTail tail;
 
   /** Ascending, since an entry that replaces another one is written behind everything. */
@@ -22,6 +24,11 @@ final class TailIndex {
   /** Where the next entry starts, in the terms of {@code starts}. */
   private long end;
 
+  /** The last entry without a row that is not behind the next one to apply, and its start. */
+  private long markIndex = NO_MARK;
+
+  private long markStart;
+
   TailIndex(EntryTail tail) {
     this.tail = tail;
   }
@@ -31,10 +38,16 @@ final class TailIndex {
     positions.clear();
     starts.clear();
     firstIndex = nextIndex;
+    markIndex = NO_MARK;
   }
 
-  void append(long position, int bytes) {
+  /** Adds a row, and drops those of entries that have left memory. */
+  void append(long position, int bytes, long appliedIndex) {
     while (!positions.isEmpty() && positions.first() < tail.base()) {
+      if (markIndex == NO_MARK || firstIndex <= appliedIndex + 1) {
+        markIndex = firstIndex;
+        markStart = starts.first();
+      }
       removeFirst();
     }
     positions.addLast(position);
@@ -83,9 +96,16 @@ final class TailIndex {
     return end - startOf(Math.max(index, firstIndex));
   }
 
-  /** The bytes from one entry up to another, exclusive; the first one is in memory. */
+  /**
+   * The bytes from the next entry to apply up to another, exclusive. If the entry has lost its row,
+   * some before it count too; {@link Long#MAX_VALUE} if not even that is known.
+   */
   long bytesBetween(long index, long endIndex) {
-    return startOf(endIndex) - startOf(index);
+    long endStart = startOf(Math.max(endIndex, firstIndex));
+    if (index >= firstIndex) {
+      return endStart - startOf(index);
+    }
+    return index >= markIndex ? endStart - markStart : Long.MAX_VALUE;
   }
 
   private void removeFirst() {

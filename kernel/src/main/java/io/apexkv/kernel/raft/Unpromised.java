@@ -31,8 +31,8 @@ final class Unpromised {
   }
 
   /**
-   * The groups that have some. Call {@link #set} for all of them each time: a group can lose count
-   * of its bytes when others push its entries out of memory. You may add groups that have none;
+   * The groups that have some. Call {@link #set} for all of them each time: a state may be loaded
+   * without a visit. You may add groups that have none;
    * {@link #set} removes them.
    */
   GroupSet waiting() {

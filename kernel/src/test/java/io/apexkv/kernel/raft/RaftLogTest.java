@@ -36,6 +36,21 @@ class RaftLogTest {
     log.recoveredToEnd();
   }
 
+  @Test
+  void entriesThatHaveLeftMemoryStillCountAsUnapplied() {
+    int entryBytes = EntryCodec.HEADER_BYTES + 10_000;
+    for (int i = 0; i < 100; i++) {
+      assertTrue(add(1, 10_000));
+      allDurable();
+    }
+    assertEquals(100L * entryBytes, log.unappliedBytes(100));
+    log.commitTo(100);
+    log.appliedTo(50);
+    assertEquals(100L * entryBytes, log.unappliedBytes(100), "too many, but never too few");
+    log.appliedTo(98);
+    assertEquals(2L * entryBytes, log.unappliedBytes(100));
+  }
+
   @Property(tries = 200)
   void theTermAtEveryIndexIsWhatWasAppended(
       @ForAll @Size(min = 1, max = 60) int[] steps,
