@@ -177,9 +177,8 @@ public final class Kernel implements Inputs, RaftListener {
   public void peerUp(long nowNanos, int peer, long bootId) {
     rollbackGuard.peerUp(peer, bootId);
     outbox.peerUp(peer);
-    if (pools.connect(outbox.connected().size())) {
-      slabs.resize(pools.valueChunks(), pools.reservedBytes());
-    }
+    config.memory().extend(pools.connect(outbox.connected().size()));
+    slabs.reserve(pools.reservedBytes());
     groups.peerUp(peer, bootId);
     service.peerUp(peer, BootId.counter(bootId));
     gossip.peerUp(peer);

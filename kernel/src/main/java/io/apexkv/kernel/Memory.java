@@ -28,4 +28,10 @@ public interface Memory {
 
   /** Gives back a chunk that {@link #take} returned; it must not be used afterwards. */
   void give(ByteBuffer chunk);
+
+  /**
+   * Raises the budget, for the messages of a server that has joined. Only the hosts of clusters
+   * that never grow may ignore it.
+   */
+  default void extend(int chunks) {}
 }

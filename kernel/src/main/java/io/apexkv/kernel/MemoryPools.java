@@ -4,7 +4,8 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Slabs;
 
 /**
- * How a node's memory is divided: into three pools, whose sizes change only when the cluster grows.
+ * How a node's memory is divided: into three pools, whose sizes do not change. A server that joins
+ * takes nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its part.
  *
  * <ul>
  *   <li>The <b>log</b> has {@link Limits#tailBytes} for its newest entries, and {@value
@@ -45,7 +46,7 @@ public final class MemoryPools {
   private final int chunkBytes;
   private final int tailChunks;
   private final int keptChunks;
-  private int valueChunks;
+  private final int valueChunks;
   private long acceptedBytes;
 
   private MemoryPools(int groups, int members, Limits limits, int chunkBytes, int chunks) {
@@ -62,19 +63,20 @@ public final class MemoryPools {
   }
 
   /**
-   * So many other servers are connected at once. If that is more than ever, the values' pool gives
-   * up the chunks for their messages.
+   * So many other servers are connected at once.
    *
-   * @return whether the pools have changed
+   * @return the chunks that their messages need besides, if that is more servers than ever
    */
-  boolean connect(int servers) {
-    if (servers <= others) {
-      return false;
-    }
-    valueChunks = Math.max(LEAST_VALUES, valueChunks - CHUNKS_OF_SERVER * (servers - others));
-    others = servers;
+  int connect(int servers) {
+    int more = Math.max(0, servers - others);
+    others += more;
     acceptedBytes = acceptedBytes(others, limits);
-    return true;
+    return chunksOfServers(more);
+  }
+
+  /** The chunks for the messages of some other servers. */
+  public static int chunksOfServers(int others) {
+    return CHUNKS_OF_SERVER * others;
   }
 
   /** Divides the memory that a node has; to be asked before it takes any. */
@@ -98,7 +100,7 @@ public final class MemoryPools {
   }
 
   private static int messageChunks(int others) {
-    return REPLIES + CHUNKS_OF_SERVER * others;
+    return REPLIES + chunksOfServers(others);
   }
 
   /** The part of the reserve that leaders on other nodes share. */

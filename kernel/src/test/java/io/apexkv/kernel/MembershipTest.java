@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.store.EngineFactory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,50 +35,12 @@ final class MembershipTest {
       Configs.SMALL.but().logBudgetBytes(2 << 20).keptLogBytes(64 << 10).build();
 
   private MiniCluster cluster = new MiniCluster(3, GROUPS, SHORT_LOG);
-  private long connections;
+  private MiniOperator operator = new MiniOperator(cluster);
   private String value = "";
-
-  private MiniClient client(int node) {
-    return MiniClient.ordered(cluster, cluster.server(node), ++connections);
-  }
-
-  private String ask(int node, MapChange change) {
-    MiniClient client = client(node);
-    String answer = "BUSY";
-    for (int tries = 0; tries < 10 && answer.startsWith("BUSY"); tries++) {
-      cluster.run(50 * tries);
-      client.send(ClientCommand.CHANGE_MAP, new MiniClient.Payload().raw(MapCodec.encode(change)));
-      answer = client.text();
-    }
-    return answer;
-  }
-
-  private MiniServer join(int via) {
-    int id = cluster.servers.length + 1;
-    assertEquals("OK", ask(via, new MapChange.Join("127.0.0.1:" + (7000 + id), "", 150, id)));
-    cluster.await(() -> map(via).server(id) != null, "the map has the new server");
-    List<Member> members = new ArrayList<>();
-    map(via).servers().forEach(server -> members.add(new Member(server.id(), server.address())));
-    return cluster.join(members);
-  }
-
-  private ClusterMap map(int node) {
-    return cluster.server(node).kernel.map();
-  }
-
-  /** Runs until the map has not changed for a while. */
-  private void settle(int node) {
-    long version;
-    do {
-      version = cluster.server(node).kernel.mapVersion();
-      cluster.run(600);
-    } while (version != cluster.server(node).kernel.mapVersion());
-    assertTrue(map(node).isSettled(), map(node)::toString);
-  }
 
   private void write(int node, String newValue) {
     value = newValue;
-    MiniClient client = client(node);
+    MiniClient client = operator.client(node);
     for (int key = 0; key < KEYS; key++) {
       client.put("key " + key, value);
       assertEquals("OK", client.text());
@@ -85,7 +48,7 @@ final class MembershipTest {
   }
 
   private void assertReadable(int node) {
-    MiniClient client = client(node);
+    MiniClient client = operator.client(node);
     for (int key = 0; key < KEYS; key++) {
       client.get("key " + key);
       assertEquals(value, client.text());
@@ -107,8 +70,8 @@ final class MembershipTest {
   }
 
   private void leave(int via, int node) {
-    assertEquals("OK", ask(via, new MapChange.Leave(node)));
-    settle(via);
+    assertEquals("OK", operator.ask(via, new MapChange.Leave(node)));
+    operator.settle(via);
     assertTrue(cluster.server(node).halted.startsWith("REMOVED: server " + node + " has left"));
     cluster.kill(cluster.server(node));
   }
@@ -117,15 +80,15 @@ final class MembershipTest {
   void aClusterThatNeverChangesHasNoGroupZero() {
     write(1, "a");
     assertFalse(cluster.server(1).kernel.hasMapGroup());
-    assertEquals(3, map(1).servers().size());
+    assertEquals(3, operator.map(1).servers().size());
   }
 
   @Test
   void aNewServerGetsItsShareAndEveryServerServesEveryKey() {
     fillLogs(1);
-    MiniServer fourth = join(1);
+    MiniServer fourth = operator.join(1);
     assertEquals(NodeState.RECOVERING, fourth.kernel.state(), "it has no map yet");
-    settle(1);
+    operator.settle(1);
     assertTrue(fourth.traced("SNAPSHOT_FETCHED") > 0);
     for (int node = 1; node <= 4; node++) {
       assertEquals(3, replicasOn(node));
@@ -137,8 +100,8 @@ final class MembershipTest {
   void everyReadAtAReplicaIsAnsweredWhileReplicasAreMadeAndDropped() {
     write(1, "a");
     cluster.run(100);
-    join(1);
-    List<MiniClient> clients = List.of(client(1), client(2), client(3), client(4));
+    operator.join(1);
+    List<MiniClient> clients = List.of(operator.client(1), operator.client(2), operator.client(3), operator.client(4));
     int rounds = 1_000;
     for (int round = 0; round < rounds; round++) {
       MiniClient.Payload key = new MiniClient.Payload().string("key " + round / 2 % KEYS);
@@ -157,8 +120,8 @@ final class MembershipTest {
   @Test
   void aServerThatDropsAReplicaDeletesItsSnapshots() {
     fillLogs(1);
-    join(1);
-    settle(1);
+    operator.join(1);
+    operator.settle(1);
     for (MiniServer server : cluster.servers) {
       for (FileId file : server.files.keySet()) {
         boolean isSnapshot = file.kind() == FileId.Kind.SNAPSHOT;
@@ -171,8 +134,8 @@ final class MembershipTest {
   @Test
   void aServerGetsAGroupBackAsANewReplicaAlsoOverRestarts() {
     fillLogs(1);
-    join(1);
-    settle(1);
+    operator.join(1);
+    operator.settle(1);
     write(4, "b");
     leave(1, 4);
     for (int node = 1; node <= 3; node++) {
@@ -188,8 +151,8 @@ final class MembershipTest {
   void allFoundersCanLeaveAndTheRestRestartTogether() {
     write(1, "a");
     for (int founder = 1; founder <= 3; founder++) {
-      int newcomer = join(founder).node;
-      settle(founder);
+      int newcomer = operator.join(founder).node;
+      operator.settle(founder);
       leave(newcomer, founder);
     }
     fillLogs(4);
@@ -205,13 +168,13 @@ final class MembershipTest {
   @Test
   void aDeadServerIsReplacedAndRefusedIfItComesBack() {
     write(1, "a");
-    assertTrue(ask(1, new MapChange.Replace(3)).startsWith("REFUSED: "), "it answers");
+    assertTrue(operator.ask(1, new MapChange.Replace(3)).startsWith("REFUSED: "), "it answers");
     cluster.kill(cluster.server(3));
     cluster.run(400);
-    assertEquals("OK", ask(1, new MapChange.Replace(3)));
-    join(1);
-    settle(1);
-    assertTrue(map(1).isGone(3));
+    assertEquals("OK", operator.ask(1, new MapChange.Replace(3)));
+    operator.join(1);
+    operator.settle(1);
+    assertTrue(operator.map(1).isGone(3));
     cluster.restart(cluster.server(3));
     cluster.await(() -> cluster.server(3).halted.startsWith("REMOVED"), "it is refused");
     cluster.kill(cluster.server(3));
@@ -222,59 +185,50 @@ final class MembershipTest {
   @Test
   void oneServerGrowsToThreeAndThenSurvivesItsLoss() {
     cluster = new MiniCluster(1, GROUPS, SHORT_LOG);
+    operator = new MiniOperator(cluster);
     write(1, "a");
-    join(1);
-    settle(1);
+    operator.join(1);
+    operator.settle(1);
     assertFalse(cluster.server(2).kernel.view(1).isVoter(), "a second vote would help nobody");
-    join(2);
-    settle(1);
+    operator.join(2);
+    operator.settle(1);
     cluster.kill(cluster.server(1));
     assertReadable(3);
   }
 
   @Test
   void aServerHasItsMapAfterARestartThoughGroupZeroHasNoLeader() {
-    join(1);
-    settle(1);
-    ClusterMap before = map(4);
+    operator.join(1);
+    operator.settle(1);
+    ClusterMap before = operator.map(4);
     for (MiniServer server : cluster.servers) {
       cluster.kill(server);
     }
     cluster.restart(cluster.server(4));
     cluster.run(20);
-    assertEquals(before, map(4));
-  }
-
-  private String refound(int node, long group, long term, int... lost) {
-    MiniClient client = client(node);
-    MiniClient.Payload payload = new MiniClient.Payload().u64(group).u64(term);
-    for (int server : lost) {
-      payload.u64(server);
-    }
-    client.send(ClientCommand.REFOUND, payload);
-    return client.text();
+    assertEquals(before, operator.map(4));
   }
 
   @Test
   void theLastServerRefoundsTheClusterAndRefusesTheLostOnes() {
     fillLogs(1);
     cluster.run(50);
-    assertTrue(refound(1, 0, 50, 2, 3).startsWith("REFUSED: server 2 answers"));
+    assertTrue(operator.refound(1, 0, 50, 2, 3).startsWith("REFUSED: server 2 answers"));
     cluster.kill(cluster.server(2));
     cluster.kill(cluster.server(3));
     cluster.restart(cluster.server(1));
-    assertTrue(refound(1, 0, 50, 2).startsWith("REFUSED: group 0 has a majority"));
-    assertTrue(refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
-    assertEquals("OK", refound(1, 0, 50, 2, 3));
-    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(2, 3), List.of())));
+    assertTrue(operator.refound(1, 0, 50, 2).startsWith("REFUSED: group 0 has a majority"));
+    assertTrue(operator.refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
+    assertEquals("OK", operator.refound(1, 0, 50, 2, 3));
+    assertEquals("OK", operator.ask(1, new MapChange.GiveUp(List.of(2, 3), List.of())));
     for (int group = 1; group <= GROUPS; group++) {
-      assertEquals("OK", refound(1, group, 50));
+      assertEquals("OK", operator.refound(1, group, 50));
     }
     assertReadable(1);
-    join(1);
-    join(1);
-    settle(1);
-    assertTrue(refound(1, 1, 99).startsWith("REFUSED"), "only once");
+    operator.join(1);
+    operator.join(1);
+    operator.settle(1);
+    assertTrue(operator.refound(1, 1, 99).startsWith("REFUSED"), "only once");
     cluster.restart(cluster.server(2));
     cluster.await(() -> cluster.server(2).halted.startsWith("REMOVED"), "it is refused");
     cluster.kill(cluster.server(2));
@@ -283,9 +237,32 @@ final class MembershipTest {
   }
 
   @Test
+  void serversThatJoinAFullClusterTakeNoMemoryFromItsValues() {
+    Limits limits = SHORT_LOG.but().tailBytes(128 << 10).pendingBytes(128 << 10).connectionBytes(128 << 10).build();
+    cluster = new MiniCluster(3, 1, limits, EngineFactory.MEMORY, 48);
+    operator = new MiniOperator(cluster);
+    MiniClient client = operator.client(1);
+    int keys = 0;
+    do {
+      client.put("key " + keys++, "v".repeat(2_000));
+    } while (client.text().equals("OK"));
+    for (int joins = 0; joins < 3; joins++) {
+      operator.join(1);
+    }
+    operator.settle(1);
+    for (int node = 1; node <= 3; node++) {
+      cluster.restart(cluster.server(node));
+    }
+    cluster.run(3_000);
+    for (MiniServer server : cluster.servers) {
+      assertEquals(0, server.traced("REPLICA_STALLED"), "server " + server.node);
+    }
+  }
+
+  @Test
   void aServerRefusesAGoneOneBeforeItHasLoadedItsMap() {
-    join(1);
-    settle(1);
+    operator.join(1);
+    operator.settle(1);
     leave(1, 3);
     fillLogs(1);
     MiniServer first = cluster.server(1);
@@ -306,8 +283,8 @@ final class MembershipTest {
   @Test
   void aServerWithoutAReplicaAndInALaterTermFindsALeader() {
     write(1, "a");
-    MiniServer fourth = join(1);
-    settle(1);
+    MiniServer fourth = operator.join(1);
+    operator.settle(1);
     int group = 1;
     while (fourth.kernel.view(group).replica() != 0) {
       group++;
@@ -324,9 +301,9 @@ final class MembershipTest {
   @Test
   void aGroupThatWasGivenUpWronglyReportsItselfAgain() {
     write(1, "a");
-    assertEquals("OK", ask(1, new MapChange.GiveUp(List.of(), List.of(1))));
-    settle(1);
-    assertTrue(refound(1, 1, 50).startsWith("REFUSED"));
+    assertEquals("OK", operator.ask(1, new MapChange.GiveUp(List.of(), List.of(1))));
+    operator.settle(1);
+    assertTrue(operator.refound(1, 1, 50).startsWith("REFUSED"));
   }
 
   @Test
@@ -334,7 +311,7 @@ final class MembershipTest {
     write(1, "a");
     MiniServer first = cluster.elect(1);
     cluster.kill(first);
-    MiniClient client = client(cluster.electAnother(1, first).node);
+    MiniClient client = operator.client(cluster.electAnother(1, first).node);
     client.send(ClientCommand.GET_GROUP, new MiniClient.Payload().u64(1));
     ByteBuffer frame = client.frame();
     int payload = ClientFrame.HEADER_BYTES;
@@ -347,8 +324,8 @@ final class MembershipTest {
 
   @Test
   void clientsCannotUseGroupZero() {
-    join(1);
-    MiniClient client = client(1);
+    operator.join(1);
+    MiniClient client = operator.client(1);
     client.open(0, 1);
     assertTrue(client.text().startsWith("WRONG_GROUP"));
     client.send(ClientCommand.CHANGE_MAP, new MiniClient.Payload().u32(-1));

@@ -32,7 +32,7 @@ final class Blocks {
   private static final byte NOT_FREE = -1;
 
   private final Memory memory;
-  private int mostChunks;
+  private final int mostChunks;
   private final int topOrder;
 
   /** By number; number 0 is never used. */
@@ -100,11 +100,6 @@ final class Blocks {
     int chunk = block >>> topOrder;
     int index = block - (chunk << topOrder);
     return (long) chunk << 32 | (long) index << BLOCK_SHIFT;
-  }
-
-  /** From now on no chunk is taken beyond so many. */
-  void limit(int chunkCount) {
-    mostChunks = chunkCount;
   }
 
   /** Chunks that can still be taken. */

@@ -95,10 +95,9 @@ public final class Slabs {
     demand = new long[blocks.topOrder() + 1];
   }
 
-  /** Gives it another share and reserve. It keeps the chunks that it holds beyond that share. */
-  public void resize(int mostChunks, long newReservedBytes) {
-    blocks.limit(mostChunks);
-    reservedBytes = newReservedBytes;
+  /** Sets what {@link #promise} leaves free, in bytes. */
+  public void reserve(long bytes) {
+    reservedBytes = bytes;
   }
 
   /** The longest thing that can be stored, in bytes: it has to fit in one chunk. */

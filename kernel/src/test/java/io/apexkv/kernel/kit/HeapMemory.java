@@ -22,6 +22,7 @@ public final class HeapMemory implements Memory {
   private final List<ByteBuffer> taken = new ArrayList<>();
   private final List<ByteBuffer> given = new ArrayList<>();
   private int chunks;
+  private int extension;
   private int most = Integer.MAX_VALUE;
 
   /** So many chunks of {@link #CHUNK_BYTES}. */
@@ -48,6 +49,7 @@ public final class HeapMemory implements Memory {
   /** The kernel that took chunks is dead. */
   public void reclaim() {
     taken.clear();
+    extension = 0;
   }
 
   /** Chunks that were taken and not given back. */
@@ -61,8 +63,13 @@ public final class HeapMemory implements Memory {
   }
 
   @Override
+  public void extend(int more) {
+    extension += more;
+  }
+
+  @Override
   public int available() {
-    return Math.max(0, chunks - taken.size());
+    return Math.max(0, chunks + extension - taken.size());
   }
 
   @Override

@@ -34,6 +34,8 @@ public final class DirectMemory implements Memory {
   /** Chunks of the budget that no region has, the next one's included. */
   private int unallocated;
 
+  private int taken;
+
   private @Nullable CompletableFuture<ByteBuffer> nextRegion;
 
   /**
@@ -55,6 +57,11 @@ public final class DirectMemory implements Memory {
   }
 
   @Override
+  public void extend(int chunks) {
+    unallocated += chunks;
+  }
+
+  @Override
   public int available() {
     return free.size() + unallocated;
   }
@@ -65,6 +72,7 @@ public final class DirectMemory implements Memory {
       addRegion();
     }
     ByteBuffer chunk = free.pollLast();
+    taken += chunk == null ? 0 : 1;
     if (free.size() <= FEW && unallocated > 0 && nextRegion == null) {
       nextRegion = beginRegion();
     }
@@ -99,6 +107,12 @@ public final class DirectMemory implements Memory {
   public void give(ByteBuffer chunk) {
     Check.that(chunk.capacity() == chunkBytes, "only chunks are given back", chunk.capacity());
     free.addLast(chunk);
+    taken--;
+  }
+
+  /** Bytes of the chunks that were taken and not given back. */
+  public long takenBytes() {
+    return (long) taken * chunkBytes;
   }
 
   /** A direct buffer of this many bytes whose address is a multiple of 4,096. */

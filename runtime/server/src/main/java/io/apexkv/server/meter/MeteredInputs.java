@@ -1,9 +1,9 @@
 package io.apexkv.server.meter;
 
+import java.util.function.LongSupplier;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
-import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -12,18 +12,15 @@ public final class MeteredInputs implements Inputs {
 
   private final Inputs kernel;
   private final NodeMeters meters;
-  private final Memory memory;
-  private final long chunks;
+  private final LongSupplier usedBytes;
 
   /**
-   * @param memory the kernel's memory
-   * @param budgetBytes how much of it there is
+   * @param usedBytes tells how much of its memory the kernel uses
    */
-  public MeteredInputs(Inputs kernel, NodeMeters meters, Memory memory, long budgetBytes) {
+  public MeteredInputs(Inputs kernel, NodeMeters meters, LongSupplier usedBytes) {
     this.kernel = kernel;
     this.meters = meters;
-    this.memory = memory;
-    this.chunks = budgetBytes / memory.chunkBytes();
+    this.usedBytes = usedBytes;
   }
 
   @Override
@@ -94,7 +91,7 @@ public final class MeteredInputs implements Inputs {
   @Override
   public void flush(long nowNanos) {
     kernel.flush(nowNanos);
-    meters.flushed(nowNanos, (chunks - memory.available()) * memory.chunkBytes());
+    meters.flushed(nowNanos, usedBytes.getAsLong());
   }
 
   @Override

@@ -203,7 +203,7 @@ public final class Node {
       kernel = new InputEncoder(recorded, effects, recorder);
     }
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
-    Inputs metered = new MeteredInputs(kernel, meters, config.memory(), settings.memoryBytes());
+    Inputs metered = new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);
     EventLoop loop = new EventLoop(metered, host, transport, disk, clock, drainNanos);
     return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
   }
@@ -240,7 +240,9 @@ public final class Node {
       throws StartRefused {
     int members = settings.members().size();
     int leastChunks = MemoryPools.leastChunks(groups, members, settings.limits(), CHUNK_BYTES);
-    long leastBytes = (long) leastChunks * CHUNK_BYTES;
+    // These come on top, so that all servers with the same --memory have room for the same values.
+    long peersBytes = (long) MemoryPools.chunksOfServers(members - 1) * CHUNK_BYTES;
+    long leastBytes = (long) leastChunks * CHUNK_BYTES - peersBytes;
     if (settings.memoryBytes() < leastBytes) {
       throw new StartRefused(
           "--memory is too small: a node with "
@@ -261,7 +263,7 @@ public final class Node {
           groups,
           settings.timing(),
           settings.limits(),
-          new DirectMemory(CHUNK_BYTES, settings.memoryBytes()),
+          new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes),
           settings.durability(),
           diskMode,
           joined);

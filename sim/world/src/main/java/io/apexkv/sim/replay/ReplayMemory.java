@@ -23,6 +23,11 @@ final class ReplayMemory implements Memory {
   }
 
   @Override
+  public void extend(int chunks) {
+    available += chunks;
+  }
+
+  @Override
   public int available() {
     return available;
   }

@@ -30,7 +30,7 @@ final class SimMemory implements Memory {
   private static final byte[] POISON = poison();
 
   private final Pool pool;
-  private final int budgetChunks;
+  private int budgetChunks;
   private final List<ByteBuffer> taken = new ArrayList<>();
 
   SimMemory(Pool pool, int budgetChunks) {
@@ -41,6 +41,11 @@ final class SimMemory implements Memory {
   @Override
   public int chunkBytes() {
     return pool.chunkBytes;
+  }
+
+  @Override
+  public void extend(int chunks) {
+    budgetChunks += chunks;
   }
 
   @Override
