@@ -59,9 +59,12 @@ public final class Reconfiguration {
     return change instanceof Change.Report;
   }
 
-  /** Whether the logs have room for an entry without a value. Elections keep their last room. */
+  /**
+   * Whether the disks have room for an entry without a value. Elections keep their last room. The
+   * log's budget does not count: a change may be what lets the log forget again.
+   */
   public boolean hasDiskRoom(long nowNanos) {
-    return !node.room().isOverBudget() && group.fullDisks(nowNanos, false).isEmpty();
+    return group.fullDisks(nowNanos, false).isEmpty();
   }
 
   private void append(long nowNanos, long wallMillis, List<Row> rows) {

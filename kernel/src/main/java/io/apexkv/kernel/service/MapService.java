@@ -192,6 +192,10 @@ public final class MapService {
         change instanceof MapChange.Leave
             || change instanceof MapChange.Replace
             || change instanceof MapChange.GiveUp;
+    if (leader.raft().view().isStalled()) {
+      context.answers.error(request, "BUSY: the leader of group 0 has no memory for the map; restart it with more --memory");
+      return;
+    }
     if (!leads(leader)
         || (needsOpinions && !leader.raft().reconfiguration().hasHeardAll(context.nowNanos))) {
       context.answers.error(request, "BUSY: the leader of group 0 was elected a moment ago");

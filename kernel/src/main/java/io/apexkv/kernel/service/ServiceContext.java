@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
@@ -64,13 +65,14 @@ final class ServiceContext {
 
   /**
    * Whether the log's budget is used up, so that no client may add to it. For entries without a
-   * value there is a segment more: with fewer keys, snapshots are smaller.
+   * value there is a segment more: with fewer keys, snapshots are smaller. The map has no
+   * bound, because a change of it may be the only way to free the log.
    */
   boolean logFull(long group, boolean hasValue) {
     long usedBytes = log.usedBytes();
     long budgetBytes =
         config.limits().logBudgetBytes() + (hasValue ? 0 : config.limits().walSegmentBytes());
-    boolean full = usedBytes >= budgetBytes;
+    boolean full = usedBytes >= budgetBytes && group != ClusterMap.GROUP;
     if (hasValue && full != isLogFull) {
       isLogFull = full;
       if (full) {
