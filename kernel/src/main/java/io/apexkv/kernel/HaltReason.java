@@ -2,7 +2,10 @@ package io.apexkv.kernel;
 
 /** Why a kernel stopped for good. */
 public enum HaltReason {
-  /** The data directory belongs to another cluster, node, format version or set of voters; or the cluster needs a newer program. */
+  /**
+   * The data directory belongs to another cluster, node, format version or set of voters; or the
+   * cluster needs a newer program.
+   */
   WRONG_IDENTITY,
   /** The data directory holds no superblock: it was never formatted, or lost its files. */
   NOT_FORMATTED,

@@ -41,7 +41,13 @@ final class Membership implements MapService.Owner {
   private boolean isSettled;
   private long tickAtNanos = TimerQueue.NONE;
 
-  Membership(Kernel kernel, Wal wal, Outbox outbox, Transfers transfers, RollbackGuard guard, Levels levels) {
+  Membership(
+      Kernel kernel,
+      Wal wal,
+      Outbox outbox,
+      Transfers transfers,
+      RollbackGuard guard,
+      Levels levels) {
     this.kernel = kernel;
     this.wal = wal;
     this.outbox = outbox;

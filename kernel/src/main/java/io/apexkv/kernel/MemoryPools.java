@@ -5,7 +5,8 @@ import io.apexkv.kernel.store.Slabs;
 
 /**
  * How a node's memory is divided: into three pools, whose sizes do not change. A server that joins
- * takes nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its part.
+ * takes nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its
+ * part.
  *
  * <ul>
  *   <li>The <b>log</b> has {@link Limits#tailBytes} for its newest entries, and {@value

@@ -26,9 +26,6 @@ import java.util.List;
  */
 final class RollbackGuard implements PeerGate, PeerReceiver {
 
-  /** Most peers that are remembered besides those that this node began with. */
-  private static final int MOST_LATER = ClusterMap.MAX_SERVERS + 8;
-
   /** How often all peers are told the log position, if it has changed. */
   private static final long ANNOUNCE_NANOS = 1_000_000_000L;
 
@@ -75,7 +72,7 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   void peerUp(int peer, long bootId) {
     if (find(peer) == null) {
       List<HeardPeer> known = new ArrayList<>(List.of(voters));
-      boolean isFull = known.size() >= kernel.config().members().size() + MOST_LATER;
+      boolean isFull = known.size() >= kernel.config().members().size() + ClusterMap.MAX_PEERS;
       known.removeIf(
           each ->
               isFull

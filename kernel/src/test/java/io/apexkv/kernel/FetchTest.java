@@ -1,10 +1,10 @@
 package io.apexkv.kernel;
 
-import io.apexkv.kernel.raft.GroupView;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
 

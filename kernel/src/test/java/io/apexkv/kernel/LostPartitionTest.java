@@ -25,7 +25,12 @@ final class LostPartitionTest {
   private static final int GROUPS = 10;
   private static final String VALUE = "v".repeat(8_000);
   private static final Limits LIMITS =
-      Configs.SMALL.but().logBudgetBytes(2 << 20).tailBytes(128 << 10).keptLogBytes(64 << 10).build();
+      Configs.SMALL
+          .but()
+          .logBudgetBytes(2 << 20)
+          .tailBytes(128 << 10)
+          .keptLogBytes(64 << 10)
+          .build();
 
   private final MiniCluster cluster = new MiniCluster(3, GROUPS, LIMITS);
   private final MiniOperator operator = new MiniOperator(cluster);
@@ -42,7 +47,10 @@ final class LostPartitionTest {
     cluster.run(25_000); // the leaders find their places
     survivor = Objects.requireNonNull(cluster.leader(0));
     List<Integer> led =
-        IntStream.rangeClosed(1, GROUPS).filter(group -> cluster.leader(group) == survivor).boxed().toList();
+        IntStream.rangeClosed(1, GROUPS)
+            .filter(group -> cluster.leader(group) == survivor)
+            .boxed()
+            .toList();
     stuck = led.get(0);
     healthy = led.get(1);
     lost = others(stuck);

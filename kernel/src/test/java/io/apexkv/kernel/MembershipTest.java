@@ -1,6 +1,5 @@
 package io.apexkv.kernel;
 
-import io.apexkv.kernel.store.EngineFactory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +8,8 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.service.NodeState;
+import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.GroupReport;
@@ -19,7 +18,6 @@ import io.apexkv.kernel.wire.LastCampaign;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteRequest;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -101,7 +99,8 @@ final class MembershipTest {
     write(1, "a");
     cluster.run(100);
     operator.join(1);
-    List<MiniClient> clients = List.of(operator.client(1), operator.client(2), operator.client(3), operator.client(4));
+    List<MiniClient> clients =
+        List.of(operator.client(1), operator.client(2), operator.client(3), operator.client(4));
     int rounds = 1_000;
     for (int round = 0; round < rounds; round++) {
       MiniClient.Payload key = new MiniClient.Payload().string("key " + round / 2 % KEYS);
@@ -218,7 +217,8 @@ final class MembershipTest {
     cluster.kill(cluster.server(3));
     cluster.restart(cluster.server(1));
     assertTrue(operator.refound(1, 0, 50, 2).startsWith("REFUSED: group 0 has a majority"));
-    assertTrue(operator.refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
+    assertTrue(
+        operator.refound(1, 1, 50).startsWith("REFUSED: the map on this server does not say"));
     assertEquals("OK", operator.refound(1, 0, 50, 2, 3));
     assertEquals("OK", operator.ask(1, new MapChange.GiveUp(List.of(2, 3), List.of())));
     for (int group = 1; group <= GROUPS; group++) {
@@ -238,7 +238,13 @@ final class MembershipTest {
 
   @Test
   void serversThatJoinAFullClusterTakeNoMemoryFromItsValues() {
-    Limits limits = SHORT_LOG.but().tailBytes(128 << 10).pendingBytes(128 << 10).connectionBytes(128 << 10).build();
+    Limits limits =
+        SHORT_LOG
+            .but()
+            .tailBytes(128 << 10)
+            .pendingBytes(128 << 10)
+            .connectionBytes(128 << 10)
+            .build();
     cluster = new MiniCluster(3, 1, limits, EngineFactory.MEMORY, 48);
     operator = new MiniOperator(cluster);
     MiniClient client = operator.client(1);

@@ -137,7 +137,9 @@ final class ApexTarget implements Target {
   /** With noted writes each key belongs to one connection, whichever node leads it. */
   @Override
   public Target routed(Load load) {
-    return spread && !ordered && writes == null ? RoutedTarget.orElse(this, view(servers), load) : this;
+    return spread && !ordered && writes == null
+        ? RoutedTarget.orElse(this, view(servers), load)
+        : this;
   }
 
   @Override

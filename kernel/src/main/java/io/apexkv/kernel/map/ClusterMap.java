@@ -47,6 +47,9 @@ public record ClusterMap(
   /** Most servers of a cluster, including those that leave. */
   public static final int MAX_SERVERS = 32;
 
+  /** Most other servers that a node deals with at once: some that are gone may still greet it. */
+  public static final int MAX_PEERS = MAX_SERVERS + 8;
+
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =
       new ClusterMap(0, 0, new Policy(0, 0), 0, List.of(), List.of());

@@ -14,7 +14,12 @@ import java.util.List;
  * @param programLevel the highest {@link ClusterMap#level} at which the node can run
  */
 public record MapReport(
-    long version, int mapLeader, List<Integer> connected, ClusterMap map, List<Opinion> opinions, int programLevel) {
+    long version,
+    int mapLeader,
+    List<Integer> connected,
+    ClusterMap map,
+    List<Opinion> opinions,
+    int programLevel) {
 
   public MapReport {
     connected = List.copyOf(connected);

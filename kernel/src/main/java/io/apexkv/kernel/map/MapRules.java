@@ -81,7 +81,9 @@ public final class MapRules {
           + " ASCII characters, for example 10.0.0.4:7001";
     }
     if (join.address().startsWith("0.0.0.0:") || join.address().startsWith("[::]:")) {
-      return "nobody can connect to " + join.address() + "; give the address at which others reach the server";
+      return "nobody can connect to "
+          + join.address()
+          + "; give the address at which others reach the server";
     }
     for (ServerRow server : map.servers()) {
       if (server.state() != State.LOST && server.address().equals(join.address())) {

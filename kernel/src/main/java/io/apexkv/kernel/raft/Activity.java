@@ -36,7 +36,10 @@ final class Activity {
     answering.add(place);
   }
 
-  /** As {@link #happened}, and the flush after this one visits it too, though nothing may happen until then. */
+  /**
+   * As {@link #happened}, and the flush after this one visits it too, though nothing may happen
+   * until then.
+   */
   void visitAgain() {
     active.add(place);
     visitAgain = true;

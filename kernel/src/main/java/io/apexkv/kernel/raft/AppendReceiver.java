@@ -1,9 +1,9 @@
 package io.apexkv.kernel.raft;
 
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -220,7 +220,8 @@ final class AppendReceiver {
     // Entries of older terms stand before it, so they may exceed the budget.
     boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;
     // A change of the cluster may be what lets the log forget again.
-    isAllowed |= group == ClusterMap.GROUP || EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION;
+    isAllowed |=
+        group == ClusterMap.GROUP || EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION;
     // An uncommitted entry keeps its leader's log from forgetting. Two nodes that each refuse the
     // other's entries would wait for ever.
     isAllowed |= vainOffers == OVERDUE_OFFERS && room.takesOverdue();

@@ -69,7 +69,18 @@ public final class Groups implements PeerReceiver {
     EntryTail tail = new EntryTail(config.memory(), pools.tailBytes());
     node =
         new RaftNode(
-            config, seed, tail, outbox, reads, transfer, room, listener, active, new GroupSet(), new GroupSet(), timers);
+            config,
+            seed,
+            tail,
+            outbox,
+            reads,
+            transfer,
+            room,
+            listener,
+            active,
+            new GroupSet(),
+            new GroupSet(),
+            timers);
     tail.pins(this::lowestPinned);
     this.outbox = outbox;
     heartbeats = new Heartbeats(groups, node);

@@ -6,12 +6,12 @@ import io.apexkv.kernel.wire.HeartbeatRow;
 import java.nio.ByteBuffer;
 
 /**
- * A group <em>rests</em> while it has applied its whole log and nothing is under way. A heartbeat or
- * an answer without news then only moves a timer, and the flush need not visit the group. A visit
- * misses the processor's cache some thirty times; that was four fifths of the cost of idle groups.
+ * A group <em>rests</em> while it has applied its whole log and nothing is under way. A heartbeat
+ * or an answer without news then only moves a timer, and the flush need not visit the group. Visits
+ * were two thirds of the cost of idle groups ({@code IdleGroupsBenchmark}).
  *
- * <p>The group does not sleep: the same messages travel at the same times. A row with any news takes
- * the ordinary way, and any visit ends the rest.
+ * <p>The group does not sleep: the same messages travel at the same times. A row with any news
+ * takes the ordinary way, and any visit ends the rest.
  */
 final class Rest {
 

@@ -32,8 +32,7 @@ final class Unpromised {
 
   /**
    * The groups that have some. Call {@link #set} for all of them each time: a state may be loaded
-   * without a visit. You may add groups that have none;
-   * {@link #set} removes them.
+   * without a visit. You may add groups that have none; {@link #set} removes them.
    */
   GroupSet waiting() {
     return waiting;

@@ -164,7 +164,9 @@ public final class MapService {
     }
     int leader = group == null ? 0 : group.raft().leaderNode();
     ByteBuffer report =
-        MapCodec.encode(new MapReport(version, leader, outbox.connected(), map, owner.opinions(), owner.programLevel()));
+        MapCodec.encode(
+            new MapReport(
+                version, leader, outbox.connected(), map, owner.opinions(), owner.programLevel()));
     int bytes = report.capacity();
     context.answers.encoded(
         request, ClientAnswer.MAP, bytes, (buffer, at) -> Bytes.copy(report, 0, buffer, at, bytes));
@@ -193,7 +195,9 @@ public final class MapService {
             || change instanceof MapChange.Replace
             || change instanceof MapChange.GiveUp;
     if (leader.raft().view().isStalled()) {
-      context.answers.error(request, "BUSY: the leader of group 0 has no memory for the map; restart it with more --memory");
+      context.answers.error(
+          request,
+          "BUSY: the leader of group 0 has no memory for the map; restart it with more --memory");
       return;
     }
     if (!leads(leader)

@@ -1,9 +1,9 @@
 package io.apexkv.kernel.service;
 
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.wire.Placement;
 
@@ -65,8 +65,8 @@ final class ServiceContext {
 
   /**
    * Whether the log's budget is used up, so that no client may add to it. For entries without a
-   * value there is a segment more: with fewer keys, snapshots are smaller. The map has no
-   * bound, because a change of it may be the only way to free the log.
+   * value there is a segment more: with fewer keys, snapshots are smaller. The map has no bound,
+   * because a change of it may be the only way to free the log.
    */
   boolean logFull(long group, boolean hasValue) {
     long usedBytes = log.usedBytes();

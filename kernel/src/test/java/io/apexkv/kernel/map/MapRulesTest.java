@@ -1,6 +1,5 @@
 package io.apexkv.kernel.map;
 
-import io.apexkv.kernel.wire.Configuration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.apexkv.kernel.map.MapChange.Replace;
 import io.apexkv.kernel.map.MapChange.SetPolicy;
 import io.apexkv.kernel.map.MapChange.Stay;
 import io.apexkv.kernel.map.ServerRow.State;
+import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +65,9 @@ class MapRulesTest {
     List<Row> reported =
         List.of(Row.voter(1, 1), Row.voter(2, 2), Row.voter(3, 3), Row.learner(4, 65_536));
     List<Row> target = List.of(Row.voter(1, 65_537), Row.voter(2, 2), Row.voter(3, 3));
-    map = map.with(new Assignment(1, target, new Configuration(9, reported), Assignment.Reason.SHARE));
+    map =
+        map.with(
+            new Assignment(1, target, new Configuration(9, reported), Assignment.Reason.SHARE));
     liveness.putAll(Map.of(2, Liveness.DEAD, 3, Liveness.DEAD));
     map = apply(new MapChange.GiveUp(List.of(2, 3), List.of())).map();
     assertEquals(List.of(Row.voter(1, 1), Row.learner(4, 65_536)), map.assignment(1).target());

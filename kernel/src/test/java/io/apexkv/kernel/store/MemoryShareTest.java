@@ -59,8 +59,9 @@ class MemoryShareTest {
 
   /** Does what an engine does, but the values are not written, and the table has its own memory. */
   private static double share(long memoryBytes, int valueBytes) {
-    Config config =
-        Configs.of(1, 3, 1, Limits.forMemory(memoryBytes), new EmptyMemory(memoryBytes));
+    Memory memory =
+        new EmptyMemory(memoryBytes + (long) MemoryPools.chunksOfServers(2) * CHUNK_BYTES);
+    Config config = Configs.of(1, 3, 1, Limits.forMemory(memoryBytes), memory);
     MemoryPools pools = MemoryPools.of(config);
     Slabs slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     HashTable table = new HashTable(new Slabs(new HeapMemory(CHUNK_BYTES, 1000)));

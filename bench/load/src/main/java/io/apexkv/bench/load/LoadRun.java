@@ -1,16 +1,16 @@
 package io.apexkv.bench.load;
 
-import java.util.function.IntPredicate;
-import java.util.HashMap;
-import java.util.Map;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.HdrHistogram.Histogram;
 

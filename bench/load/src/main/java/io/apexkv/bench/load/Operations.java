@@ -1,8 +1,8 @@
 package io.apexkv.bench.load;
 
-import java.util.function.IntPredicate;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.function.IntPredicate;
 
 /**
  * The operations of a load and their order. The sequence is drawn before the measurement, so that

@@ -1,10 +1,10 @@
 package io.apexkv.bench.load;
 
-import java.util.function.IntPredicate;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** The system under load. */
 public interface Target {

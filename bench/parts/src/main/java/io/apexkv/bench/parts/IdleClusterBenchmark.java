@@ -45,11 +45,15 @@ public class IdleClusterBenchmark {
   }
 
   private static Plan calmPlan() {
-    Plan drawn = Planner.plan(1);
-    Cluster shape = drawn.cluster();
-    Cluster cluster =
+    Cluster shape = Planner.plan(1).cluster();
+    return calmPlan(
         new Cluster(
-            NODES, 1, Timing.DEFAULT, shape.limits(), shape.chunkBytes(), shape.memoryChunks());
+            NODES, 1, Timing.DEFAULT, shape.limits(), shape.chunkBytes(), shape.memoryChunks()));
+  }
+
+  /** A run without end, clients and faults. */
+  static Plan calmPlan(Cluster cluster) {
+    Plan drawn = Planner.plan(1);
     return new Plan(
         drawn.seed(),
         cluster,

@@ -103,7 +103,8 @@ final class RaftTrio {
               NOBODY);
       PeerReceiver nobody = (at, peer, buffer, offset, length) -> null;
       router =
-          new PeerRouter(config, groups, nobody, nobody, nobody, nobody, nobody, (peer, position) -> true);
+          new PeerRouter(
+              config, groups, nobody, nobody, nobody, nobody, nobody, (peer, position) -> true);
       groups.create(now, 1);
       groups.recovered(now, 0);
       for (int peer = 1; peer <= BenchConfigs.NODES; peer++) {

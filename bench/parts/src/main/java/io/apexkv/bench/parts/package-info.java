@@ -16,7 +16,8 @@
  *   <li>{@link io.apexkv.bench.parts.EventQueueBenchmark} and {@link
  *       io.apexkv.bench.parts.SimulationBenchmark}: the simulator's queue, and its whole events
  *       with every check on; {@link io.apexkv.bench.parts.IdleClusterBenchmark}: five simulated
- *       nodes that have nothing to do.
+ *       nodes that have nothing to do; {@link io.apexkv.bench.parts.IdleGroupsBenchmark}: three
+ *       with a thousand groups.
  * </ul>
  */
 package io.apexkv.bench.parts;

@@ -27,6 +27,7 @@ class SmokeTest {
           EngineBenchmark.class.getSimpleName(),
           EventQueueBenchmark.class.getSimpleName(),
           IdleClusterBenchmark.class.getSimpleName(),
+          IdleGroupsBenchmark.class.getSimpleName(),
           KernelBenchmark.class.getSimpleName(),
           RaftBenchmark.class.getSimpleName(),
           SimulationBenchmark.class.getSimpleName(),

@@ -249,7 +249,12 @@ final class Recovery {
         && matches("groups", found.groups(), config.groups())
         && matches("partitions", found.partitions(), config.groups())
         && matches("origin", origin(found.has(Superblock.JOINED)), origin(config.joined()))
-        && (found.voters().isEmpty() || matches("voters", nodes(found.voters()), nodes(members()), "--peers always names the founders, also after servers have come or gone"));
+        && (found.voters().isEmpty()
+            || matches(
+                "voters",
+                nodes(found.voters()),
+                nodes(members()),
+                "--peers always names the founders, also after servers have come or gone"));
   }
 
   private static String origin(boolean hasJoined) {

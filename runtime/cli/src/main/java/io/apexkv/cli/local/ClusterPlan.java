@@ -94,7 +94,10 @@ record ClusterPlan(
               + ".",
           (option.equals("--nodes") ? "To add a node: ./apex up --add. " : "")
               + "Leave the option out, or make a new cluster without the old data: ./apex down"
-              + " --wipe, then ./apex up " + option + " " + asked);
+              + " --wipe, then ./apex up "
+              + option
+              + " "
+              + asked);
     }
   }
 }

@@ -12,7 +12,8 @@ public final class MissingCopies {
 
   /** The warning, without a full stop; empty if there are enough servers. */
   public static Optional<String> of(ClusterMap map) {
-    long servers = map.servers().stream().filter(row -> row.state() != ServerRow.State.LOST).count();
+    long servers =
+        map.servers().stream().filter(row -> row.state() != ServerRow.State.LOST).count();
     int copies = map.policy().copies();
     return servers >= copies
         ? Optional.empty()

@@ -1,6 +1,5 @@
 package io.apexkv.cli.local;
 
-import java.util.stream.Stream;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.Version;
 import io.apexkv.cli.text.HelpText;
@@ -9,6 +8,7 @@ import io.apexkv.cli.text.TerminalWidth;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Shows the nodes of the local cluster, or of the cluster that the given nodes belong to.",
-      "LOG is the share of its budget that a node's log has used. Snapshots keep it below 100%%, where"
-          + " writes would wait; their size is shown below the table."
-          + " BEHIND is how many committed entries a node has not applied yet. GETS and PUTS count"
-          + " since the node started. A wider terminal shows more, --json shows everything."
+      "LOG is the share of its budget that a node's log has used. Snapshots keep it below 100%%,"
+          + " where writes would wait; their size is shown below the table. BEHIND is how many"
+          + " committed entries a node has not applied yet. GETS and PUTS count since the node"
+          + " started. A wider terminal shows more, --json shows everything."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,

@@ -1,6 +1,5 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.OptionRange;
 import io.apexkv.cli.UserMistake;
@@ -12,6 +11,7 @@ import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -126,7 +126,8 @@ public final class CliCommand implements Callable<Integer> {
     }
     List<String> addresses = new ArrayList<>(servers);
     words.stream().takeWhile(CliArguments::isAddress).forEach(addresses::add);
-    List<Statement> statements = statements(words.stream().dropWhile(CliArguments::isAddress).toList());
+    List<Statement> statements =
+        statements(words.stream().dropWhile(CliArguments::isAddress).toList());
     if (statements.size() == 1 && statements.getFirst() instanceof Statement.Help(Verb about)) {
       Interpreter.help(about, screen);
       return ExitCodes.OK;

@@ -87,7 +87,10 @@ public final class ExplainCommand extends MapCommand {
     String why =
         partitions == 1
             ? ", the only one."
-            : " of " + partitions + ", by its hash" + (key.contains("{") ? ", or by that of its part in braces." : ".");
+            : " of "
+                + partitions
+                + ", by its hash"
+                + (key.contains("{") ? ", or by that of its part in braces." : ".");
     explainGroup(census, group, "The key '" + key + "' is in partition " + group + why);
   }
 

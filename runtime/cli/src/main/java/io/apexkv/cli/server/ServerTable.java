@@ -77,8 +77,11 @@ record ServerTable(Census census) {
     return awaited.isEmpty() || census.voices().stream().noneMatch(this::isUpgraded)
         ? Optional.empty()
         : Optional.of(
-            "The cluster stays at level " + level + " until the newer program runs on "
-                + Amounts.numbered("server", awaited) + ", too.");
+            "The cluster stays at level "
+                + level
+                + " until the newer program runs on "
+                + Amounts.numbered("server", awaited)
+                + ", too.");
   }
 
   private boolean isUpgraded(Census.@Nullable Voice voice) {

@@ -1,9 +1,8 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.kernel.map.LostMajority;
-import java.util.stream.Stream;
 import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the servers say of one group.

@@ -44,7 +44,16 @@ class RefoundEndToEndTest {
   @Test
   void afterAnUnsafeCrashTheLossOfOneServerIsTheLossOfTheMajority() {
     String ports = Ports.someFree(3).toString();
-    apex("up", "--ports", ports, "--segment-bytes", "8m", "--memory", "128m", "--durability", "unsafe");
+    apex(
+        "up",
+        "--ports",
+        ports,
+        "--segment-bytes",
+        "8m",
+        "--memory",
+        "128m",
+        "--durability",
+        "unsafe");
     assertSays("OK", apex("cli", "PUT", "k", "kept"));
     apex("restart", "all"); // so that the write is on the disks
     apex("kill", "all");

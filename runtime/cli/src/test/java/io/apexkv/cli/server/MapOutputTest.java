@@ -1,7 +1,5 @@
 package io.apexkv.cli.server;
 
-import java.util.Optional;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +23,8 @@ import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What {@code apex ring} and {@code apex server} say of a map. */
@@ -69,7 +69,8 @@ class MapOutputTest {
               Placement.dealt(4),
               List.of(),
               groups);
-      MapReport report = new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
+      MapReport report =
+          new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
       voices.add(new Census.Voice("h:" + server, description, report));
     }
     return new Census(voices);
@@ -123,7 +124,8 @@ class MapOutputTest {
     assertEquals(Optional.empty(), new ServerTable(census(1, 2)).upgrade());
     levels = Map.of(1, 1, 3, 1);
     assertEquals(
-        Optional.of("The cluster stays at level 0 until the newer program runs on servers 2 and 3, too."),
+        Optional.of(
+            "The cluster stays at level 0 until the newer program runs on servers 2 and 3, too."),
         new ServerTable(census(1, 2)).upgrade());
   }
 
@@ -132,7 +134,8 @@ class MapOutputTest {
     assertEquals(List.of(), new Outlook(census(1, 2, 3)).remarks());
     change(new MapChange.SetPolicy(new ClusterMap.Policy(5, 1_000)));
     assertEquals(
-        List.of("Copies are missing: each partition shall have 5, but the cluster has only 3 servers."),
+        List.of(
+            "Copies are missing: each partition shall have 5, but the cluster has only 3 servers."),
         new Outlook(census(1, 2, 3)).remarks());
     map = ClusterMap.ofFounders(List.of(new Member(1, "h:1"), new Member(2, "h:2")), 1);
     change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 1_000)));

@@ -1,11 +1,11 @@
 package io.apexkv.server.meter;
 
-import java.util.function.LongSupplier;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 
 /** Passes all inputs on to a kernel, and counts some of them. */
 public final class MeteredInputs implements Inputs {

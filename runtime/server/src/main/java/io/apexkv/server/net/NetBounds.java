@@ -41,7 +41,7 @@ public record NetBounds(
   private static final long SECOND = 1_000_000_000L;
 
   /** Most other servers at a time: those of a full map, and a few that have not heard they left. */
-  public static final int MOST_PEERS = ClusterMap.MAX_SERVERS + 8;
+  public static final int MOST_PEERS = ClusterMap.MAX_PEERS;
 
   /** A server's bounds. */
   public static final NetBounds DEFAULT =

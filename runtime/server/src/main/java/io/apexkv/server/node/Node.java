@@ -203,7 +203,8 @@ public final class Node {
       kernel = new InputEncoder(recorded, effects, recorder);
     }
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
-    Inputs metered = new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);
+    Inputs metered =
+        new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);
     EventLoop loop = new EventLoop(metered, host, transport, disk, clock, drainNanos);
     return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
   }

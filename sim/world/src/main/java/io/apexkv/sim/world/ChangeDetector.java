@@ -1,6 +1,5 @@
 package io.apexkv.sim.world;
 
-import java.util.List;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
@@ -9,6 +8,7 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteAnswer;
 import io.apexkv.sim.marks.RarePath;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Follows the cluster's map, and finds the rare paths of a change. It changes nothing. */
 final class ChangeDetector {
@@ -55,7 +55,8 @@ final class ChangeDetector {
   }
 
   private static boolean isOnlyVoter(SimNode node, Configuration configuration) {
-    List<Configuration.Row> voters = configuration.rows().stream().filter(Configuration.Row::votes).toList();
+    List<Configuration.Row> voters =
+        configuration.rows().stream().filter(Configuration.Row::votes).toList();
     return voters.size() == 1 && voters.getFirst().server() == node.id();
   }
 

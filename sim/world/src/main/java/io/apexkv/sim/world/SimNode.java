@@ -56,7 +56,9 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** A server that joins needs room on its disk until its first start is over. */
   boolean needsRoom;
 
-  /** Whether a change has ever made it the only voter of a group; an older disk may say so still. */
+  /**
+   * Whether a change has ever made it the only voter of a group; an older disk may say so still.
+   */
   boolean wasOnlyVoter;
 
   /** While in the future, the process gets no time. */

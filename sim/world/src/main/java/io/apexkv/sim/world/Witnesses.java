@@ -14,7 +14,8 @@ final class Witnesses {
   /**
    * Whether all other nodes would know a process that began now on a node's disk for one of an
    * older disk: each remembers a start that comes later, or has the same number. And the node must
-   * need one of them: the only voter of a group serves without asking anybody (seeds 2178, 2816 and 2860).
+   * need one of them: the only voter of a group serves without asking anybody (seeds 2178, 2816 and
+   * 2860).
    */
   static boolean wouldRefuse(World world, int node) {
     Superblock own = superblock(world.node(node));
