@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,7 +148,7 @@ class NodeTest {
   }
 
   @Test
-  void atItsLogBudgetANodeRefusesWritesAndStillReads() throws Exception {
+  void aNodeKeepsItsLogWithinTheBudgetAndStillReads() throws Exception {
     NodeSettings settings =
         formatted(1, RunningNode.members(1), 1)
             .withLimits(
@@ -162,17 +163,22 @@ class NodeTest {
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(settings.port())) {
       client.put("k", "kept");
-      RawSocketClient.Answer answer = client.put("big", 500_000);
       int accepted = 0;
-      while (answer.code() == ClientAnswer.OK && accepted < 100) {
-        accepted++;
-        answer = client.put("big", 500_000);
+      while (accepted < 100) {
+        // Whether a write has to wait depends on how fast the snapshots are.
+        RawSocketClient.Answer answer = client.put("big", 500_000);
+        if (answer.code() == ClientAnswer.OK) {
+          accepted++;
+        } else {
+          assertTrue(answer.text().startsWith("BUSY: the log reached its budget"), answer.text());
+        }
+        assertEquals("kept", client.get("k"));
       }
-      assertEquals(ClientAnswer.ERROR, answer.code());
-      assertTrue(answer.text().startsWith("BUSY: the log reached its budget"), answer.text());
-      assertTrue(accepted > 5, "accepted " + accepted);
-      assertEquals("kept", client.get("k"));
       assertEquals(new Ending.Stopped(true), node.stop());
+    }
+    try (Stream<Path> files = Files.walk(settings.dataDirectory())) {
+      long segments = files.filter(file -> file.toFile().length() == 4 << 20).count();
+      assertTrue(segments >= 2 && segments <= 2 + 3, segments + " segments");
     }
   }
 
