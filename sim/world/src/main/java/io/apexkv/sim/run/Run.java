@@ -238,18 +238,39 @@ public final class Run {
     return replicas;
   }
 
-  /** Within a bound the map has settled, and the servers have what it says. */
+  /**
+   * Within a bound the map has settled, and the servers have what it says. Time in which learners
+   * catch up does not count: a leader that commits alone can be far ahead of them (seed 3565).
+   */
   private void awaitPlacement() {
     long bound = world.nowNanos() + PLACE_NANOS;
     SettledPlacement placement = new SettledPlacement();
     Violation found = placement.objection(world, oracles.lives());
+    long leastLag = lag();
     while (found != null && world.nowNanos() < bound) {
       world.runUntil(world.nowNanos() + 50 * MILLI);
+      if (lag() < leastLag) {
+        leastLag = lag();
+        bound += 50 * MILLI;
+      }
       found = placement.objection(world, oracles.lives());
     }
     if (found != null && !off.contains(found.check())) {
       throw found;
     }
+  }
+
+  /** The committed entries that the replicas of all partitions lack. */
+  private long lag() {
+    long lag = 0;
+    for (int group = 1; group <= plan.cluster().groups(); group++) {
+      List<ReplicaView> replicas = core(group);
+      long commit = replicas.stream().mapToLong(ReplicaView::commitIndex).max().orElse(0);
+      for (ReplicaView replica : replicas) {
+        lag += replica.replica() == 0 ? 0 : Math.max(0, commit - replica.lastIndex());
+      }
+    }
+    return lag;
   }
 
   /** Nobody asks anything; what is under way is answered. */

@@ -208,8 +208,8 @@ final class PlantedBugs {
       List.of(
           new Edit(
               KERNEL + "service.ServiceContext",
-              "full = usedBytes >= budgetBytes;",
-              "full = false;"),
+              "full = usedBytes >= budgetBytes &&",
+              "full = false &&"),
           new Edit(KERNEL + "DiskWatch", "wal.usedBytes() >= budgetBytes + 8 * eighth", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
@@ -313,9 +313,9 @@ final class PlantedBugs {
       List.of(
           HALTS_WITHOUT_MEMORY.getFirst(),
           new Edit(
-              KERNEL + "Kernel",
-              "memory(), pools.valueChunks(), pools.reservedBytes());",
-              "memory(), pools.valueChunks(), 0);"));
+              KERNEL + "MemoryPools",
+              "(long) (1 + valueChunks / RESERVE_PARTS + shared) * chunkBytes;",
+              "0;"));
 
   private static final String WAITS = "    if (stalled) {\n      return false;\n    }";
 

@@ -15,6 +15,8 @@ import io.apexkv.sim.plan.Planner;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunTest {
 
@@ -71,6 +73,13 @@ class RunTest {
     RunResult result = run(Planner.plan(2097));
     assertNull(result.failure());
     assertTrue(result.livenessOk() > 100 && 2 * result.livenessOk() > result.livenessOperations());
+  }
+
+  /** Three gave an older disk to the only voter of a group; in 3565 learners were far behind. */
+  @ParameterizedTest
+  @ValueSource(longs = {2178, 2816, 2860, 3565})
+  void aServerThatVotesAloneRaisesNoFalseAlarm(long seed) {
+    assertNull(run(Planner.withMembership(seed)).failure());
   }
 
   @Test
