@@ -20,7 +20,8 @@ import io.apexkv.kernel.store.wal.Wal;
  * </pre>
  *
  * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
- * used up its budget, it takes only what a new leader needs to serve reads, and overdue entries.
+ * used up its budget, it takes only what a new leader needs to serve reads, overdue entries, and
+ * changes of the cluster.
  */
 final class DiskWatch implements DiskRoom {
 

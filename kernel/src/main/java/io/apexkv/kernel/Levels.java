@@ -19,7 +19,11 @@ import java.nio.ByteBuffer;
  */
 final class Levels implements PeerReceiver {
 
-  /** The level of this program. Add 1 when servers begin to write what older ones can't read. */
+  /**
+   * The level of this program. Add 1 when servers begin to write what older ones can't read. A node
+   * reads its log before it has the map. So a level with new kinds of entries must also raise the
+   * disk format's version, before it logs the first one.
+   */
   static final int PROGRAM = 0;
 
   private static final int UNKNOWN = -1;

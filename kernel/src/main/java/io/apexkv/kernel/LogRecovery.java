@@ -35,6 +35,7 @@ final class LogRecovery implements RecoverySink {
                 int place = place(newest.group());
                 long bytes = newest.payloadBytes();
                 kernel.service().replayOrder().snapshot(place, newest.index(), bytes);
+                groups.at(place).recovery().expectSnapshot(newest.index());
               }
               then.run();
             });

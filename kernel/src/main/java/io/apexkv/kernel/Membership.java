@@ -22,7 +22,7 @@ import java.util.List;
 /**
  * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
  * leads toward their targets, and refuses servers that are gone. In a cluster that was never
- * changed it does nothing.
+ * changed or upgraded it does nothing.
  */
 final class Membership implements MapService.Owner {
 

@@ -8,7 +8,7 @@ import java.util.List;
  * Where the replicas of one group shall be, and where they are.
  *
  * <p>A replica that leaves the target may return to it only while it is reported as a voter. Later
- * its server may have dropped it.
+ * its server may have dropped it. ({@link LostMajority} takes reported learners back too.)
  *
  * @param target at most one row on each server, none with an old vote; the first one shall lead
  * @param reported the newest committed configuration that a leader of the group has reported

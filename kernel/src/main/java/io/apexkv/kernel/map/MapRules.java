@@ -167,15 +167,24 @@ public final class MapRules {
       return new Verdict(
           map, "server " + id + " answers, so it is not lost; use 'apex server leave " + id + "'");
     }
+    List<Integer> absent = new ArrayList<>();
+    for (ServerRow other : map.servers()) {
+      if (other.state() == State.LOST || !seen.of(other.id()).answers()) {
+        absent.add(other.id());
+      }
+    }
     for (Assignment partition : map.partitions()) {
-      if (!LostMajority.survives(partition.reported().rows(), List.of(id))) {
+      Row row = partition.reported().onServer(id);
+      if (row != null
+          && !row.isLearner()
+          && !LostMajority.survives(partition.reported().rows(), absent)) {
         return new Verdict(
             map,
             "partition "
                 + partition.group()
-                + " has no majority without server "
-                + id
-                + "; start it again, or see 'apex refound'");
+                + " has no majority without the servers that do not answer, "
+                + absent
+                + "; start one again, or see 'apex refound'");
       }
     }
     return granted(map.with(server.with(State.LOST)));

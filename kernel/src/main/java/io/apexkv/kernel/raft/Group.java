@@ -459,6 +459,7 @@ public final class Group {
   /** The group was vacant here, and has a replica now; or recovery has found which one it has. */
   public void become(long replica) {
     replicas.become(replica);
+    rest.end();
     reconfigured();
   }
 

@@ -27,6 +27,11 @@ public final class GroupRecovery {
     standing.doubt().begin();
   }
 
+  /** There is a snapshot of the state after an entry. This comes before the log. */
+  public void expectSnapshot(long index) {
+    log.expectSnapshot(index);
+  }
+
   /** The log begins at an index and is empty. */
   void start(long firstIndex, long termBeforeFirst) {
     log.recoverStart(firstIndex, termBeforeFirst);

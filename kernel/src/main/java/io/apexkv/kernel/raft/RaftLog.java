@@ -43,6 +43,9 @@ final class RaftLog {
   private long commitIndex;
   private long appliedIndex;
 
+  /** Of the snapshot that this boot began with: the entries up to it need not be applied. */
+  private long snapshotIndex;
+
   /** Entries at and above this index that the disk has are void, which it is still to be told. */
   private long voidFrom = NOTHING;
 
@@ -372,6 +375,11 @@ final class RaftLog {
     configurations.clear();
   }
 
+  /** The state after an entry will be loaded; to be told before the entries come. */
+  void expectSnapshot(long lastCoveredIndex) {
+    snapshotIndex = lastCoveredIndex;
+  }
+
   /** Everything up to the end came from the disk. */
   void recoveredToEnd() {
     voidFrom = NOTHING;
@@ -391,7 +399,7 @@ final class RaftLog {
     lastIndex++;
     terms.append(term);
     lastLogTimeMillis = Math.max(lastLogTimeMillis, logTimeMillis);
-    index.append(position, bytes, appliedIndex);
+    index.append(position, bytes, Math.max(appliedIndex, snapshotIndex));
     if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       Configuration configuration = EntryCodec.configuration(lastIndex, buffer, at);
       if (configuration == null) {

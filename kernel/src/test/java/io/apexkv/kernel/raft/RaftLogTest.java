@@ -51,6 +51,19 @@ class RaftLogTest {
     assertEquals(2L * entryBytes, log.unappliedBytes(100));
   }
 
+  @Test
+  void entriesBeforeTheSnapshotOfABootDoNotCount() {
+    log.expectSnapshot(60);
+    for (int i = 0; i < 100; i++) {
+      assertTrue(add(1, 10_000));
+      allDurable();
+    }
+    assertEquals(Long.MAX_VALUE, log.unappliedBytes(100), "it is not loaded");
+    log.commitTo(60);
+    log.appliedTo(60);
+    assertEquals(40L * (EntryCodec.HEADER_BYTES + 10_000), log.unappliedBytes(100));
+  }
+
   @Property(tries = 200)
   void theTermAtEveryIndexIsWhatWasAppended(
       @ForAll @Size(min = 1, max = 60) int[] steps,

@@ -117,7 +117,7 @@ class NodeCommandTest {
         ExitCodes.OK, apex("format", "--cluster", "1", "--id", "1", "--groups", "4", four));
     String[] ofThree = {"node", "--id", "1", "--port", "7001", "--data-dir", four};
     mistake(
-        "a node with 4 groups in a cluster of 3 needs at least 100m",
+        "a node with 4 groups in a cluster of 3 needs at least 76m",
         with(ofThree, "--peers", "127.0.0.1:7002:2,127.0.0.1:7003:3", "--memory", "1"));
     mistake(
         "--bind is 192.0.2.1, which is not an address of this machine",

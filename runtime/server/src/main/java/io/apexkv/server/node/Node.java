@@ -241,7 +241,7 @@ public final class Node {
       throws StartRefused {
     int members = settings.members().size();
     int leastChunks = MemoryPools.leastChunks(groups, members, settings.limits(), CHUNK_BYTES);
-    // These come on top, so that all servers with the same --memory have room for the same values.
+    // These come on top, so that all servers with the same --memory have the same pool for values.
     long peersBytes = (long) MemoryPools.chunksOfServers(members - 1) * CHUNK_BYTES;
     long leastBytes = (long) leastChunks * CHUNK_BYTES - peersBytes;
     if (settings.memoryBytes() < leastBytes) {
