@@ -116,7 +116,8 @@ final class WrongRequestsTest {
         MiniClient.head(1, 1, 1, 1).u8(ClientCommand.PUT));
     for (int code : new int[] {0, ClientCommand.GET, 4, 0x22, 0xFF}) {
       assertRefused(
-          "MALFORMED: a COMMAND's operation is PUT (2), DEL (3) or CAS (0x24), not " + code,
+          "MALFORMED: a COMMAND's operation is PUT (2), DEL (3), CAS (0x24) or TXN (0x40), not "
+              + code,
           ClientCommand.COMMAND,
           MiniClient.head(1, 1, 1, 1).u8(code).string("k"));
     }

@@ -66,6 +66,7 @@ final class AnswerOrder {
     int offset = replies.offset();
     int frame = kept.add(buffer, offset, bytes);
     if (frame == KeptFrames.NONE && bytes > KeptFrames.BLOCK_BYTES) { // something that was read
+      boolean hasRun = ClientFrame.command(buffer, offset) == ClientAnswer.RESULTS;
       int refusalBytes =
           ClientFrame.text(
               buffer,
@@ -73,7 +74,9 @@ final class AnswerOrder {
               ClientAnswer.ERROR,
               ClientFrame.sender(buffer, offset),
               to.sequence,
-              "BUSY: too many answers wait for an earlier one; read again");
+              hasRun
+                  ? Answers.NO_ROOM
+                  : "BUSY: too many answers wait for an earlier one; read again");
       frame = kept.add(buffer, offset, refusalBytes);
     }
     while (frame == KeptFrames.NONE) {

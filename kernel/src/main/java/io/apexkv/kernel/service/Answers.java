@@ -1,6 +1,7 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -11,6 +12,10 @@ import java.nio.ByteBuffer;
 final class Answers {
 
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  /** What a client gets in the place of long results. */
+  static final String NO_ROOM =
+      "UNKNOWN: no room for the transaction's results; under a session, send it again";
 
   private final ReplyQueue replies;
   private final AnswerOrder order;
@@ -63,6 +68,23 @@ final class Answers {
       }
       buffer().putInt(at + history, length);
       Bytes.copy(value.buffer(), value.offset(), buffer(), at + history + 4, length);
+      end(to, bytes);
+    }
+  }
+
+  /** The RESULTS of a transaction that ran before. */
+  void results(Request to, KeptResults kept) {
+    results(to, kept.buffer(), kept.offset(), kept.length());
+  }
+
+  /** The RESULTS of a transaction. It has run, so no error may say that it failed. */
+  void results(Request to, ByteBuffer results, int offset, int length) {
+    int bytes = PAYLOAD + length;
+    if (to.forwarded() && length > NO_ROOM.length() && !forwarded.hasRoom(to.peer(), bytes)) {
+      error(to, NO_ROOM);
+    } else if (begin(to, bytes)) {
+      ClientFrame.header(buffer(), offset(), ClientAnswer.RESULTS, 0, node, length, to.sequence);
+      Bytes.copy(results, offset, buffer(), offset() + PAYLOAD, length);
       end(to, bytes);
     }
   }

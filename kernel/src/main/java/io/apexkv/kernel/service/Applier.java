@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -39,6 +40,7 @@ final class Applier {
 
   private final Group group;
   private final StateMachine machine;
+  private final Transactions transactions;
   private final WaitingReads reads;
   private final EntryRun entryRun;
   private final Results results;
@@ -53,15 +55,20 @@ final class Applier {
   private long awaitedTicket = Engine.READY;
   private boolean stalled;
 
+  /** Whether the entry that was found last is a transaction. */
+  private boolean isTransaction;
+
   Applier(
       Group group,
       StateMachine machine,
+      Transactions transactions,
       WaitingReads reads,
       EntryRun entryRun,
       Ahead ahead,
       Results results) {
     this.group = group;
     this.machine = machine;
+    this.transactions = transactions;
     this.reads = reads;
     this.entryRun = entryRun;
     this.ahead = ahead;
@@ -121,7 +128,7 @@ final class Applier {
         if (!applyEntry()) {
           return used;
         }
-        used += entryBytes;
+        used += isTransaction ? entryBytes + transactions.workBytes() : entryBytes;
       } else {
         entryRun.release();
         return used;
@@ -132,7 +139,7 @@ final class Applier {
 
   /** Whether the next entry is worth being read again, if it was found to have no room. */
   private boolean mayHaveRoom() {
-    return !stalled || machine.hasRoom();
+    return !stalled || (isTransaction ? transactions.hasRoom() : machine.hasRoom());
   }
 
   /** Serves the read whose turn it is, if its key is resident; returns the bytes of the answer. */
@@ -197,6 +204,11 @@ final class Applier {
     int payloadBytes = EntryCodec.payloadBytes(buffer, entry.offset());
     long index = applied + 1;
     Check.that(index <= group.view().commitIndex(), "only committed entries are applied", index);
+    isTransaction =
+        kind == EntryCodec.COMMAND && LogEntry.operation(buffer, payload) == ClientCommand.TXN;
+    if (isTransaction) {
+      return applyTransaction(index, buffer, payload, payloadBytes);
+    }
     stalled = !machine.hasRoom(kind, buffer, payload, payloadBytes);
     if (stalled) {
       return false;
@@ -214,12 +226,35 @@ final class Applier {
             buffer,
             payload,
             payloadBytes);
+    finish(index, outcome, buffer, payload);
+    return true;
+  }
+
+  private boolean applyTransaction(long index, ByteBuffer buffer, int payload, int payloadBytes) {
+    stalled = false;
+    awaitedTicket = transactions.prefetch(index, buffer, payload, payloadBytes);
+    if (awaitedTicket != Engine.READY) {
+      return false;
+    }
+    long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry.offset());
+    transactions.draft(index);
+    if (!transactions.giveToSnapshot(results)) {
+      return false;
+    }
+    results.applying(index);
+    stalled = !transactions.takeRoom();
+    if (!stalled) {
+      finish(index, machine.apply(transactions, logTimeMillis, buffer, payload), buffer, payload);
+    }
+    return !stalled;
+  }
+
+  private void finish(long index, StateMachine.Outcome outcome, ByteBuffer buffer, int payload) {
     applied = index;
     group.applied(index);
     results.applied(index, outcome, buffer, payload);
     if (!entryRun.isEmpty()) {
       entryRun.next();
     }
-    return true;
   }
 }

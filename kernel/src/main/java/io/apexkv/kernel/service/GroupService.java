@@ -32,6 +32,7 @@ final class GroupService implements Applier.Results {
   private final StateMachine machine;
   private final SessionTable sessions;
   private final NewSessions newSessions;
+  private final Promises promises;
   private final WaitingReads waiting = new WaitingReads();
   private final PendingWrites writes = new PendingWrites();
   private final EntryRun entryRun;
@@ -62,7 +63,9 @@ final class GroupService implements Applier.Results {
     newSessions = new NewSessions(raft, sessions, slabs, context);
     entryRun = new EntryRun(context.log);
     ahead = new Ahead(engine);
-    applier = new Applier(raft, machine, waiting, entryRun, ahead, this);
+    promises = new Promises(engine, sessions, slabs, context);
+    Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
+    applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
   }
 
   long number() {
@@ -103,7 +106,7 @@ final class GroupService implements Applier.Results {
     if (isStalled(request)) {
       return;
     }
-    boolean hasValue = Room.keyLength(room) > 0;
+    boolean hasValue = Room.hasValue(room);
     if (context.logFull(number, hasValue)) {
       context.answers.error(
           request,
@@ -120,7 +123,7 @@ final class GroupService implements Applier.Results {
       return;
     }
     if (room != Room.NONE && raft.majorityIsShort()) {
-      refusedRoom = room;
+      refusedRoom = Room.withoutSlots(room, context.config.limits().maxValueBytes());
       refuse(
           Trace.MEMORY_FULL,
           Room.bytes(room),
@@ -134,25 +137,26 @@ final class GroupService implements Applier.Results {
       refuse(Trace.BUSY, request.origin, request, "BUSY: too many values wait to be replicated");
       return;
     }
-    if (!reserve(room)) {
-      refusedRoom = room;
+    if (!promises.reserve(room)) {
+      refusedRoom = Room.withoutSlots(room, context.config.limits().maxValueBytes());
       refuse(
           Trace.MEMORY_FULL,
           Room.bytes(room),
           request,
-          Room.keyLength(room) == 0
+          !hasValue
               ? NewSessions.NO_MEMORY
               : "BUSY: the memory for values is used up, or promised to what is to be applied");
       return;
     }
     long index = raft.propose(context.nowNanos, context.wallMillis, proposal);
     if (index <= 0) {
-      release(room);
+      promises.cancel(room);
       refuse(Trace.BUSY, request.origin, request, "BUSY: too many entries wait to be replicated");
       return;
     }
     context.admission.admit(request);
     writes.add(index, request, room);
+    promises.appended(room);
     if (proposal.kind() == EntryCodec.OPEN_SESSION) {
       newSessions.appended();
     }
@@ -163,10 +167,10 @@ final class GroupService implements Applier.Results {
     if (refusedRoom == Room.NONE || !raft.isLeader()) {
       return false;
     }
-    if (raft.majorityIsShort() || !reserve(refusedRoom)) {
+    if (raft.majorityIsShort() || !promises.reserve(refusedRoom)) {
       return true;
     }
-    release(refusedRoom);
+    promises.cancel(refusedRoom);
     refusedRoom = Room.NONE;
     return false;
   }
@@ -322,7 +326,7 @@ final class GroupService implements Applier.Results {
 
   private void failWritesBefore(long arrival) {
     while (writes.firstArrival() < arrival) {
-      release(writes.takeFirstReserved());
+      promises.release(writes.takeFirstReserved());
       writes.removeFirst(answering);
       if (answering.ordered()) {
         forwards.adopt(answering, number, null);
@@ -350,7 +354,7 @@ final class GroupService implements Applier.Results {
   @Override
   public void applying(long index) {
     if (writes.firstIndex() == index) {
-      release(writes.takeFirstReserved());
+      promises.release(writes.takeFirstReserved());
     }
   }
 
@@ -394,6 +398,15 @@ final class GroupService implements Applier.Results {
     }
     switch (outcome) {
       case OK, NOT_FOUND, CAS_FAILED -> answers.empty(answering, StateMachine.answer(outcome));
+      case RESULTS ->
+          answers.results(answering, context.draft.results(), 0, context.draft.resultsLength());
+      case KEPT_RESULTS ->
+          answers.results(
+              answering,
+              sessions.results(
+                  LogEntry.session(buffer, payload), LogEntry.number(buffer, payload)));
+      case OUTGROWN ->
+          answers.error(answering, "BUSY: values grew while the transaction waited; send it again");
       case OPENED ->
           answers.session(
               answering,
@@ -448,31 +461,6 @@ final class GroupService implements Applier.Results {
   @Override
   public void readBack(long index) {
     context.log.readForApply(number, index);
-  }
-
-  private boolean reserve(long room) {
-    boolean stores = Room.keyLength(room) != 0;
-    if (stores && !engine.reserve(Room.keyLength(room), Room.valueLength(room))) {
-      return false;
-    }
-    if (Room.sessionBytes(room) == 0 || sessions.promise(Room.sessionBytes(room))) {
-      context.admission.accepted(Room.bytes(room));
-      return true;
-    }
-    if (stores) {
-      engine.release(Room.keyLength(room), Room.valueLength(room));
-    }
-    return false;
-  }
-
-  private void release(long room) {
-    context.admission.accepted(-Room.bytes(room));
-    if (Room.keyLength(room) != 0) {
-      engine.release(Room.keyLength(room), Room.valueLength(room));
-    }
-    if (Room.sessionBytes(room) != 0) {
-      sessions.withdraw(Room.sessionBytes(room));
-    }
   }
 
   private void finish(Request request) {

@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
  *   CLOSE_SESSION   session u64
  * </pre>
  *
- * A COMMAND is the client's own COMMAND frame from its session on, copied as it is.
+ * A COMMAND is the client's own COMMAND frame from its session on, copied as it is. That of a
+ * transaction has more behind it: see {@link TransactionEntry}.
  */
 final class LogEntry {
 

@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -132,6 +133,7 @@ final class Requests {
           ClientCommand.DEL,
           ClientCommand.CAS ->
           plain(command, frame, offset, length);
+      case ClientCommand.TXN -> transaction(frame, offset, length);
       case ClientCommand.COMMAND -> command(frame, offset, length);
       case ClientCommand.OPEN_SESSION -> openSession(connection, frame, offset, length);
       case ClientCommand.CLOSE_SESSION -> closeSession(frame, offset, length);
@@ -205,7 +207,29 @@ final class Requests {
     }
   }
 
-  /** A PUT, DEL or CAS under a session. */
+  /** A transaction that has no session. */
+  private void transaction(ByteBuffer frame, int offset, int length) {
+    if (isRefused(parseTransaction(frame, offset + PAYLOAD, length - PAYLOAD))) {
+      return;
+    }
+    GroupService group = lead(groupOf(frame), false, frame, offset, length);
+    TransactionEntry entry = context.transactionEntry;
+    if (group != null && !isRefused(entry.bound(group.engine(), false))) {
+      LogEntry.putSessionless(head, 0, ClientCommand.TXN);
+      entry.propose(head, 0, proposal);
+      group.write(request, proposal, entry.room(0));
+    }
+  }
+
+  /** Its first key is that of {@link #operation}, and so finds the group. */
+  private @Nullable String parseTransaction(ByteBuffer frame, int offset, int length) {
+    String refusal = context.transactionEntry.parse(frame, offset, length, context.placement);
+    return refusal != null
+        ? refusal
+        : parse(ClientCommand.GET, frame, offset, Integer.BYTES + frame.getInt(offset));
+  }
+
+  /** A PUT, DEL, CAS or TXN under a session. */
   private void command(ByteBuffer frame, int offset, int length) {
     int payload = offset + PAYLOAD;
     int parts = payload + COMMAND_HEAD + 1;
@@ -223,11 +247,7 @@ final class Requests {
       return;
     }
     int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
-    if (code != ClientCommand.PUT && code != ClientCommand.DEL && code != ClientCommand.CAS) {
-      refuse("MALFORMED: a COMMAND's operation is PUT (2), DEL (3) or CAS (0x24), not " + code);
-      return;
-    }
-    if (isRefused(parse(code, frame, parts, offset + length - parts))) {
+    if (isRefused(parseWrite(code, frame, parts, offset + length - parts))) {
       return;
     }
     long groupNumber = groupOf(frame);
@@ -242,11 +262,32 @@ final class Requests {
     int answered = group.sessions().answered(session, number);
     if (answered != SessionTable.NEW) {
       context.traces.add(Trace.DUPLICATE_ANSWERED, groupNumber, session, number);
-      context.answers.empty(request, answered);
+      if (KeptResults.areIn(answered)) {
+        context.answers.results(request, group.sessions().results(session, number));
+      } else {
+        context.answers.empty(request, answered);
+      }
       return;
     }
-    proposal.set(EntryCodec.COMMAND, frame, payload + 8, length - PAYLOAD - 8);
-    group.write(request, proposal, room(group.sessions().growthBytes(session, number, lowest)));
+    int sessionBytes = group.sessions().growthBytes(session, number, lowest);
+    if (code != ClientCommand.TXN) {
+      proposal.set(EntryCodec.COMMAND, frame, payload + 8, length - PAYLOAD - 8);
+      group.write(request, proposal, room(sessionBytes));
+    } else if (!isRefused(context.transactionEntry.bound(group.engine(), true))) {
+      context.transactionEntry.propose(frame, payload + 8, proposal);
+      group.write(request, proposal, context.transactionEntry.room(sessionBytes));
+    }
+  }
+
+  private @Nullable String parseWrite(int code, ByteBuffer frame, int offset, int length) {
+    return switch (code) {
+      case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS ->
+          parse(code, frame, offset, length);
+      case ClientCommand.TXN -> parseTransaction(frame, offset, length);
+      default ->
+          "MALFORMED: a COMMAND's operation is PUT (2), DEL (3), CAS (0x24) or TXN (0x40), not "
+              + code;
+    };
   }
 
   private void openSession(Connection connection, ByteBuffer frame, int offset, int length) {

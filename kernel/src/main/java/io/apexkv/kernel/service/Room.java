@@ -2,7 +2,8 @@ package io.apexkv.kernel.service;
 
 /**
  * The memory that an entry may need when it is applied, in one long: lengths of a key and a value
- * to be stored (a key has at least one byte), and what its session takes or grows to.
+ * to be stored (a key has at least one byte), and what its session takes or grows to. A transaction
+ * has the sum of its slots in the place of the value; {@link Promises} has their sizes.
  */
 final class Room {
 
@@ -11,6 +12,7 @@ final class Room {
 
   private static final int KEY_SHIFT = 24;
   private static final int SESSION_SHIFT = 40;
+  private static final long SLOTS = 1L << 39;
 
   private Room() {}
 
@@ -18,8 +20,27 @@ final class Room {
     return (long) sessionBytes << SESSION_SHIFT | (long) keyLength << KEY_SHIFT | valueLength;
   }
 
+  static long ofSlots(int bytes, int sessionBytes) {
+    return of(0, bytes, sessionBytes) | SLOTS;
+  }
+
+  static boolean hasSlots(long room) {
+    return (room & SLOTS) != 0;
+  }
+
+  /** Whether it is for more than a session. */
+  static boolean hasValue(long room) {
+    return keyLength(room) > 0 || hasSlots(room);
+  }
+
+  /** The same, but with one value of about their size in the place of slots. */
+  static long withoutSlots(long room, int maxValueBytes) {
+    int valueLength = Math.min(valueLength(room), maxValueBytes);
+    return hasSlots(room) ? of(1, valueLength, sessionBytes(room)) : room;
+  }
+
   static int keyLength(long room) {
-    return (int) (room >>> KEY_SHIFT) & 0xFFFF;
+    return (int) (room >>> KEY_SHIFT) & 0x7FFF;
   }
 
   static int valueLength(long room) {

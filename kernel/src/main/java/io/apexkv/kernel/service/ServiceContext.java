@@ -17,6 +17,8 @@ final class ServiceContext {
   final Admission admission;
   final PendingReads reads = new PendingReads();
   final Metrics metrics = new Metrics();
+  final Draft draft = new Draft();
+  final TransactionEntry transactionEntry;
   final TraceQueue traces;
   final Service.LogView log;
   final Snapshots snapshots;
@@ -49,6 +51,7 @@ final class ServiceContext {
       Snapshots snapshots) {
     this.config = config;
     placement = config.placement();
+    transactionEntry = new TransactionEntry(config.limits());
     this.answers = answers;
     this.admission = admission;
     this.traces = traces;

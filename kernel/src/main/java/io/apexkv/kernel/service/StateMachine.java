@@ -2,6 +2,7 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.PutStatus;
@@ -26,6 +27,12 @@ final class StateMachine {
     OK,
     NOT_FOUND,
     CAS_FAILED,
+    /** A transaction ran; the {@link Draft} has its results. */
+    RESULTS,
+    /** A transaction had run before; its session has the results. */
+    KEPT_RESULTS,
+    /** A transaction did not run, because it would exceed the bounds of its entry. */
+    OUTGROWN,
     /** A session was opened; its id is the entry's index. */
     OPENED,
     /** None was opened: the group has all that it may have, and none is idle. */
@@ -137,18 +144,39 @@ final class StateMachine {
     }
     long number = LogEntry.number(payload, offset);
     int admission = sessions.admit(session, number, LogEntry.lowestUnanswered(payload, offset));
+    if (admission != SessionTable.NEW) {
+      return notApplied(admission);
+    }
+    Outcome outcome = execute(index, payload);
+    sessions.remember(session, number, answer(outcome), version(index, outcome));
+    return outcome;
+  }
+
+  /** Applies a committed transaction that has taken its room. */
+  Outcome apply(Transactions transaction, long logTimeMillis, ByteBuffer payload, int offset) {
+    duplicate = false;
+    sessions.expire(logTimeMillis);
+    long session = LogEntry.session(payload, offset);
+    long lowest = LogEntry.lowestUnanswered(payload, offset);
+    int admission =
+        session == 0
+            ? SessionTable.NEW
+            : sessions.admit(session, LogEntry.number(payload, offset), lowest);
+    if (admission == SessionTable.NEW) {
+      return transaction.commit();
+    }
+    transaction.giveRoomBack();
+    return notApplied(admission);
+  }
+
+  private Outcome notApplied(int admission) {
     return switch (admission) {
-      case SessionTable.NEW -> {
-        Outcome outcome = execute(index, payload);
-        sessions.remember(session, number, answer(outcome), version(index, outcome));
-        yield outcome;
-      }
       case SessionTable.EXPIRED -> Outcome.SESSION_EXPIRED;
       case SessionTable.FORGOTTEN -> Outcome.ALREADY_ANSWERED;
       case SessionTable.BEYOND_WINDOW -> Outcome.BEYOND_WINDOW;
       default -> {
         duplicate = true;
-        yield outcome(admission);
+        yield KeptResults.areIn(admission) ? Outcome.KEPT_RESULTS : outcome(admission);
       }
     };
   }

@@ -10,6 +10,13 @@ import java.nio.ByteBuffer;
  *   window u32 · answers u32 · hasWorked u8 · zero u8 × 7
  *   answers, from the lowest number on: answer u8 (0: none) · result u64
  * </pre>
+ *
+ * <p>Results that have a slot ({@link KeptResults}) count as no answer there. They follow their
+ * session, each in a record of its own, so that no record is longer than a value:
+ *
+ * <pre>
+ *   id u64 · zero u64 × 2 · number u64 · zero u32 · length u32 · 2 u8 · zero u8 × 7 · results
+ * </pre>
  */
 public final class SavedSession {
 
@@ -23,11 +30,32 @@ public final class SavedSession {
   private static final int ANSWERS = 36;
   private static final int HAS_WORKED = 40;
 
+  /** In the place of {@code hasWorked}: the record has results. */
+  private static final long IS_RESULTS = 2;
+
   private SavedSession() {}
 
-  /** Bytes of the session whose {@link #FIXED_BYTES} begin here. */
+  /** Bytes of the session or the results whose {@link #FIXED_BYTES} begin here. */
   public static long bytes(ByteBuffer buffer, int offset) {
-    return FIXED_BYTES + (long) SessionRow.ANSWER_BYTES * answers(buffer, offset);
+    long unit = isResults(buffer, offset) ? 1 : SessionRow.ANSWER_BYTES;
+    return FIXED_BYTES + unit * answers(buffer, offset);
+  }
+
+  static boolean isResults(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + HAS_WORKED) == IS_RESULTS;
+  }
+
+  /** Gives saved results to their session; false if there is no memory for them. */
+  static boolean readResults(ByteBuffer buffer, int offset, SessionRow row, KeptResults results) {
+    long number = buffer.getLong(offset + LOWEST);
+    return results.load(row, number, buffer, offset + FIXED_BYTES, answers(buffer, offset));
+  }
+
+  /** Writes what comes before results of this length. */
+  static void writeBeforeResults(long id, long number, int length, ByteBuffer target) {
+    target.putLong(0, id).putLong(USED_MILLIS, 0).putLong(TIME_TO_LIVE_MILLIS, 0);
+    target.putLong(LOWEST, number).putInt(WINDOW, 0).putInt(ANSWERS, length);
+    target.putLong(HAS_WORKED, IS_RESULTS << 56);
   }
 
   static long id(ByteBuffer buffer, int offset) {

@@ -33,6 +33,7 @@ final class SessionRow {
   static final int ANSWER_BYTES = 9;
 
   private static final int RESULT = 1;
+  private static final ByteBuffer NO_ANSWER = ByteBuffer.allocate(ANSWER_BYTES);
 
   /** Answers that every session has room for, as a power of two: with them a row has 128 bytes. */
   static final int LEAST_ANSWER_BITS = 3;
@@ -169,17 +170,29 @@ final class SessionRow {
     return count;
   }
 
-  /** Writes the answers of so many numbers from the lowest on, with their results. */
+  /**
+   * Writes the answers of so many numbers from the lowest on, with their results. One whose results
+   * have a slot is written as none.
+   */
   void writeAnswers(int count, SessionSweep.Output output) {
-    int first = answerAt(lowest());
-    int end = offset + ANSWERS + (ANSWER_BYTES << answerBits());
-    int bytes = count * ANSWER_BYTES;
-    int toEnd = Math.min(bytes, end - first);
-    if (toEnd > 0) {
-      output.bytes(buffer, first, toEnd);
+    int runFrom = answerAt(lowest());
+    int runBytes = 0;
+    for (int i = 0; i < count; i++) {
+      int at = answerAt(lowest() + i);
+      boolean hasSlot = answer(lowest() + i) == KeptResults.IN_SLOT;
+      if (runBytes > 0 && (hasSlot || at != runFrom + runBytes)) {
+        output.bytes(buffer, runFrom, runBytes);
+        runBytes = 0;
+      }
+      if (hasSlot) {
+        output.bytes(NO_ANSWER, 0, ANSWER_BYTES);
+      } else {
+        runFrom = runBytes == 0 ? at : runFrom;
+        runBytes += ANSWER_BYTES;
+      }
     }
-    if (toEnd < bytes) {
-      output.bytes(buffer, offset + ANSWERS, bytes - toEnd);
+    if (runBytes > 0) {
+      output.bytes(buffer, runFrom, runBytes);
     }
   }
 

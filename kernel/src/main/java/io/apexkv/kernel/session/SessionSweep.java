@@ -26,6 +26,9 @@ public final class SessionSweep {
   private final ByteBuffer fixed = ByteBuffer.allocate(SavedSession.FIXED_BYTES);
   private long next;
 
+  /** Of the next session: how many answers were looked at for results; -1 until it is written. */
+  private int looked = -1;
+
   /** From the first session on. */
   public SessionSweep(SessionTable table) {
     this.table = table;
@@ -37,14 +40,38 @@ public final class SessionSweep {
     while (next != Records.NONE) {
       row.pointAt(table.records(), next);
       int answers = row.answers();
-      int bytes = SavedSession.FIXED_BYTES + answers * SessionRow.ANSWER_BYTES;
-      if (bytes > output.roomBytes()) {
+      if ((looked < 0 && !writeSession(answers, output)) || !writeResults(answers, output)) {
         return false;
       }
-      SavedSession.writeFixed(row, answers, fixed);
-      output.bytes(fixed, 0, SavedSession.FIXED_BYTES);
-      row.writeAnswers(answers, output);
+      looked = -1;
       next = table.nextToSave(row);
+    }
+    return true;
+  }
+
+  private boolean writeSession(int answers, Output output) {
+    if (SavedSession.FIXED_BYTES + answers * SessionRow.ANSWER_BYTES > output.roomBytes()) {
+      return false;
+    }
+    SavedSession.writeFixed(row, answers, fixed);
+    output.bytes(fixed, 0, SavedSession.FIXED_BYTES);
+    row.writeAnswers(answers, output);
+    looked = 0;
+    return true;
+  }
+
+  private boolean writeResults(int answers, Output output) {
+    for (; looked < answers; looked++) {
+      long number = row.lowest() + looked;
+      if (row.answer(number) == KeptResults.IN_SLOT) {
+        KeptResults results = table.results(row.id(), number);
+        if (SavedSession.FIXED_BYTES + results.length() > output.roomBytes()) {
+          return false;
+        }
+        SavedSession.writeBeforeResults(row.id(), number, results.length(), fixed);
+        output.bytes(fixed, 0, SavedSession.FIXED_BYTES);
+        output.bytes(results.buffer(), results.offset(), results.length());
+      }
     }
     return true;
   }

@@ -47,6 +47,7 @@ public final class SessionTable {
   private static final int WORKED_PARTS = 10;
 
   private final Records records;
+  private final KeptResults results;
   private final Departures departures;
 
   /** Sessions under which no command was applied. */
@@ -72,6 +73,7 @@ public final class SessionTable {
   /** An empty table. */
   public SessionTable(Slabs slabs, Departures departures) {
     this.records = new Records(slabs);
+    this.results = new KeptResults(slabs);
     this.departures = departures;
     this.fresh = new UseOrder(records);
     this.worked = new UseOrder(records);
@@ -263,6 +265,7 @@ public final class SessionTable {
     if (!find(id)) {
       return EXPIRED;
     }
+    results.freeBelow(row, lowestUnanswered);
     row.forgetBelow(lowestUnanswered);
     int answer =
         number < row.lowest()
@@ -296,13 +299,30 @@ public final class SessionTable {
   /**
    * Keeps the answer of a command that {@link #admit} called new.
    *
-   * @param answer 1 to 255
+   * @param answer 1 to 254
    * @param result what the answer says besides, for instance the version that a key got
    */
   public void remember(long id, long number, int answer, long result) {
     Check.that(find(id), "an answer is remembered right after admission", id);
     Check.that(makeRoom(id, number, row.lowest()), "an answer is given only if it can be kept", id);
     row.setAnswer(number, answer, result);
+  }
+
+  /**
+   * Keeps the results of a transaction that {@link #admit} called new.
+   *
+   * @param slot of {@link KeptResults#slotBytes}, if they need one; it is the table's from now on
+   */
+  public void rememberResults(long id, long number, long slot, ByteBuffer buffer, int length) {
+    remember(id, number, KeptResults.SHORT, 0);
+    results.keep(row, number, slot, buffer, 0, length);
+  }
+
+  /** The results of a command whose answer {@linkplain KeptResults#areIn has some}. */
+  public KeptResults results(long id, long number) {
+    Check.that(find(id), "the session of an answer exists", id);
+    results.pointAt(row, number);
+    return results;
   }
 
   /** The result of a command that has an answer. */
@@ -326,6 +346,7 @@ public final class SessionTable {
         int answer = row.answer(row.lowest() + i);
         if (answer != 0) {
           long result = row.result(row.lowest() + i);
+          result = answer == KeptResults.IN_SLOT ? results.digest(result) : result;
           digest = Streams.draw(digest, PURPOSE_DIGEST, i, answer, result);
         }
       }
@@ -342,7 +363,7 @@ public final class SessionTable {
 
   /** At least the bytes of all sessions in a snapshot. */
   public long mostSavedBytes() {
-    long bytes = 0;
+    long bytes = results.savedBytes();
     for (long next = firstToSave(); next != Records.NONE; next = nextToSave(row)) {
       row.pointAt(records, next);
       rowId = row.id();
@@ -363,13 +384,17 @@ public final class SessionTable {
   }
 
   /**
-   * Adds a session that {@link SessionSweep} has written, behind those that were written before it.
+   * Adds a session or results that {@link SessionSweep} has written, in the order of writing.
    *
    * @return false, and nothing has changed, if there is no memory for it
    */
   public boolean load(ByteBuffer buffer, int offset) {
-    int answerBits = SavedSession.answerBits(buffer, offset);
     long id = SavedSession.id(buffer, offset);
+    if (SavedSession.isResults(buffer, offset)) {
+      Check.that(find(id), "a snapshot holds results behind their session", id);
+      return SavedSession.readResults(buffer, offset, row, results);
+    }
+    int answerBits = SavedSession.answerBits(buffer, offset);
     if (!records.hasRoom(SessionRow.bytes(answerBits))) {
       return false;
     }
@@ -406,6 +431,7 @@ public final class SessionTable {
 
   /** Removes the session that {@link #row} points at. */
   private void remove(long id) {
+    results.freeAll(row);
     order().remove(row);
     records.remove(id);
     rowId = NO_SESSION;

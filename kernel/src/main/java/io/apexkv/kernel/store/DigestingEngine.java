@@ -50,6 +50,13 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
+  public void store(long slot, long hash, ByteBuffer buffer, int offset) {
+    digest -= stored(hash, buffer, offset + Items.HEADER_BYTES, Items.keyLength(buffer, offset));
+    engine.store(slot, hash, buffer, offset);
+    digest += Items.digest(buffer, offset);
+  }
+
+  @Override
   public PutStatus load(ByteBuffer buffer, int offset, int length) {
     PutStatus status = engine.load(buffer, offset, length);
     digest += status == PutStatus.OK ? Items.digest(buffer, offset) : 0;

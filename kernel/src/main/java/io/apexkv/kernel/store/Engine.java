@@ -16,6 +16,10 @@ import java.nio.ByteBuffer;
  * turn, or it was truncated and so never will be, {@link #release} gives the promise back; then
  * {@link #hasRoom} says whether the entry can be applied.
  *
+ * <p><b>Several keys at once.</b> A transaction must not fail halfway. So its owner first takes a
+ * slot of the node's {@link Slabs} for each new item, and asks {@link #hasRoomForKeys}. Then {@link
+ * #store} cannot fail.
+ *
  * <p>Keys and values are ranges of buffers, at most as long as the engine was made for; longer ones
  * break an invariant, since requests are validated before.
  */
@@ -96,6 +100,29 @@ public interface Engine {
 
   /** Gives one promise of {@link #reserve} back, with the same lengths. */
   void release(int keyLength, int valueLength);
+
+  /** Makes what the first key needs, unless that was promised to others; false if it was. */
+  boolean prepare();
+
+  /**
+   * Whether so many keys can be added now, if their items have slots.
+   *
+   * @param hashes of the keys, from 0 to {@code count}
+   */
+  boolean hasRoomForKeys(long[] hashes, int count);
+
+  /**
+   * Adds an item, or replaces the one with its key. {@link #hasRoomForKeys} has said yes.
+   *
+   * @param slot from {@link Slabs#take}, large enough; it is the engine's from now on
+   */
+  void store(long slot, long hash, ByteBuffer buffer, int item);
+
+  /**
+   * Gives a key's item to the sweep now, if the sweep has not had it yet. So an entry that changes
+   * many items can give them one by one, before it changes any.
+   */
+  void giveToSweep(long hash, ByteBuffer key, int keyOffset, int keyLength);
 
   /**
    * Begins a sweep: from now on {@code sink} is given each item once, as it is at this moment. It

@@ -72,6 +72,26 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public boolean prepare() {
+    return engine.prepare();
+  }
+
+  @Override
+  public boolean hasRoomForKeys(long[] hashes, int count) {
+    return engine.hasRoomForKeys(hashes, count);
+  }
+
+  @Override
+  public void store(long slot, long hash, ByteBuffer buffer, int item) {
+    engine.store(slot, hash, buffer, item);
+  }
+
+  @Override
+  public void giveToSweep(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    engine.giveToSweep(hash, key, keyOffset, keyLength);
+  }
+
+  @Override
   public void beginSweep(ItemSink sink) {
     engine.beginSweep(sink);
   }

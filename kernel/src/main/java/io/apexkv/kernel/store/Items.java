@@ -89,7 +89,7 @@ public final class Items {
   }
 
   /** Where in the buffer the item's value begins. */
-  static int valueOffset(ByteBuffer buffer, int item) {
+  public static int valueOffset(ByteBuffer buffer, int item) {
     return item + HEADER_BYTES + keyLength(buffer, item);
   }
 
@@ -99,6 +99,19 @@ public final class Items {
    */
   public static long digest(ByteBuffer buffer, int item) {
     return Bytes.hash64(buffer, item, bytes(buffer, item), DIGEST_SEED);
+  }
+
+  /** Writes the key and the lengths of an item. */
+  public static void begin(
+      ByteBuffer buffer, int item, ByteBuffer key, int keyOffset, int keyLength, int valueLength) {
+    writeKey(buffer, item, 0, key, keyOffset, keyLength);
+    buffer.putInt(item + VALUE_LENGTH, valueLength);
+  }
+
+  /** Sets the log indexes of an item. */
+  public static void setHistory(ByteBuffer buffer, int item, long created, long changed) {
+    buffer.putLong(item + CREATED, created);
+    buffer.putLong(item + CHANGED, changed);
   }
 
   static boolean hasKey(ByteBuffer buffer, int item, ByteBuffer key, int keyOffset, int keyLength) {

@@ -160,9 +160,53 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean reserve(int keyLength, int valueLength) {
     checkLengths(keyLength, valueLength);
+    return prepare() && slabs.promise(Items.bytes(keyLength, valueLength));
+  }
+
+  @Override
+  public boolean prepare() {
     // An empty table's first page must not be one that was promised to others.
-    boolean mayPrepare = table.pages() > 0 || slabs.hasPageToSpare();
-    return mayPrepare && table.prepare() && slabs.promise(Items.bytes(keyLength, valueLength));
+    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare();
+  }
+
+  @Override
+  public boolean hasRoomForKeys(long[] hashes, int count) {
+    if (count > 0 && !table.prepare()) {
+      return false;
+    }
+    int pages = 0;
+    for (int i = 0; i < count; i++) {
+      pages += table.mayTakePage(hashes[i], count) ? 1 : 0;
+    }
+    return slabs.hasPages(pages);
+  }
+
+  @Override
+  public void store(long slot, long keyHash, ByteBuffer buffer, int item) {
+    int itemBytes = Items.bytes(buffer, item);
+    long location =
+        locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
+    Bytes.copy(buffer, item, slabs.buffer(slot), Blocks.offset(slot), itemBytes);
+    storedBytes += itemBytes;
+    if (location < 0) {
+      boolean isInserted = table.insert(keyHash, sweep.entry(slot));
+      Check.that(isInserted, "an item is stored only if its table has room");
+      size++;
+    } else {
+      sweep.beforeChange(location);
+      long oldAddress = addressAt(location);
+      storedBytes -= itemBytes(oldAddress);
+      table.setAddressAt(location, sweep.entry(slot));
+      slabs.free(oldAddress);
+    }
+  }
+
+  @Override
+  public void giveToSweep(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
+    long location = locate(keyHash, key, keyOffset, keyLength);
+    if (location >= 0) {
+      sweep.beforeChange(location);
+    }
   }
 
   @Override

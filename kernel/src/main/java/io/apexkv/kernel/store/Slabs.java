@@ -120,8 +120,8 @@ public final class Slabs {
     return blocks.heldChunks();
   }
 
-  /** The buffer that an address points into; the offset is {@link Blocks#offset}. */
-  ByteBuffer buffer(long address) {
+  /** The buffer that an address points into; the offset is {@link Records#offset}. */
+  public ByteBuffer buffer(long address) {
     return blocks.chunk(address);
   }
 
@@ -147,7 +147,7 @@ public final class Slabs {
    * it is not known here frees blocks of the reserve instead. So what a deletion frees can be
    * promised again, also if no block becomes free.
    */
-  boolean promise(int bytes) {
+  public boolean promise(int bytes) {
     return promise(bytes, reservedBytes);
   }
 
@@ -189,7 +189,7 @@ public final class Slabs {
   }
 
   /** Withdraws one promise of the same size. */
-  void withdraw(int bytes) {
+  public void withdraw(int bytes) {
     int sizeClass = SizeClasses.classOf(bytes);
     Check.that(promisedSlots[sizeClass] > 0, "only what was promised is withdrawn", bytes);
     promisedPuts--;
@@ -236,6 +236,25 @@ public final class Slabs {
     return takeSlot(partialHead[sizeClass], sizeClass);
   }
 
+  /**
+   * Allocates a slot for something whose size was not known when it was promised. If its own size
+   * would need a slab out of the reserve, it takes the larger slot that it was promised.
+   *
+   * @return the slot's address, or {@link Records#NONE}
+   */
+  public long take(int bytes, int promisedBytes) {
+    int sizeClass = SizeClasses.classOf(bytes);
+    boolean costsReserve =
+        freeSlots[sizeClass] <= promisedSlots[sizeClass] && needsReserve(sizeClass);
+    long address = costsReserve && promisedBytes > bytes ? allocate(promisedBytes) : Blocks.NONE;
+    return address == Blocks.NONE ? allocate(bytes) : address;
+  }
+
+  /** Whether so many pages can be allocated now. */
+  boolean hasPages(int pages) {
+    return blocks.hold(0, pages);
+  }
+
   /** Whether a new slab would take a part of the reserve. */
   private boolean needsReserve(int sizeClass) {
     long slabBytes = (long) Blocks.BLOCK_BYTES << classes.slabOrder(sizeClass);
@@ -258,7 +277,7 @@ public final class Slabs {
   }
 
   /** Gives a slot back. */
-  void free(long address) {
+  public void free(long address) {
     int slab = slabOf[blocks.blockNumber(address)];
     int sizeClass = sizeClassOf[slab];
     Check.that(usedSlots[slab] > 0, "a freed slot was in use", slab);

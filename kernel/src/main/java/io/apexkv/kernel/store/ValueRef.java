@@ -46,8 +46,8 @@ public final class ValueRef {
     return item;
   }
 
-  /** Points at the value of an item. */
-  void set(ByteBuffer newBuffer, int newItem) {
+  /** Points at the value of an item, as {@link Items} describes it. */
+  public void set(ByteBuffer newBuffer, int newItem) {
     buffer = newBuffer;
     item = newItem;
   }

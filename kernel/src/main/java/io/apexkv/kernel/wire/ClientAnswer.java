@@ -17,6 +17,9 @@ public final class ClientAnswer {
   /** A value with its key's history. */
   public static final int ITEM = 0x18;
 
+  /** What a transaction did: see {@link ResultCodes}. */
+  public static final int RESULTS = 0x19;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

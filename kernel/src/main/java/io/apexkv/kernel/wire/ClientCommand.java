@@ -11,7 +11,7 @@ public final class ClientCommand {
   public static final int DESCRIBE = 0x20;
   public static final int OPEN_SESSION = 0x21;
 
-  /** A PUT, DEL or CAS under a session. */
+  /** A PUT, DEL, CAS or TXN under a session. */
   public static final int COMMAND = 0x22;
 
   public static final int CLOSE_SESSION = 0x23;
@@ -45,6 +45,9 @@ public final class ClientCommand {
 
   /** Makes a node's replica the only voter of a group that has lost its majority. */
   public static final int REFOUND = 0x2D;
+
+  /** A transaction: see {@link Clauses}. */
+  public static final int TXN = 0x40;
 
   private ClientCommand() {}
 }

@@ -27,7 +27,7 @@ public enum ErrorWord {
   STOPPING(true),
   /** The key is not in the group that the request names. */
   WRONG_GROUP(true),
-  /** The rules of the cluster's map do not allow this change. */
+  /** A rule forbids this change of the cluster's map, or this transaction. */
   REFUSED(true),
   /** The group knows no such session: what was in flight under it is UNKNOWN. */
   SESSION_EXPIRED(false),

@@ -69,7 +69,7 @@ final class SessionSweepTest {
         long lowest = Math.max(1, i / 8 - prng.below(20));
         table.makeRoom(id, number, lowest);
         if (table.admit(id, number, lowest) == SessionTable.NEW) {
-          table.remember(id, number, 1 + (int) prng.below(255), prng.below(Long.MAX_VALUE));
+          table.remember(id, number, 1 + (int) prng.below(254), prng.below(Long.MAX_VALUE));
         }
       }
     }

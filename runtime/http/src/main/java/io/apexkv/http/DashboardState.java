@@ -43,7 +43,8 @@ final class DashboardState {
   ObjectNode ofNode() {
     ObjectNode json = node.identity();
     json.putPOJO("reads", served(RequestKind.GET));
-    json.putPOJO("writes", served(RequestKind.PUT, RequestKind.DEL, RequestKind.CAS));
+    json.putPOJO(
+        "writes", served(RequestKind.PUT, RequestKind.DEL, RequestKind.CAS, RequestKind.TXN));
     json.put("clients", node.meters().clients());
     json.put("memoryBytes", node.meters().memoryBytes());
     json.put("memoryBudgetBytes", node.settings().memoryBytes());

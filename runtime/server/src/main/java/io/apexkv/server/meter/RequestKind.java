@@ -10,6 +10,7 @@ public enum RequestKind {
   PUT,
   DEL,
   CAS,
+  TXN,
   /** Anything that is not about a key, such as PING. */
   OTHER;
 
@@ -27,6 +28,7 @@ public enum RequestKind {
       case ClientCommand.PUT -> PUT;
       case ClientCommand.DEL -> DEL;
       case ClientCommand.CAS -> CAS;
+      case ClientCommand.TXN -> TXN;
       default -> OTHER;
     };
   }

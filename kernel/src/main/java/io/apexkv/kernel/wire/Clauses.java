@@ -1,0 +1,176 @@
+package io.apexkv.kernel.wire;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+
+/**
+ * A parsed transaction: its comparisons, then-operations and else-operations, in this order. One
+ * instance is used again and again; it is valid as long as its buffer's content is. Each clause is
+ *
+ * <pre>
+ *   key · section u8 · kind u8 · number i64 · value
+ * </pre>
+ *
+ * <p>So a transaction begins with a key, like every other {@link Operation}.
+ */
+public final class Clauses {
+
+  /** Most clauses of a transaction. */
+  public static final int MOST = 64;
+
+  /** The section of the comparisons. */
+  public static final int IF = 0;
+
+  /** The section of the operations that run if all comparisons hold. */
+  public static final int THEN = 1;
+
+  /** The section of those that run otherwise. */
+  public static final int ELSE = 2;
+
+  /** Bytes of a clause besides those of its key and its value. */
+  public static final int FIXED_BYTES = 18;
+
+  private static final int KIND = 1;
+  private static final int NUMBER = 2;
+  private static final int VALUE_LENGTH = 10;
+  private static final int VALUE = 14;
+
+  private final int[] starts = new int[MOST];
+  private final ClauseKind[] kinds = new ClauseKind[MOST];
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+  private int count;
+
+  /**
+   * Parses clauses, which must fill the range exactly.
+   *
+   * @return null if they are well formed, else the whole message of an error for the client
+   */
+  public @Nullable String parse(ByteBuffer source, int offset, int length, int maxValueBytes) {
+    buffer = source;
+    count = 0;
+    int end = offset + length;
+    for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
+      if (count == MOST) {
+        return "TOO_LARGE: a transaction has at most 64 comparisons and operations; split it";
+      }
+      starts[count] = at;
+      String refusal = fits(end - at) ? sizeProblem(maxValueBytes) : malformed("is cut short");
+      refusal = refusal == null ? meaningProblem() : refusal;
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return count > 0 ? null : "MALFORMED: a transaction has at least one comparison or operation";
+  }
+
+  private boolean fits(int leftBytes) {
+    int most = leftBytes - FIXED_BYTES;
+    return most >= 0
+        && keyLength(count) >= 0
+        && keyLength(count) <= most
+        && valueLength(count) >= 0
+        && valueLength(count) <= most - keyLength(count);
+  }
+
+  private @Nullable String sizeProblem(int maxValueBytes) {
+    if (keyLength(count) == 0) {
+      return malformed("has an empty key; a key has 1 to 4096 bytes");
+    }
+    if (keyLength(count) > Limits.MAX_KEY_BYTES) {
+      return "TOO_LARGE: a key has 1 to 4096 bytes, this one has " + keyLength(count);
+    }
+    return valueLength(count) <= maxValueBytes
+        ? null
+        : "TOO_LARGE: a value has at most "
+            + maxValueBytes
+            + " bytes, this one has "
+            + valueLength(count);
+  }
+
+  private @Nullable String meaningProblem() {
+    int code = buffer.get(afterKey(count) + KIND) & 0xFF;
+    ClauseKind kind = ClauseKind.of(code);
+    if (kind == null) {
+      return "UNSUPPORTED: no clause has kind 0x" + Integer.toHexString(code);
+    }
+    kinds[count] = kind;
+    int section = section(count);
+    if (section > ELSE || kind.compares() != (section == IF)) {
+      return malformed("has section " + section + "; comparisons have 0, operations 1 or 2");
+    }
+    if (count > 0 && section < section(count - 1)) {
+      return malformed("is out of order; the sections come as 0 (if), 1 (then), 2 (else)");
+    }
+    if (!kind.hasValue() && valueLength(count) > 0) {
+      return malformed("has a value, but that of " + kind.name() + " is empty");
+    }
+    String problem = kind.numberProblem(number(count));
+    return problem == null ? null : malformed("is invalid; " + problem);
+  }
+
+  private String malformed(String problem) {
+    return "MALFORMED: clause " + count + " of the transaction " + problem;
+  }
+
+  /** Where the keys and values are. */
+  public ByteBuffer buffer() {
+    return buffer;
+  }
+
+  /** 1 to {@link #MOST}. */
+  public int count() {
+    return count;
+  }
+
+  /** {@link #IF}, {@link #THEN} or {@link #ELSE}. */
+  public int section(int clause) {
+    return buffer.get(afterKey(clause)) & 0xFF;
+  }
+
+  public ClauseKind kind(int clause) {
+    return kinds[clause];
+  }
+
+  public int keyOffset(int clause) {
+    return starts[clause] + Integer.BYTES;
+  }
+
+  public int keyLength(int clause) {
+    return buffer.getInt(starts[clause]);
+  }
+
+  public long number(int clause) {
+    return buffer.getLong(afterKey(clause) + NUMBER);
+  }
+
+  public int valueOffset(int clause) {
+    return afterKey(clause) + VALUE;
+  }
+
+  public int valueLength(int clause) {
+    return buffer.getInt(afterKey(clause) + VALUE_LENGTH);
+  }
+
+  /**
+   * The last clause before this one that has the same key and section; -1 if there is none.
+   *
+   * @param hashes of the keys, by clause, at least up to this one
+   */
+  public int previous(int clause, long[] hashes) {
+    int length = keyLength(clause);
+    for (int other = clause - 1; other >= 0 && section(other) == section(clause); other--) {
+      if (hashes[other] == hashes[clause]
+          && keyLength(other) == length
+          && Bytes.equal(buffer, keyOffset(other), buffer, keyOffset(clause), length)) {
+        return other;
+      }
+    }
+    return -1;
+  }
+
+  private int afterKey(int clause) {
+    return keyOffset(clause) + keyLength(clause);
+  }
+}

@@ -1,0 +1,40 @@
+package io.apexkv.kernel.wire;
+
+/**
+ * The payload of RESULTS: a status u8, and then one result for each operation that ran. After an
+ * abort, the number of the clause follows instead, u8, from 0.
+ */
+public final class ResultCodes {
+
+  /** Status: a comparison did not hold, and the else-operations ran. */
+  public static final int ELSE_RAN = 0;
+
+  /** Status: all comparisons held, and the then-operations ran. */
+  public static final int THEN_RAN = 1;
+
+  /** Status: nothing was changed, because an INCR met a value that is no decimal number. */
+  public static final int NOT_A_NUMBER = 2;
+
+  /** Status: nothing was changed, because the sum of an INCR does not fit into 64 bits. */
+  public static final int OVERFLOW = 3;
+
+  /** Result: the key was absent. */
+  public static final int NOT_FOUND = 0;
+
+  /** Result: the key was present. */
+  public static final int DONE = 1;
+
+  /** Result: version u64 and a number i64 follow. */
+  public static final int NUMBER = 2;
+
+  /** Result: version u64, created u64 and the value follow. */
+  public static final int ITEM = 3;
+
+  /** Bytes of a {@link #NUMBER}. */
+  public static final int NUMBER_BYTES = 17;
+
+  /** Bytes of an {@link #ITEM} whose value is empty. */
+  public static final int ITEM_BYTES = 21;
+
+  private ResultCodes() {}
+}
