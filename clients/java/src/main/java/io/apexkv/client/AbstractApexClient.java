@@ -7,6 +7,8 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -175,6 +177,17 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public CompletableFuture<Boolean> compareAndSetAsync(byte[] key, long version, byte[] value) {
     return ask(ClientRequest.compareAndSet(key, version, value), AbstractApexClient::applied);
+  }
+
+  @Override
+  public TransactionResult transact(Transaction transaction) {
+    boolean writes = transaction.clauses().stream().anyMatch(clause -> clause.kind().writes());
+    return await(transactAsync(transaction), writes);
+  }
+
+  @Override
+  public CompletableFuture<TransactionResult> transactAsync(Transaction transaction) {
+    return ask(ClientRequest.transact(transaction), TransactionResult.class::cast);
   }
 
   @Override

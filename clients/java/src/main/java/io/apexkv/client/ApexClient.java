@@ -1,10 +1,14 @@
 package io.apexkv.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +133,66 @@ public interface ApexClient extends AutoCloseable {
 
   /** See {@link #compareAndSet(byte[], long, byte[])}. */
   CompletableFuture<Boolean> compareAndSetAsync(byte[] key, long version, byte[] value);
+
+  /**
+   * Runs a transaction, atomically and at most once.
+   *
+   * @throws FailedException also if its keys are in several groups, or if an increment fails
+   */
+  TransactionResult transact(Transaction transaction);
+
+  /** See {@link #transact}. */
+  CompletableFuture<TransactionResult> transactAsync(Transaction transaction);
+
+  /** Adds to the decimal number in a key, and returns the sum. An absent key counts as 0. */
+  default long increment(byte[] key, long delta) {
+    return transact(new Transaction().increment(key, delta)).get(0).number();
+  }
+
+  /** See {@link #increment(byte[], long)}. */
+  default long increment(String key, long delta) {
+    return increment(key.getBytes(UTF_8), delta);
+  }
+
+  /** Adds bytes at the end of a value, and returns its length. An absent key counts as empty. */
+  default long append(byte[] key, byte[] value) {
+    return transact(new Transaction().append(key, value)).get(0).number();
+  }
+
+  /** See {@link #append(byte[], byte[])}. */
+  default long append(String key, String value) {
+    return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Sets a key, and returns the value that it had; empty if it was absent. */
+  default Optional<byte[]> getAndSet(byte[] key, byte[] value) {
+    return Optional.ofNullable(transact(new Transaction().get(key).put(key, value)).get(0).value());
+  }
+
+  /** See {@link #getAndSet(byte[], byte[])}. */
+  default Optional<String> getAndSet(String key, String value) {
+    return transact(new Transaction().get(key).put(key, value)).get(0).text();
+  }
+
+  /** Removes a key if it holds what is expected; false if it does not. */
+  default boolean compareAndDelete(byte[] key, byte[] expected) {
+    return transact(new Transaction().ifValue(key, expected).delete(key)).succeeded();
+  }
+
+  /** See {@link #compareAndDelete(byte[], byte[])}. */
+  default boolean compareAndDelete(String key, String expected) {
+    return compareAndDelete(key.getBytes(UTF_8), expected.getBytes(UTF_8));
+  }
+
+  /** Removes a key if it has this version, which is 1 or more; false if it has not. */
+  default boolean compareAndDelete(byte[] key, long version) {
+    return transact(new Transaction().ifVersion(key, version).delete(key)).succeeded();
+  }
+
+  /** See {@link #compareAndDelete(byte[], long)}. */
+  default boolean compareAndDelete(String key, long version) {
+    return compareAndDelete(key.getBytes(UTF_8), version);
+  }
 
   /** What some node knows of the cluster. */
   ClusterDescription describe();

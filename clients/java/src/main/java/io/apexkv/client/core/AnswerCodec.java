@@ -34,6 +34,8 @@ final class AnswerCodec {
           (isRead(command) || command == ClientCommand.DEL) && length == 0 ? NOT_FOUND : null;
       case ClientAnswer.CAS_FAILED ->
           command == ClientCommand.CAS && length == 0 ? CAS_FAILED : null;
+      case ClientAnswer.RESULTS ->
+          command == ClientCommand.TXN ? ResultsCodec.decode(buffer, offset, length) : null;
       case ClientAnswer.PONG -> command == ClientCommand.PING && length == 0 ? PONG : null;
       case ClientAnswer.METRICS_RESPONSE ->
           command == ClientCommand.METRICS && length == 32 ? metrics(buffer, offset) : null;

@@ -2,11 +2,13 @@ package io.apexkv.client.core;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * One request, encoded where it is made (on the caller's thread) and submitted once.
@@ -15,7 +17,7 @@ import java.nio.ByteBuffer;
  * as a COMMAND under one, without being copied:
  *
  * <pre>
- *   [--------- room, 33 bytes --------][header][key, ...]     GET, PUT, DEL, CAS
+ *   [--------- room, 33 bytes --------][header][key, ...]     GET, PUT, DEL, CAS, TXN
  *   [header][group, session, number, lowestUnanswered, code][key, ...]     COMMAND
  * </pre>
  */
@@ -38,6 +40,9 @@ public final class ClientRequest {
   private final ReadFrom readFrom;
   private ByteBuffer frame;
   private boolean submitted;
+
+  /** Of a transaction: whether any of its operations writes. */
+  private boolean hasWrites;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
     this(code, address, frame, keyLength, ReadFrom.LEADER);
@@ -127,6 +132,32 @@ public final class ClientRequest {
     return new ClientRequest(ClientCommand.CAS, null, frame, key.length);
   }
 
+  /**
+   * Runs a transaction. Ends with a {@link TransactionResult}. One that only reads needs no
+   * session, and is never UNKNOWN.
+   */
+  public static ClientRequest transact(Transaction transaction) {
+    List<Transaction.Clause> clauses = transaction.clauses();
+    if (clauses.isEmpty()) {
+      throw new IllegalArgumentException("a transaction has at least one comparison or operation");
+    }
+    byte[] key = clauses.getFirst().key();
+    int bytes = 0;
+    for (Transaction.Clause clause : clauses) {
+      bytes += Clauses.FIXED_BYTES + clause.key().length + clause.value().length;
+    }
+    ByteBuffer frame = operation(key, bytes - 4 - key.length);
+    ClientRequest request = new ClientRequest(ClientCommand.TXN, null, frame, key.length);
+    ByteBuffer parts = frame.slice(PARTS, bytes);
+    for (Transaction.Clause clause : clauses) {
+      parts.putInt(clause.key().length).put(clause.key());
+      parts.put((byte) clause.section()).put((byte) clause.kind().code()).putLong(clause.number());
+      parts.putInt(clause.value().length).put(clause.value());
+      request.hasWrites |= clause.kind().writes();
+    }
+    return request;
+  }
+
   /** Asks a node what it knows of the cluster; any node if the address is null. */
   public static ClientRequest describe(@Nullable String address) {
     return toNode(ClientCommand.DESCRIBE, address);
@@ -163,10 +194,14 @@ public final class ClientRequest {
     return new ClientRequest(code, address, ByteBuffer.allocate(HEADER), 0);
   }
 
-  private static ByteBuffer operation(byte[] key, int moreBytes) {
+  static void checkKey(byte[] key) {
     if (key.length < 1 || key.length > Limits.MAX_KEY_BYTES) {
       throw new IllegalArgumentException("a key has 1 to 4096 bytes, this one has " + key.length);
     }
+  }
+
+  private static ByteBuffer operation(byte[] key, int moreBytes) {
+    checkKey(key);
     int partsBytes = 4 + key.length + moreBytes;
     if (COMMAND_HEAD_BYTES + partsBytes > ClientFrame.MAX_PAYLOAD_BYTES) {
       throw new IllegalArgumentException(
@@ -183,7 +218,7 @@ public final class ClientRequest {
     return PARTS + 4 + key.length;
   }
 
-  private static void checkValue(byte[] value, String what) {
+  static void checkValue(byte[] value, String what) {
     if (value.length > MAX_VALUE_BYTES) {
       throw new IllegalArgumentException(
           what + " has at most " + MAX_VALUE_BYTES + " bytes, this one has " + value.length);
@@ -216,8 +251,25 @@ public final class ClientRequest {
     return readFrom != ReadFrom.LEADER;
   }
 
-  boolean isWrite() {
-    return code == ClientCommand.PUT || code == ClientCommand.DEL || code == ClientCommand.CAS;
+  /** Whether it may change something. */
+  public boolean isWrite() {
+    return code == ClientCommand.PUT
+        || code == ClientCommand.DEL
+        || code == ClientCommand.CAS
+        || hasWrites;
+  }
+
+  /** Whether it was made of a {@link Transaction}. */
+  public boolean isTransaction() {
+    return code == ClientCommand.TXN;
+  }
+
+  /**
+   * The transaction that it is, or that it is a short form of; null if it is not on a key. For
+   * those who write histories, before it is submitted.
+   */
+  public @Nullable Transaction meaning() {
+    return isOperation() ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
   }
 
   /** Whether it is on a key, so that the key's group decides where it goes. */

@@ -7,7 +7,18 @@ package io.apexkv.client.core;
  * error which says that the request was not applied and never will be. Without a definite answer it
  * is otherwise UNKNOWN. A read changes nothing, so it is never UNKNOWN.
  */
-public sealed interface Outcome {
+public sealed interface Outcome
+    permits Outcome.Done,
+        Outcome.Value,
+        Outcome.Item,
+        Outcome.NotFound,
+        Outcome.CasFailed,
+        TransactionResult,
+        Outcome.Pong,
+        Outcome.Measured,
+        Outcome.Described,
+        Outcome.Failed,
+        Outcome.Unknown {
 
   /** A PUT, DEL or CAS was applied. */
   record Done() implements Outcome {}
@@ -55,7 +66,7 @@ public sealed interface Outcome {
    * Certainly not applied, now and ever.
    *
    * @param message {@code WORD: sentence}; the word is an {@link io.apexkv.kernel.wire.ErrorWord}
-   *     or TIMEOUT, CLOSED
+   *     or TIMEOUT, CLOSED, NOT_A_NUMBER, OVERFLOW
    */
   record Failed(String message) implements Outcome {}
 

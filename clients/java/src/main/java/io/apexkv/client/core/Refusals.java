@@ -13,7 +13,7 @@ import io.apexkv.kernel.wire.ErrorWord;
  *   BUSY                             try again after a pause
  *   LOG_FULL                         end; with doubt try again, for the old answer may come
  *   MALFORMED TOO_LARGE UNSUPPORTED  end
- *   REFUSED                          end; only changes of the map get it
+ *   REFUSED                          end; only changes of the map and transactions get it
  *   WRONG_GROUP                      ask for the groups again, and try the right one after a pause;
  *                                    with doubt end as UNKNOWN
  *   SESSION_EXPIRED                  try again under a new session; with doubt end as UNKNOWN

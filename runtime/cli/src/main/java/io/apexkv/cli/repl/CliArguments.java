@@ -86,7 +86,7 @@ public final class CliArguments {
   private void refuseMisplacedVersion(String word) {
     if (inCommand && word.startsWith("--version")) {
       throw new UserMistake(
-          "only CAS takes --version, and only directly after its key.",
+          "only CAS and CAD take --version, and only directly after the key.",
           "For example: ./apex cli CAS greeting --version 7 hello");
     }
   }

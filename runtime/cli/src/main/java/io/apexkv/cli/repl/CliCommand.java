@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every command succeeded. (A prompt always exits with 0.)",
-      "1:A command did not find its key, did not swap, FAILED, or showed a cluster that is not"
-          + " healthy.",
+      "1:A command did not find its key, did not swap, took its ELSE, FAILED, or showed a cluster"
+          + " that is not healthy.",
       "2:The outcome of a command is UNKNOWN.",
       "3:No node could be reached.",
       "64:Invalid command or option. If it was given with -c, no command was run."

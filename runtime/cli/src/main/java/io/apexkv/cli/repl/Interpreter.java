@@ -10,8 +10,10 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.util.Objects;
 
 /** Runs statements one after the other and shows what came of each. */
 final class Interpreter {
@@ -70,6 +72,7 @@ final class Interpreter {
           case Statement.Nothing() -> Result.FINE;
           case Statement.Exit() -> Result.FINE;
           case Statement.Operation operation -> operation(operation);
+          case Statement.Transact transact -> transact(transact);
           case Statement.Ping() -> ping();
           case Statement.Metrics() -> metrics();
           case Statement.Status() -> status();
@@ -91,6 +94,25 @@ final class Interpreter {
       screen.say(OutcomeText.json(operation, outcome, took));
     } else {
       say(text.text(), text.style(), took);
+    }
+    return text.result();
+  }
+
+  private Result transact(Statement.Transact statement) {
+    long began = System.nanoTime();
+    Outcome outcome = target.ask(statement.request());
+    long took = System.nanoTime() - began;
+    OutcomeText text = TransactionText.of(statement, outcome, screen.terminal());
+    if (form == Form.JSON) {
+      screen.say(TransactionText.json(statement, outcome, took));
+    } else if (form != Form.RAW) {
+      say(text.text(), text.style(), took);
+    } else if (statement.verb() == Verb.GETSET && outcome instanceof TransactionResult result) {
+      screen.write(Objects.requireNonNullElse(result.get(0).value(), new byte[0]));
+    } else if (text.result() == Result.FINE) {
+      screen.say(text.text());
+    } else {
+      raw(outcome, text);
     }
     return text.result();
   }

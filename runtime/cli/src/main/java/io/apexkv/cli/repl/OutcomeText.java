@@ -4,12 +4,13 @@ import io.apexkv.cli.text.JsonLine;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.TransactionResult;
 import tools.jackson.core.JsonGenerator;
 
 /**
  * An outcome in words.
  *
- * @param word OK, NOT_FOUND, NOT_SWAPPED, FAILED or UNKNOWN
+ * @param word OK, NOT_FOUND, NOT_SWAPPED, ELSE, FAILED or UNKNOWN
  * @param text what a person reads; the value of a GET
  */
 record OutcomeText(String word, String text, Style style, Result result) {
@@ -23,6 +24,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
   static OutcomeText of(Outcome outcome, boolean write, boolean terminal) {
     return switch (outcome) {
       case Outcome.Done() -> fine("OK");
+      case TransactionResult result -> fine(result.succeeded() ? "THEN" : "ELSE");
       case Outcome.Pong() -> fine("PONG");
       case Outcome.Measured measured -> fine(measured.metrics().toString());
       case Outcome.Described described -> fine(described.description().toString());
@@ -86,7 +88,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
         });
   }
 
-  private static void writeDetail(Outcome outcome, JsonGenerator json) {
+  static void writeDetail(Outcome outcome, JsonGenerator json) {
     switch (outcome) {
       case Outcome.Value value -> ValueText.write("value", value.bytes(), json);
       case Outcome.Item item -> {

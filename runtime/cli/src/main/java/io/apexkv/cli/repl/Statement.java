@@ -3,9 +3,11 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** What one line asks for. */
@@ -25,9 +27,17 @@ sealed interface Statement {
 
     /** Whether it may change something. */
     boolean isWrite() {
-      return verb != Verb.GET && verb != Verb.ITEM;
+      return request.isWrite();
     }
   }
+
+  /**
+   * A transaction, or a short form of one.
+   *
+   * @param clauses what the request was made of
+   */
+  record Transact(Verb verb, List<Transaction.Clause> clauses, ClientRequest request)
+      implements Statement {}
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -120,6 +130,10 @@ sealed interface Statement {
         byte[] held = expected.isBare(ABSENT) ? null : expected.bytes();
         yield new Operation(verb, key, ClientRequest.compareAndSet(key, held, rest(verb, words)));
       }
+      case CAD, GETSET, INCR, APPEND, TXN -> {
+        Transaction transaction = new TransactionWords(verb, words).read();
+        yield new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
+      }
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();
@@ -151,7 +165,8 @@ sealed interface Statement {
             + (verb.words > 0 ? " Put a word with spaces in quotes." : ""));
   }
 
-  private static long version(Word word) throws BadLine {
+  /** The version that a word says. */
+  static long version(Word word) throws BadLine {
     try {
       return Long.parseLong(word.text());
     } catch (NumberFormatException notANumber) {
@@ -170,11 +185,13 @@ sealed interface Statement {
     return new Help(verb);
   }
 
-  private static Word next(Verb verb, CommandWords words) throws BadLine {
+  /** The next word, which the verb needs. */
+  static Word next(Verb verb, CommandWords words) throws BadLine {
     return required(verb, words.next());
   }
 
-  private static byte[] rest(Verb verb, CommandWords words) throws BadLine {
+  /** The rest of the words, which the verb needs. */
+  static byte[] rest(Verb verb, CommandWords words) throws BadLine {
     return required(verb, words.rest()).bytes();
   }
 

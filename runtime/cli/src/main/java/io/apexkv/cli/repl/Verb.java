@@ -36,7 +36,38 @@ enum Verb {
       "replaces the expected value; --absent: makes a new key; --version 7: replaces this version",
       "CAS owner --absent me",
       3,
-      "SETNX GETSET SWAP"),
+      "SETNX SWAP"),
+  CAD(
+      "CAD key expected",
+      "deletes a key if it has the expected value; --version 7: if it has this version",
+      "CAD owner me",
+      2,
+      "DELIFEQ"),
+  GETSET(
+      "GETSET key value",
+      "sets a key, and prints the value that it had",
+      "GETSET owner you",
+      2,
+      ""),
+  INCR(
+      "INCR key [number]",
+      "adds a number to that in a key, and prints the sum. Default: 1",
+      "INCR visits",
+      1,
+      "INCRBY DECR DECRBY"),
+  APPEND(
+      "APPEND key value",
+      "adds to the end of a value, and prints its length",
+      "APPEND greeting !",
+      2,
+      ""),
+  TXN(
+      "TXN IF..THEN..ELSE..",
+      "does all in one step. Compare with key = value, key VERSION 7, key ABSENT or key PRESENT;"
+          + " then GET, PUT, DEL, INCR or APPEND. Join several with AND",
+      "TXN IF {a}owner ABSENT THEN PUT {a}owner me AND INCR {a}owners ELSE GET {a}owner",
+      1,
+      "MULTI EXEC BEGIN TRANSACTION"),
   PING("PING", "checks that a node answers", "PING", 0, "ECHO"),
   METRICS("METRICS", "shows requests and latencies of each node", "METRICS", 0, "STATS"),
   STATUS(

@@ -17,7 +17,7 @@ class MisplacedVersionTest {
   void itIsNotTakenForTheOptionOfTheProgram(String line) {
     ApexRun run = ApexRun.of(List.of(line.split(" ")));
     assertEquals(64, run.exitCode(), run::toString);
-    assertTrue(run.err().contains("only CAS takes --version"), run::toString);
+    assertTrue(run.err().contains("only CAS and CAD take --version"), run::toString);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.apexkv.sim.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.oracle.SessionsInUse;
 import io.apexkv.sim.world.Violation;
@@ -88,6 +89,7 @@ public final class Caller {
       case Outcome.CasFailed failed -> Reply.of(Reply.Word.NOT_SWAPPED);
       case Outcome.Failed failed -> Reply.of(Reply.Word.FAILED, failed.message());
       case Outcome.Unknown unknown -> Reply.of(Reply.Word.UNKNOWN, unknown.message());
+      case TransactionResult result -> throw unasked(result);
       case Outcome.Pong pong -> throw unasked(pong);
       case Outcome.Item item -> throw unasked(item);
       case Outcome.Measured measured -> throw unasked(measured);

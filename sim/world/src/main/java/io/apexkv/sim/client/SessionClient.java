@@ -3,6 +3,7 @@ package io.apexkv.sim.client;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -124,6 +125,8 @@ public final class SessionClient implements SimClient {
       case Outcome.CasFailed failed -> journal.swapped(operation, false);
       case Outcome.Failed failed -> journal.failed(operation);
       case Outcome.Unknown unknown -> journal.unknown(operation);
+      case TransactionResult result ->
+          throw new Violation("client-protocol", "nobody asked for " + result);
       case Outcome.Pong pong -> throw new Violation("client-protocol", "nobody asked for " + pong);
       case Outcome.Item item -> throw new Violation("client-protocol", "nobody asked for " + item);
       case Outcome.Measured measured ->

@@ -1,0 +1,173 @@
+package io.apexkv.client.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Comparisons, operations for the case that all of them hold, and operations for the other case.
+ * The server does all of it in one atomic step. Write the three parts in this order:
+ *
+ * <pre>{@code
+ * new Transaction()
+ *     .ifAbsent("seat:{7}:owner")
+ *     .put("seat:{7}:owner", "ada")
+ *     .increment("seat:{7}:sales", 1)
+ *     .otherwise()
+ *     .get("seat:{7}:owner");
+ * }</pre>
+ *
+ * <p>Each operation sees what earlier ones did. All keys must be in one group: give them the same
+ * part in braces. There are at most 64 comparisons and operations. Arrays are not copied before the
+ * transaction is sent, and it can be sent many times. Only one thread at a time may build it.
+ */
+public final class Transaction {
+
+  private static final byte[] EMPTY = {};
+
+  /**
+   * A comparison or an operation, as it goes over the wire.
+   *
+   * @param section {@link Clauses#IF}, {@link Clauses#THEN} or {@link Clauses#ELSE}
+   */
+  public record Clause(int section, ClauseKind kind, byte[] key, long number, byte[] value) {}
+
+  private final List<Clause> clauses = new ArrayList<>();
+  private int section = Clauses.IF;
+
+  /** A transaction without comparisons and operations. */
+  public Transaction() {}
+
+  /** Holds if the key is absent. */
+  public Transaction ifAbsent(byte[] key) {
+    return add(ClauseKind.ABSENT, key, 0, EMPTY);
+  }
+
+  /** See {@link #ifAbsent(byte[])}. */
+  public Transaction ifAbsent(String key) {
+    return ifAbsent(key.getBytes(UTF_8));
+  }
+
+  /** Holds if the key is present. */
+  public Transaction ifPresent(byte[] key) {
+    return add(ClauseKind.PRESENT, key, 0, EMPTY);
+  }
+
+  /** See {@link #ifPresent(byte[])}. */
+  public Transaction ifPresent(String key) {
+    return ifPresent(key.getBytes(UTF_8));
+  }
+
+  /** Holds if the key has this value. */
+  public Transaction ifValue(byte[] key, byte[] value) {
+    return add(ClauseKind.VALUE, key, 0, value);
+  }
+
+  /** See {@link #ifValue(byte[], byte[])}. */
+  public Transaction ifValue(String key, String value) {
+    return ifValue(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Holds if the key has this version, which is 1 or more. */
+  public Transaction ifVersion(byte[] key, long version) {
+    return add(ClauseKind.VERSION, key, version, EMPTY);
+  }
+
+  /** See {@link #ifVersion(byte[], long)}. */
+  public Transaction ifVersion(String key, long version) {
+    return ifVersion(key.getBytes(UTF_8), version);
+  }
+
+  /** Reads a key. The result has its value and history, if it is found. */
+  public Transaction get(byte[] key) {
+    return add(ClauseKind.GET, key, 0, EMPTY);
+  }
+
+  /** See {@link #get(byte[])}. */
+  public Transaction get(String key) {
+    return get(key.getBytes(UTF_8));
+  }
+
+  /** Sets a key. The result has its new version. */
+  public Transaction put(byte[] key, byte[] value) {
+    return add(ClauseKind.PUT, key, 0, value);
+  }
+
+  /** See {@link #put(byte[], byte[])}. */
+  public Transaction put(String key, String value) {
+    return put(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Removes a key. The result tells whether it was found. */
+  public Transaction delete(byte[] key) {
+    return add(ClauseKind.DEL, key, 0, EMPTY);
+  }
+
+  /** See {@link #delete(byte[])}. */
+  public Transaction delete(String key) {
+    return delete(key.getBytes(UTF_8));
+  }
+
+  /**
+   * Adds to the decimal number in a key; an absent key counts as 0. The number of the result is the
+   * sum. If the value is no number, or the sum does not fit into a long, the whole transaction
+   * fails.
+   */
+  public Transaction increment(byte[] key, long delta) {
+    return add(ClauseKind.INCR, key, delta, EMPTY);
+  }
+
+  /** See {@link #increment(byte[], long)}. */
+  public Transaction increment(String key, long delta) {
+    return increment(key.getBytes(UTF_8), delta);
+  }
+
+  /**
+   * Adds bytes at the end of a value; an absent key counts as empty. The number of the result is
+   * the new length.
+   */
+  public Transaction append(byte[] key, byte[] value) {
+    return add(ClauseKind.APPEND, key, 0, value);
+  }
+
+  /** See {@link #append(byte[], byte[])}. */
+  public Transaction append(String key, String value) {
+    return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** The operations that follow run if a comparison does not hold. */
+  public Transaction otherwise() {
+    if (section == Clauses.ELSE) {
+      throw new IllegalArgumentException("a transaction has one else-part, this is the second");
+    }
+    section = Clauses.ELSE;
+    return this;
+  }
+
+  Transaction add(ClauseKind kind, byte[] key, long number, byte[] value) {
+    ClientRequest.checkKey(key);
+    ClientRequest.checkValue(value, "a value");
+    String problem = kind.numberProblem(number);
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
+    }
+    if (kind.compares() && section != Clauses.IF) {
+      throw new IllegalArgumentException("comparisons come before all operations, this one after");
+    }
+    if (clauses.size() == Clauses.MOST) {
+      throw new IllegalArgumentException(
+          "a transaction has at most 64 comparisons and operations; split it");
+    }
+    section = kind.compares() ? section : Math.max(section, Clauses.THEN);
+    clauses.add(new Clause(section, kind, key, number, value));
+    return this;
+  }
+
+  /** Its comparisons and operations, in order. */
+  public List<Clause> clauses() {
+    return List.copyOf(clauses);
+  }
+}

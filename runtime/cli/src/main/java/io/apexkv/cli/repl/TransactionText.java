@@ -1,0 +1,104 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.ValueText;
+import io.apexkv.client.core.OperationResult;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import java.util.List;
+import tools.jackson.core.JsonGenerator;
+
+/** The outcome of a transaction, or of a short form of one, in words and in JSON. */
+final class TransactionText {
+
+  private TransactionText() {}
+
+  /** A short form gets one line. TXN gets its branch, and then a line for each operation. */
+  static OutcomeText of(Statement.Transact statement, Outcome outcome, boolean terminal) {
+    if (!(outcome instanceof TransactionResult result)) {
+      return OutcomeText.of(outcome, statement.request().isWrite(), terminal);
+    }
+    List<Transaction.Clause> ran = ran(statement, result);
+    if (statement.verb() == Verb.TXN) {
+      StringBuilder text = new StringBuilder(result.succeeded() ? "THEN" : "ELSE");
+      for (int i = 0; i < ran.size(); i++) {
+        Transaction.Clause clause = ran.get(i);
+        text.append("\n  " + clause.kind() + " " + ValueText.shown(clause.key(), terminal) + ": ");
+        text.append(words(clause.kind(), result.get(i), terminal));
+      }
+      return result.succeeded()
+          ? new OutcomeText("OK", text.toString(), Style.PLAIN, Result.FINE)
+          : new OutcomeText("ELSE", text.toString(), Style.PLAIN, Result.NO);
+    }
+    if (!result.succeeded()) {
+      String text = "(not deleted: the key does not have the expected value)";
+      return new OutcomeText("ELSE", text, Style.DIM, Result.NO);
+    }
+    String text = words(ran.getFirst().kind(), result.get(0), terminal);
+    return result.get(0).found() || statement.verb() == Verb.GETSET
+        ? new OutcomeText("OK", text, Style.PLAIN, Result.FINE)
+        : OutcomeText.of(new Outcome.NotFound(), false, terminal);
+  }
+
+  private static List<Transaction.Clause> ran(
+      Statement.Transact statement, TransactionResult result) {
+    int branch = result.succeeded() ? Clauses.THEN : Clauses.ELSE;
+    return statement.clauses().stream().filter(clause -> clause.section() == branch).toList();
+  }
+
+  private static String words(ClauseKind kind, OperationResult result, boolean terminal) {
+    byte[] value = result.value();
+    if (value != null) {
+      return ValueText.shown(value, terminal);
+    }
+    if (!result.found()) {
+      return "(not found)";
+    }
+    return hasNumber(kind) ? Long.toString(result.number()) : "OK";
+  }
+
+  private static boolean hasNumber(ClauseKind kind) {
+    return kind == ClauseKind.INCR || kind == ClauseKind.APPEND;
+  }
+
+  /** As one line of JSON. */
+  static String json(Statement.Transact statement, Outcome outcome, long tookNanos) {
+    return JsonLine.object(
+        json -> {
+          json.writeStringProperty("command", statement.verb().name());
+          json.writeStringProperty("outcome", of(statement, outcome, false).word());
+          OutcomeText.writeDetail(outcome, json);
+          if (outcome instanceof TransactionResult result) {
+            json.writeArrayPropertyStart("results");
+            List<Transaction.Clause> ran = ran(statement, result);
+            for (int i = 0; i < ran.size(); i++) {
+              write(ran.get(i), result.get(i), json);
+            }
+            json.writeEndArray();
+          }
+          json.writeNumberProperty("micros", tookNanos / 1000);
+        });
+  }
+
+  private static void write(Transaction.Clause clause, OperationResult result, JsonGenerator json) {
+    json.writeStartObject();
+    json.writeStringProperty("operation", clause.kind().name());
+    ValueText.write("key", clause.key(), json);
+    json.writeBooleanProperty("found", result.found());
+    byte[] value = result.value();
+    if (value != null) {
+      ValueText.write("value", value, json);
+    }
+    if (result.found() && hasNumber(clause.kind())) {
+      json.writeNumberProperty("number", result.number());
+    }
+    if (result.version() > 0) {
+      json.writeNumberProperty("version", result.version());
+    }
+    json.writeEndObject();
+  }
+}
