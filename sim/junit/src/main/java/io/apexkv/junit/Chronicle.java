@@ -4,12 +4,21 @@ import io.apexkv.checker.history.ByteString;
 import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.HistoryBuilder;
+import io.apexkv.checker.transactions.Attempt;
 import io.apexkv.client.UnknownOutcomeException;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.Journal;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.oracle.Linearizable;
+import io.apexkv.sim.oracle.StrictlySerializable;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -26,6 +35,11 @@ final class Chronicle {
   /** By process: whether an operation is under way there, or was left without an answer. */
   private final BitSet busy = new BitSet();
 
+  /** All operations once more, as transactions; only this history judges the keys of real ones. */
+  private final TransactionJournal transactions = new TransactionJournal();
+
+  private final TreeSet<String> transactionKeys = new TreeSet<>();
+
   private int[] processes = new int[64];
 
   Chronicle(Journal.Listener listener) {
@@ -34,6 +48,28 @@ final class Chronicle {
 
   History history() {
     return history.build();
+  }
+
+  /** Throws a {@link io.apexkv.sim.world.Violation} if no order explains what clients saw. */
+  void verify() {
+    List<Attempt> attempts = transactions.attempts();
+    new StrictlySerializable()
+        .check(attempts.stream().filter(each -> transactionKeys.containsAll(each.keys())).toList());
+    BitSet judged = new BitSet();
+    transactionKeys.forEach(key -> judged.set(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
+    new Linearizable().check(history(), judged);
+  }
+
+  /** Writes down a request as the transaction that it means, and how it ends. */
+  Completion noted(Transaction meaning, boolean isTransaction, Completion completion) {
+    if (isTransaction) {
+      meaning.clauses().forEach(each -> transactionKeys.add(TransactionJournal.text(each.key())));
+    }
+    int number = transactions.invoked(meaning);
+    return outcome -> {
+      transactions.ended(number, outcome);
+      completion.completed(outcome);
+    };
   }
 
   int read(int client, byte[] key) {

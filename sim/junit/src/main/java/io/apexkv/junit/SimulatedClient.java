@@ -5,6 +5,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import java.util.Optional;
@@ -49,7 +50,12 @@ final class SimulatedClient extends AbstractApexClient {
   public void submit(ClientRequest request, Completion completion) {
     synchronized (cluster) {
       cluster.asked();
-      core.submit(request, completion);
+      Transaction meaning = request.readFrom() == ReadFrom.STALE ? null : request.meaning();
+      core.submit(
+          request,
+          meaning == null
+              ? completion
+              : chronicle.noted(meaning, request.isTransaction(), completion));
     }
   }
 

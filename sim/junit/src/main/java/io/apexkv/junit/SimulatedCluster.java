@@ -5,7 +5,6 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.network.Reach;
-import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.page.RunRecorder;
 import io.apexkv.sim.run.KernelSubject;
@@ -208,12 +207,12 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Judges what the clients saw: it has to be linearizable.
+   * Judges what the clients saw: it has to be linearizable, and transactions strictly serializable.
    *
    * @throws io.apexkv.sim.world.Violation if it is not, which would be a bug of ApexKV
    */
   public synchronized void verify() {
-    new Linearizable().check(chronicle.history());
+    chronicle.verify();
   }
 
   /** A page for the browser that shows servers, faults, messages and clients on one time line. */

@@ -37,12 +37,17 @@ public final class CoreDriver implements ClientPort, Transport {
 
   /** A core that is as impatient as runs of a few seconds need it. */
   CoreDriver(World world, SessionsInUse oracle, int client) {
+    this(world, oracle, client, world.plan().workload().window());
+  }
+
+  /** The same with a window of its own. */
+  CoreDriver(World world, SessionsInUse oracle, int client, int window) {
     this(
         world,
         oracle,
         client,
         usual(world, client)
-            .withSessionWindow(world.plan().workload().window())
+            .withSessionWindow(window)
             .withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI));
   }
 
@@ -57,7 +62,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   private CoreDriver(World world, SessionsInUse oracle, int client, ClientSettings settings) {
     this.world = world;
-    this.sessions = new SessionFrames(oracle);
+    this.sessions = new SessionFrames(world, oracle);
     this.client = client;
     this.core = new ClientCore(settings, this);
   }
@@ -150,10 +155,14 @@ public final class CoreDriver implements ClientPort, Transport {
     }
   }
 
-  /** Whether an answer is one to GET, PUT, DEL or CAS. */
+  /** Whether an answer is one to GET, PUT, DEL, CAS or TXN. */
   private static boolean isOperations(byte[] frame) {
     return switch (ClientFrame.command(ByteBuffer.wrap(frame), 0)) {
-      case ClientAnswer.OK, ClientAnswer.VALUE, ClientAnswer.NOT_FOUND, ClientAnswer.CAS_FAILED ->
+      case ClientAnswer.OK,
+          ClientAnswer.VALUE,
+          ClientAnswer.NOT_FOUND,
+          ClientAnswer.CAS_FAILED,
+          ClientAnswer.RESULTS ->
           true;
       default -> false;
     };

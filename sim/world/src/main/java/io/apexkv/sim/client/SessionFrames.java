@@ -5,7 +5,9 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.oracle.SessionsInUse;
+import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
 
 /** Reads the frames of a client with sessions, and notes what happens to its sessions. */
@@ -16,10 +18,12 @@ final class SessionFrames {
   /** A command under way. */
   private record Command(int group, long session, long number) {}
 
+  private final World world;
   private final SessionsInUse oracle;
   private final LongMap<Command> bySequence = new LongMap<>();
 
-  SessionFrames(SessionsInUse oracle) {
+  SessionFrames(World world, SessionsInUse oracle) {
+    this.world = world;
     this.oracle = oracle;
   }
 
@@ -41,9 +45,12 @@ final class SessionFrames {
       return;
     }
     switch (ClientFrame.command(answer, 0)) {
-      case ClientAnswer.OK, ClientAnswer.NOT_FOUND, ClientAnswer.CAS_FAILED ->
+      case ClientAnswer.OK, ClientAnswer.NOT_FOUND, ClientAnswer.CAS_FAILED, ClientAnswer.RESULTS ->
           oracle.applied(command.group, command.session, command.number);
       case ClientAnswer.ERROR -> {
+        if (RawFrames.text(answer).startsWith("BUSY: values grew")) {
+          world.mark(RarePath.TRANSACTION_OUTGROWN);
+        }
         if (ErrorWord.of(RawFrames.text(answer)) == ErrorWord.SESSION_EXPIRED) {
           oracle.gone(command.group, command.session, nowNanos);
         }

@@ -59,7 +59,9 @@ public enum Purpose {
   /** How a cluster is changed, and which node its administrator asks. */
   MEMBERSHIP,
   /** What happens to a datagram. */
-  DATAGRAM;
+  DATAGRAM,
+  /** What a client of transactions does. */
+  TRANSACTIONS;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -25,6 +25,9 @@ final class Needs {
   /** Clients with sessions. */
   static final Predicate<Plan> SESSIONS = plan -> plan.workload().sessionClients() > 0;
 
+  /** Clients of transactions. */
+  static final Predicate<Plan> TRANSACTIONS = plan -> plan.workload().transactionClients() > 0;
+
   /** Clients without sessions. */
   static final Predicate<Plan> PLAIN = plan -> plan.workload().rawClients() > 0;
 

@@ -275,6 +275,12 @@ public enum RarePath implements Mark {
       "a server started when all others that it was formatted with were gone",
       Needs.LEAVERS.and(Needs.DEATH),
       60),
+  TRANSACTION_THEN("all comparisons of a transaction held", Needs.TRANSACTIONS),
+  TRANSACTION_ELSE("a comparison of a transaction did not hold", Needs.TRANSACTIONS),
+  TRANSACTION_OUTGROWN(
+      "values grew beyond the bounds in the entry of a transaction; it changed nothing, and is sent"
+          + " again",
+      Needs.TRANSACTIONS),
   GONE_SERVER_HALTED(
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS);
 

@@ -27,7 +27,8 @@ public final class Mutants {
               LossMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
-              PrototypeMutants.ALL)
+              PrototypeMutants.ALL,
+              TransactionMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
           .toList();

@@ -7,7 +7,7 @@ import java.util.Set;
 final class SnapshotMutants {
 
   private static final String WRITER = "io.apexkv.kernel.store.snapshot.SnapshotWriter";
-  private static final String SAVE = "io.apexkv.kernel.store.snapshot.SnapshotSave";
+  static final String SAVE = "io.apexkv.kernel.store.snapshot.SnapshotSave";
 
   /** Changing the memory of a node restarts it. */
   private static final Set<FaultFamily> WHAT_ENDS_PROCESSES =

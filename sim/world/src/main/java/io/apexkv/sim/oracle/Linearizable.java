@@ -7,6 +7,7 @@ import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.CheckResult;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
+import java.util.BitSet;
 
 /**
  * The history is linearizable (Herlihy and Wing, 1990), key by key. The budget is counted in steps,
@@ -44,8 +45,17 @@ public final class Linearizable implements Oracle {
 
   /** Judges a whole history; true if it was decided, false if the budget ran out. */
   public boolean check(History history) {
+    return check(history, new BitSet());
+  }
+
+  /**
+   * The same for a history that lacks some writes.
+   *
+   * @param judgedElsewhere the keys of those writes
+   */
+  public boolean check(History history, BitSet judgedElsewhere) {
     CheckResult result = result(history, mostSteps);
-    if (result.verdict() == Verdict.NOT_LINEARIZABLE) {
+    if (!result.brokenKeys().stream().allMatch(judgedElsewhere::get)) {
       throw violation(
           "keys "
               + result.brokenKeys()

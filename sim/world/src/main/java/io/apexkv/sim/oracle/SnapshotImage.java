@@ -22,6 +22,9 @@ final class SnapshotImage implements Oracle {
   private static final int MAGIC = 0x41505850; // "APXP"
   private static final int HEADER_PAYLOAD_BYTES = 496;
   private static final int SESSION_BYTES = 48;
+  private static final int IS_RESULTS = 2;
+  private static final int LONG_RESULTS = 0xFF;
+  private static final long RESULTS_SEED = 0x4170_6578_4B56_0002L;
   private static final int ANSWER_BYTES = 9;
   private static final int ITEM_HEADER_BYTES = 22;
   private static final int ITEM_CHANGED_AT = 14;
@@ -183,13 +186,22 @@ final class SnapshotImage implements Oracle {
       int answers = payload.getInt(at + 36);
       digest = Streams.draw(digest, SESSION_PURPOSE, payload.getLong(at), lowest, used);
       at += SESSION_BYTES;
+      int next = at + answers * ANSWER_BYTES;
       for (int i = 0; i < answers; i++) {
         int answer = payload.get(at) & 0xFF;
         if (answer != 0) {
           digest = Streams.draw(digest, SESSION_PURPOSE, i, answer, payload.getLong(at + 1));
+        } else if (next < to
+            && payload.get(next + 40) == IS_RESULTS
+            && payload.getLong(next + 24) == lowest + i) {
+          int length = payload.getInt(next + 36);
+          long results = Bytes.hash64(payload, next + SESSION_BYTES, length, RESULTS_SEED);
+          digest = Streams.draw(digest, SESSION_PURPOSE, i, LONG_RESULTS, results);
+          next += SESSION_BYTES + length;
         }
         at += ANSWER_BYTES;
       }
+      at = next;
     }
     return digest;
   }

@@ -53,6 +53,9 @@ final class PlanText {
     row("clients with sessions", Integer.toString(workload.sessionClients()));
     row("clients without", Integer.toString(workload.rawClients()));
     row("of all, who only read", Integer.toString(workload.readers()));
+    if (workload.transactionClients() > 0) {
+      row("clients of transactions", Integer.toString(workload.transactionClients()));
+    }
     row("window", workload.window() + " operations");
     row("keys", workload.keys() + ", " + word(workload.keyShape()));
     row("time to think", duration(workload.thinkNanos()) + ", " + word(workload.arrival()));

@@ -38,7 +38,10 @@ public final class Planner {
 
   private Planner() {}
 
-  /** The plan of a seed. Every fifth seed, those that end in 4 or 9, changes its cluster. */
+  /**
+   * The plan of a seed. Every fifth seed, those that end in 4 or 9, changes its cluster. Every
+   * sixth, from 5 on, has clients of transactions.
+   */
   public static Plan plan(long seed) {
     return plan(seed, Math.floorMod(seed, 5) == 4);
   }
@@ -80,6 +83,9 @@ public final class Planner {
     // all.
     if (!cluster.hasFewChunks() && cluster.groups() == 1 && section(luck, 13).chance(1, 8)) {
       workload = ChosenKeys.workload(section(luck, 14), workload);
+    }
+    if (Math.floorMod(seed, 6) == 5) {
+      workload = workload.withTransactionClients(2 + (int) section(luck, 30).below(2));
     }
     Prng messages = section(luck, 15);
     if (messages.chance(1, 8)) {

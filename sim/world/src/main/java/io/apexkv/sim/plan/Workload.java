@@ -19,6 +19,7 @@ package io.apexkv.sim.plan;
  * @param keyShape which keys clients like
  * @param arrival when a client asks for the next thing
  * @param valueShape how long values are
+ * @param transactionClients further clients, which make transactions on keys of their own
  */
 public record Workload(
     int sessionClients,
@@ -35,9 +36,67 @@ public record Workload(
     int forwardPerMillion,
     KeyShape keyShape,
     Arrival arrival,
-    ValueShape valueShape) {
+    ValueShape valueShape,
+    int transactionClients) {
 
-  /** All clients. */
+  /** A workload without transactions. */
+  public Workload(
+      int sessionClients,
+      int rawClients,
+      int readers,
+      int window,
+      int keys,
+      long thinkNanos,
+      int getPercent,
+      int putPercent,
+      int delPercent,
+      int valueBytes,
+      int largePerMillion,
+      int forwardPerMillion,
+      KeyShape keyShape,
+      Arrival arrival,
+      ValueShape valueShape) {
+    this(
+        sessionClients,
+        rawClients,
+        readers,
+        window,
+        keys,
+        thinkNanos,
+        getPercent,
+        putPercent,
+        delPercent,
+        valueBytes,
+        largePerMillion,
+        forwardPerMillion,
+        keyShape,
+        arrival,
+        valueShape,
+        0);
+  }
+
+  /** The same with so many clients of transactions. */
+  public Workload withTransactionClients(int count) {
+    return new Workload(
+        sessionClients,
+        rawClients,
+        readers,
+        window,
+        keys,
+        thinkNanos,
+        getPercent,
+        putPercent,
+        delPercent,
+        valueBytes,
+        largePerMillion,
+        forwardPerMillion,
+        keyShape,
+        arrival,
+        valueShape,
+        count);
+  }
+
+  /** All clients but those of transactions. */
   public int clients() {
     return sessionClients + rawClients;
   }

@@ -12,6 +12,8 @@ import io.apexkv.sim.client.SessionClient;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.client.SimRequest.Kind;
+import io.apexkv.sim.client.TransactionClient;
+import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.event.EndlessRun;
 import io.apexkv.sim.event.EventQueue;
@@ -23,6 +25,7 @@ import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.RightOpinions;
 import io.apexkv.sim.oracle.SettledPlacement;
+import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -75,6 +78,8 @@ public final class Run {
   private final ConnectionOrder order;
   private final Convergence convergence = new Convergence();
   private final List<SimClient> clients = new ArrayList<>();
+  private final TransactionJournal transactions = new TransactionJournal();
+  private final List<TransactionClient> transactionClients = new ArrayList<>();
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
   private boolean undecided;
@@ -116,6 +121,12 @@ public final class Run {
         clients.add(new Hoarder(world, last + 1, fault));
       }
     }
+    for (int i = 0; i < plan.workload().transactionClients(); i++) {
+      int endpoint = i % (last + 1); // so it is cut off together with another client
+      transactionClients.add(
+          new TransactionClient(world, transactions, oracles.sessions(), i, endpoint));
+    }
+    clients.addAll(transactionClients);
   }
 
   /** The world that it runs in, for those who listen. */
@@ -298,9 +309,11 @@ public final class Run {
       gets.add(SimRequest.get(key));
     }
     lastClient.make(gets, AT_ONCE + gets.size() / 128);
+    transactionClients.forEach(TransactionClient::readAll);
     rest(READ_ALL_NANOS);
     if (!off.contains(convergence.name())) {
       convergence.readable(lastClient.unserved());
+      transactionClients.forEach(client -> convergence.readable(client.unread()));
     }
   }
 
@@ -315,6 +328,7 @@ public final class Run {
       dels.add(SimRequest.del(key));
     }
     lastClient.make(dels, AT_ONCE);
+    transactionClients.forEach(TransactionClient::deleteAll);
     rest(MAKE_ROOM_NANOS);
     if (isWritingOwed() && !off.contains(convergence.name())) {
       convergence.deletable(lastClient.unserved());
@@ -376,6 +390,10 @@ public final class Run {
     if (!off.contains(linearizable.name()) && !oracles.mayHaveLostWrites()) {
       undecided = !linearizable.check(history);
     }
+    StrictlySerializable serializable = new StrictlySerializable();
+    if (!off.contains(serializable.name()) && !oracles.mayHaveLostWrites()) {
+      undecided |= !serializable.check(transactions.attempts());
+    }
     if (!off.contains(convergence.name())) {
       Journal.Service owed = serviceOwed();
       convergence.served(owed.ok(), owed.all());
@@ -392,7 +410,7 @@ public final class Run {
 
   /** Not where there may be too few sessions for all who use them. */
   private boolean isWritingOwed() {
-    int users = plan.workload().sessionClients();
+    int users = plan.workload().sessionClients() + plan.workload().transactionClients();
     for (Fault fault : plan.faults()) {
       users += fault.kind() == FaultKind.HOARD_SESSIONS ? MOST_HOARDED : 0;
     }

@@ -125,6 +125,12 @@ final class Settings {
           plan -> plan.workload().sessionClients());
   private static final Setting<Integer> PLAIN_CLIENTS =
       add("plain-clients", ValueFormats.number(0, 7), 1, plan -> plan.workload().rawClients());
+  private static final Setting<Integer> TRANSACTION_CLIENTS =
+      add(
+          "transaction-clients",
+          ValueFormats.number(0, 8),
+          0,
+          plan -> plan.workload().transactionClients());
   private static final Setting<Integer> READERS =
       add("readers", ValueFormats.number(0, 15), 0, plan -> plan.workload().readers());
   private static final Setting<Integer> WINDOW =
@@ -417,7 +423,8 @@ final class Settings {
             get(FORWARD),
             get(KEY_SHAPE),
             get(ARRIVAL),
-            get(VALUE_SHAPE));
+            get(VALUE_SHAPE),
+            get(TRANSACTION_CLIENTS));
     Plan plan =
         new Plan(
             get(SEED),

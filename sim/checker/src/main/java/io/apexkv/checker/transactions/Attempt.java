@@ -1,0 +1,121 @@
+package io.apexkv.checker.transactions;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A transaction that did not certainly fail, as its client saw it. A plain read or write is a
+ * transaction of one key.
+ *
+ * @param comparisons that choose the branch
+ * @param then operations for the case that all comparisons hold
+ * @param otherwise operations for the other case
+ * @param invoked when the client asked
+ * @param returned when it was answered; {@link Moment#NEVER} if the outcome is unknown
+ * @param results of the operations that ran
+ */
+public record Attempt(
+    List<Term> comparisons,
+    List<Term> then,
+    List<Term> otherwise,
+    Moment invoked,
+    Moment returned,
+    Ending ending,
+    List<Seen> results) {
+
+  /** What a term does with its key. */
+  public enum Kind {
+    ABSENT,
+    PRESENT,
+    VALUE,
+    VERSION,
+    GET,
+    PUT,
+    DEL,
+    INCR,
+    APPEND
+  }
+
+  /** How it ended. */
+  public enum Ending {
+    THEN_RAN,
+    ELSE_RAN,
+    /** An increment failed, and nothing was changed. */
+    ABORTED,
+    /** It may have run, at any time after it was invoked. */
+    UNKNOWN
+  }
+
+  /** A comparison or an operation. */
+  public record Term(Kind kind, String key, long number, String value) {
+    @Override
+    public String toString() {
+      String shown = value.length() > 24 ? value.substring(0, 24) + "..." : value;
+      return (kind + " " + key + " " + shown).strip() + (number == 0 ? "" : " " + number);
+    }
+  }
+
+  /**
+   * The result of an operation.
+   *
+   * @param version 0 if the client was not told
+   * @param created 0 if the client was not told
+   * @param number the sum of an increment, the length of a value that was set, or 0
+   * @param value what a read found, or empty
+   */
+  public record Seen(boolean found, long version, long created, long number, String value) {}
+
+  /**
+   * When something happened.
+   *
+   * @param order its place among all invocations and answers
+   */
+  public record Moment(long order) {
+    /** Later than all others. */
+    public static final Moment NEVER = new Moment(Long.MAX_VALUE);
+  }
+
+  /** The keys of all its terms. */
+  public List<String> keys() {
+    return Stream.of(comparisons, then, otherwise)
+        .flatMap(List::stream)
+        .map(Term::key)
+        .distinct()
+        .toList();
+  }
+
+  /** The version that it gave to the values that it set; 0 if none was told. */
+  long version() {
+    List<Term> ran = ending == Ending.THEN_RAN ? then : otherwise;
+    for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
+      Kind kind = ran.get(i).kind();
+      if (kind == Kind.PUT || kind == Kind.INCR || kind == Kind.APPEND) {
+        return results.get(i).version();
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public String toString() {
+    List<String> told =
+        results.stream()
+            .map(
+                seen ->
+                    seen.found
+                        ? new Term(Kind.VALUE, "v" + seen.version, seen.number, seen.value)
+                            .toString()
+                        : "not found")
+            .toList();
+    return "if "
+        + comparisons
+        + " then "
+        + then
+        + " else "
+        + otherwise
+        + ": "
+        + ending
+        + " "
+        + told;
+  }
+}

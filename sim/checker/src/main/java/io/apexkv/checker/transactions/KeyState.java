@@ -1,0 +1,20 @@
+package io.apexkv.checker.transactions;
+
+/**
+ * A key that is present.
+ *
+ * @param version 0 until a client has seen it
+ * @param created 0 until a client has seen it
+ * @param floor a version that it cannot have, nor any lower one: the key had it before
+ */
+record KeyState(String value, long version, long created, long floor) {
+
+  KeyState withHistory(long newVersion, long newCreated) {
+    return new KeyState(value, newVersion, newCreated, 0);
+  }
+
+  /** Whether nobody has seen its version, and it can be this one. */
+  boolean mayHaveVersion(long guess) {
+    return version == 0 && guess > floor;
+  }
+}

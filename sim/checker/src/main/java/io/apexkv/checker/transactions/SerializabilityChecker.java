@@ -1,0 +1,178 @@
+package io.apexkv.checker.transactions;
+
+import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.checker.transactions.Attempt.Ending;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Searches an order of transactions that explains all results, as Wing and Gong (1993) and Lowe
+ * (2017) do for single objects. In that order, versions must grow. Keys that no transactions
+ * connect are checked apart.
+ *
+ * <p>The search goes on where it has come furthest. It places an attempt with an unknown outcome
+ * only after it has tried other orders of the last few answered ones.
+ */
+public final class SerializabilityChecker {
+
+  /** An unknown attempt that is placed counts against a position like so many steps back. */
+  private static final int COST_OF_UNKNOWN = 8;
+
+  /**
+   * What a check found.
+   *
+   * @param culprit if there is no order: the answered attempt that the longest order lacks first
+   */
+  public record Finding(Verdict verdict, Optional<Attempt> culprit) {}
+
+  /** Some attempts are placed, and have left these keys. */
+  private record Position(BitSet answered, BitSet unknown, SortedMap<String, KeyState> keys) {}
+
+  private record Open(Position position, int score, int arrival) {}
+
+  private final List<Attempt> answered;
+  private final List<Attempt> unknown;
+
+  /** Those of the answered ones that were told a version, by their versions. */
+  private final List<Integer> writes = new ArrayList<>();
+
+  /** By answered attempt: the one that was told the next lower version, or -1. */
+  private final int[] previousWrite;
+
+  /** By their hash codes. */
+  private final SortedMap<Integer, List<Position>> reached = new TreeMap<>();
+
+  private int positions;
+  private final PriorityQueue<Open> open =
+      new PriorityQueue<>(
+          Comparator.comparingInt(Open::score).thenComparingInt(Open::arrival).reversed());
+
+  private SerializabilityChecker(List<Attempt> attempts) {
+    List<Attempt> sorted = new ArrayList<>(attempts);
+    sorted.sort(Comparator.comparingLong(attempt -> attempt.invoked().order()));
+    answered = sorted.stream().filter(attempt -> attempt.ending() != Ending.UNKNOWN).toList();
+    unknown = sorted.stream().filter(attempt -> attempt.ending() == Ending.UNKNOWN).toList();
+    previousWrite = new int[answered.size()];
+    for (int i = 0; i < answered.size(); i++) {
+      previousWrite[i] = -1;
+      if (answered.get(i).version() != 0) {
+        writes.add(i);
+      }
+    }
+    writes.sort(Comparator.comparingLong(i -> answered.get(i).version()));
+    for (int i = 1; i < writes.size(); i++) {
+      previousWrite[writes.get(i)] = writes.get(i - 1);
+    }
+  }
+
+  /**
+   * Checks a history that begins without keys.
+   *
+   * @param mostPositions the budget for each set of connected keys
+   */
+  public static Finding check(List<Attempt> attempts, int mostPositions) {
+    Finding worst = new Finding(Verdict.LINEARIZABLE, Optional.empty());
+    for (List<Attempt> part : connected(attempts)) {
+      Finding finding = new SerializabilityChecker(part).search(mostPositions);
+      if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
+        return finding;
+      }
+      worst = finding.verdict() == Verdict.UNKNOWN ? finding : worst;
+    }
+    return worst;
+  }
+
+  private static List<List<Attempt>> connected(List<Attempt> attempts) {
+    SortedMap<String, TreeSet<String>> setOfKey = new TreeMap<>();
+    for (Attempt attempt : attempts) {
+      TreeSet<String> first = setOf(attempt.keys().getFirst(), setOfKey);
+      for (String key : attempt.keys()) {
+        if (!first.contains(key)) {
+          TreeSet<String> other = setOf(key, setOfKey);
+          first.addAll(other);
+          other.forEach(each -> setOfKey.put(each, first));
+        }
+      }
+    }
+    SortedMap<String, List<Attempt>> parts = new TreeMap<>();
+    for (Attempt attempt : attempts) {
+      String name = setOf(attempt.keys().getFirst(), setOfKey).first();
+      parts.computeIfAbsent(name, none -> new ArrayList<>()).add(attempt);
+    }
+    return List.copyOf(parts.values());
+  }
+
+  private static TreeSet<String> setOf(String key, SortedMap<String, TreeSet<String>> setOfKey) {
+    return setOfKey.computeIfAbsent(key, none -> new TreeSet<>(Collections.singleton(key)));
+  }
+
+  private Finding search(int mostPositions) {
+    for (int i = 1; i < writes.size(); i++) {
+      if (answered.get(writes.get(i)).version() == answered.get(writes.get(i - 1)).version()) {
+        return new Finding(Verdict.NOT_LINEARIZABLE, Optional.of(answered.get(writes.get(i))));
+      }
+    }
+    reach(new Position(new BitSet(), new BitSet(), new TreeMap<>()));
+    int furthest = 0;
+    while (!open.isEmpty()) {
+      Position position = open.remove().position();
+      furthest = Math.max(furthest, position.answered().nextClearBit(0));
+      if (furthest == answered.size()) {
+        return new Finding(Verdict.LINEARIZABLE, Optional.empty());
+      }
+      if (positions > mostPositions) {
+        return new Finding(Verdict.UNKNOWN, Optional.empty());
+      }
+      goOn(position);
+    }
+    return new Finding(Verdict.NOT_LINEARIZABLE, Optional.of(answered.get(furthest)));
+  }
+
+  /** Next may come whatever was invoked before the first answer of those that are not placed. */
+  private void goOn(Position from) {
+    BitSet placed = from.answered();
+    long firstAnswer = Long.MAX_VALUE;
+    for (int i = placed.nextClearBit(0);
+        i < answered.size() && answered.get(i).invoked().order() < firstAnswer;
+        i = placed.nextClearBit(i + 1)) {
+      firstAnswer = Math.min(firstAnswer, answered.get(i).returned().order());
+      if (previousWrite[i] < 0 || placed.get(previousWrite[i])) {
+        for (var keys : TransactionSpecification.after(from.keys(), answered.get(i))) {
+          reach(new Position(with(placed, i), from.unknown(), keys));
+        }
+      }
+    }
+    for (int i = from.unknown().nextClearBit(0);
+        i < unknown.size() && unknown.get(i).invoked().order() < firstAnswer;
+        i = from.unknown().nextClearBit(i + 1)) {
+      for (var keys : TransactionSpecification.after(from.keys(), unknown.get(i))) {
+        if (!keys.equals(from.keys())) {
+          reach(new Position(placed, with(from.unknown(), i), keys));
+        }
+      }
+    }
+  }
+
+  private void reach(Position position) {
+    List<Position> alike = reached.computeIfAbsent(position.hashCode(), none -> new ArrayList<>());
+    if (!alike.contains(position)) {
+      alike.add(position);
+      int cost = COST_OF_UNKNOWN * position.unknown().cardinality();
+      open.add(new Open(position, position.answered().cardinality() - cost, ++positions));
+    }
+  }
+
+  private static BitSet with(BitSet set, int bit) {
+    BitSet more = (BitSet) set.clone();
+    more.set(bit);
+    return more;
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * Checks that transactions over several keys are <em>strictly serializable</em> (Papadimitriou,
+ * 1979; Herlihy and Wing, 1990): one order of all of them explains every result, and keeps the
+ * order of those that did not overlap.
+ *
+ * <ul>
+ *   <li>{@link io.apexkv.checker.transactions.Attempt}: what a client asked, and what it was told.
+ *   <li>{@code KeyState}, {@code TransactionSpecification}: what a transaction does to keys.
+ *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.
+ * </ul>
+ */
+package io.apexkv.checker.transactions;

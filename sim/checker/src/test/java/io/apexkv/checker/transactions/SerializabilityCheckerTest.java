@@ -1,0 +1,112 @@
+package io.apexkv.checker.transactions;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.checker.transactions.Attempt.Ending;
+import io.apexkv.checker.transactions.Attempt.Kind;
+import io.apexkv.checker.transactions.Attempt.Moment;
+import io.apexkv.checker.transactions.Attempt.Seen;
+import io.apexkv.checker.transactions.Attempt.Term;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Each anomaly is found, and its harmless twin is not. */
+class SerializabilityCheckerTest {
+
+  private static final Seen ABSENT = new Seen(false, 0, 0, 0, "");
+
+  private static Term term(Kind kind, String key, long number) {
+    return new Term(kind, key, number, kind == Kind.PUT ? "1" : "");
+  }
+
+  private static Term put(String key) {
+    return term(Kind.PUT, key, 0);
+  }
+
+  private static Term get(String key) {
+    return term(Kind.GET, key, 0);
+  }
+
+  private static Seen stored(long version, long number) {
+    return new Seen(true, version, 0, number, "");
+  }
+
+  private static Seen one(long version) {
+    return new Seen(true, version, 0, 0, "1");
+  }
+
+  private static Moment at(long time) {
+    return new Moment(time);
+  }
+
+  private static Attempt ran(long from, long to, List<Term> terms, Seen... results) {
+    List<Term> comparisons =
+        terms.stream().filter(term -> term.kind().compareTo(Kind.GET) < 0).toList();
+    List<Term> then = terms.subList(comparisons.size(), terms.size());
+    return new Attempt(
+        comparisons, then, List.of(), at(from), at(to), Ending.THEN_RAN, List.of(results));
+  }
+
+  private static Attempt ended(long from, Moment to, Ending ending, Term... then) {
+    return new Attempt(List.of(), List.of(then), List.of(), at(from), to, ending, List.of());
+  }
+
+  private static void assertValid(boolean isValid, Attempt... attempts) {
+    assertEquals(
+        isValid ? Verdict.LINEARIZABLE : Verdict.NOT_LINEARIZABLE,
+        SerializabilityChecker.check(List.of(attempts), 1000).verdict());
+  }
+
+  @Test
+  void aReadSeesAllOfATransactionOrNothing() {
+    Attempt write = ran(1, 4, List.of(put("a"), put("b")), stored(5, 1), stored(5, 1));
+    List<Term> both = List.of(get("a"), get("b"));
+    assertValid(true, write, ran(2, 3, both, one(5), one(5)));
+    assertValid(true, write, ran(2, 3, both, ABSENT, ABSENT));
+    assertValid(false, write, ran(2, 3, both, one(5), ABSENT));
+    assertValid(false, write, ran(5, 6, both, ABSENT, ABSENT));
+  }
+
+  @Test
+  void writeSkewIsFound() {
+    Attempt one = ran(1, 4, List.of(term(Kind.ABSENT, "a", 0), put("b")), stored(5, 1));
+    assertValid(false, one, ran(2, 3, List.of(term(Kind.ABSENT, "b", 0), put("a")), stored(6, 1)));
+    assertValid(true, one, ran(2, 3, List.of(term(Kind.PRESENT, "b", 0), put("a")), stored(6, 1)));
+  }
+
+  @Test
+  void anUnknownTransactionRunsOnceOrNever() {
+    Term increment = term(Kind.INCR, "n", 1);
+    Attempt unknown = ended(1, Moment.NEVER, Ending.UNKNOWN, increment);
+    assertValid(true, unknown, ran(2, 3, List.of(increment), stored(5, 1)));
+    assertValid(true, unknown, ran(2, 3, List.of(increment), stored(5, 2)));
+    assertValid(false, unknown, ran(2, 3, List.of(increment), stored(5, 3)));
+  }
+
+  @Test
+  void versionsGrowAndAreWhatWasTold() {
+    Attempt first = ran(1, 2, List.of(put("a")), stored(5, 1));
+    assertValid(false, first, ran(3, 4, List.of(put("a")), stored(4, 1)));
+    assertValid(false, first, ran(3, 4, List.of(put("a")), stored(5, 1)));
+    assertValid(false, first, ran(3, 4, List.of(get("a")), one(6)));
+    Attempt plain = ran(3, 4, List.of(put("a")), stored(0, 1));
+    assertValid(true, first, plain, ran(5, 6, List.of(term(Kind.VERSION, "a", 6))));
+    assertValid(false, first, plain, ran(5, 6, List.of(term(Kind.VERSION, "a", 5))));
+  }
+
+  @Test
+  void anAbortNeedsAReasonAndChangesNothing() {
+    Attempt abort = ended(3, at(4), Ending.ABORTED, put("b"), term(Kind.INCR, "a", Long.MAX_VALUE));
+    Attempt reason = ran(1, 2, List.of(put("a")), stored(5, 1));
+    assertValid(false, abort);
+    assertValid(true, reason, abort, ran(5, 6, List.of(get("b")), ABSENT));
+    assertValid(false, reason, abort, ran(5, 6, List.of(get("b")), one(6)));
+  }
+
+  @Test
+  void aBudgetThatRunsOutIsNoVerdict() {
+    List<Attempt> attempts = List.of(ran(1, 2, List.of(get("a")), ABSENT));
+    assertEquals(Verdict.UNKNOWN, SerializabilityChecker.check(attempts, 0).verdict());
+  }
+}

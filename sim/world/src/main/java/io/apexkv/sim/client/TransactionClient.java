@@ -1,0 +1,130 @@
+package io.apexkv.sim.client;
+
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.client.TransactionGenerator.Drawn;
+import io.apexkv.sim.event.Event;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.oracle.SessionsInUse;
+import io.apexkv.sim.world.World;
+
+/**
+ * A client of transactions: the core of the real Java client, on keys that only such clients use.
+ * It loses some answers on purpose, so that it has to ask again.
+ */
+public final class TransactionClient implements SimClient {
+
+  private static final int WINDOW = 2;
+  private static final long MEAN_THINK_NANOS = 12_000_000;
+  private static final int LOSES_ONE_IN = 40;
+
+  private final World world;
+  private final TransactionJournal journal;
+  private final Prng prng;
+  private final TransactionGenerator generator;
+  private final CoreDriver core;
+
+  private int pending;
+  private int unread;
+  private boolean stopped;
+
+  /**
+   * @param number among the clients of transactions, from 0
+   * @param endpoint its place in the network, which it may share with others
+   */
+  public TransactionClient(
+      World world, TransactionJournal journal, SessionsInUse sessions, int number, int endpoint) {
+    this.world = world;
+    this.journal = journal;
+    prng = new Prng(world.luck().draw(Purpose.TRANSACTIONS, number, 0, 0));
+    generator =
+        new TransactionGenerator(prng, number, world.plan().cluster().limits().maxValueBytes());
+    core = new CoreDriver(world, sessions, endpoint, WINDOW);
+  }
+
+  @Override
+  public void start() {
+    for (int slot = 0; slot < WINDOW; slot++) {
+      think();
+    }
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+  }
+
+  @Override
+  public int pending() {
+    return pending;
+  }
+
+  /** Reads every key; the checker judges what it finds. */
+  public void readAll() {
+    for (int family = 0; family < TransactionGenerator.FAMILIES; family++) {
+      for (String key : TransactionGenerator.family(family)) {
+        unread++;
+        invoke(TransactionGenerator.read(key, ReadFrom.LEADER), true);
+      }
+    }
+  }
+
+  /** Reads of {@link #readAll} without a definite answer. */
+  public int unread() {
+    return unread;
+  }
+
+  /** Deletes every key. Its session then keeps no more results that take memory. */
+  public void deleteAll() {
+    for (int family = 0; family < TransactionGenerator.FAMILIES; family++) {
+      Transaction deletions = new Transaction();
+      TransactionGenerator.family(family).forEach(deletions::delete);
+      invoke(Drawn.of(deletions), false);
+    }
+  }
+
+  private void think() {
+    world
+        .queue()
+        .after(
+            1 + prng.below(2 * MEAN_THINK_NANOS),
+            new Event() {
+              @Override
+              protected void happen() {
+                if (!stopped) {
+                  act();
+                }
+              }
+            });
+  }
+
+  private void act() {
+    if (prng.chance(1, LOSES_ONE_IN)) {
+      core.loseNextAnswer();
+    }
+    invoke(generator.next(), false);
+  }
+
+  private void invoke(Drawn drawn, boolean isLastRead) {
+    int number = journal.invoked(drawn.meaning());
+    pending++;
+    core.submit(
+        drawn.request(),
+        outcome -> {
+          pending--;
+          unread -= isLastRead && !(outcome instanceof Outcome.Failed) ? 1 : 0;
+          journal.ended(number, outcome);
+          generator.saw(drawn.meaning(), outcome);
+          if (outcome instanceof TransactionResult result) {
+            world.mark(result.succeeded() ? RarePath.TRANSACTION_THEN : RarePath.TRANSACTION_ELSE);
+          }
+          if (!stopped) {
+            think();
+          }
+        });
+  }
+}

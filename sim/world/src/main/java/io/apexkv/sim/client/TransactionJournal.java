@@ -1,0 +1,126 @@
+package io.apexkv.sim.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.checker.transactions.Attempt;
+import io.apexkv.checker.transactions.Attempt.Ending;
+import io.apexkv.checker.transactions.Attempt.Moment;
+import io.apexkv.checker.transactions.Attempt.Seen;
+import io.apexkv.checker.transactions.Attempt.Term;
+import io.apexkv.client.core.OperationResult;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Clauses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The transactions that clients asked for and what they were told, for the checker. A plain GET,
+ * PUT, DEL or CAS is written down as the transaction that it is a short form of.
+ */
+public final class TransactionJournal {
+
+  private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
+
+  /** Null where one has certainly failed. */
+  private final List<@Nullable Attempt> attempts = new ArrayList<>();
+
+  private long events;
+
+  /** An empty journal. */
+  public TransactionJournal() {}
+
+  /** All that did not certainly fail. */
+  public List<Attempt> attempts() {
+    return attempts.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
+  }
+
+  /** A client asks; returns the number for {@link #ended}. Until then its outcome is unknown. */
+  public int invoked(Transaction transaction) {
+    attempts.add(
+        new Attempt(
+            terms(transaction, Clauses.IF),
+            terms(transaction, Clauses.THEN),
+            terms(transaction, Clauses.ELSE),
+            now(),
+            Moment.NEVER,
+            Ending.UNKNOWN,
+            List.of()));
+    return attempts.size() - 1;
+  }
+
+  /** A client is told an outcome. */
+  public void ended(int number, Outcome outcome) {
+    Attempt asked = Objects.requireNonNull(attempts.get(number));
+    attempts.set(
+        number,
+        switch (outcome) {
+          case TransactionResult result ->
+              told(
+                  asked,
+                  result.succeeded() ? Ending.THEN_RAN : Ending.ELSE_RAN,
+                  result.results().stream().map(TransactionJournal::seen).toList());
+          case Outcome.Value found -> told(asked, new Seen(true, 0, 0, 0, text(found.bytes())));
+          case Outcome.Item item ->
+              told(asked, new Seen(true, item.version(), item.created(), 0, text(item.value())));
+          case Outcome.NotFound() -> told(asked, NOT_FOUND);
+          case Outcome.Done() ->
+              told(asked, new Seen(true, 0, 0, asked.then().getFirst().value().length(), ""));
+          case Outcome.CasFailed() -> told(asked, Ending.ELSE_RAN, List.of());
+          case Outcome.Failed(String message) ->
+              isAbort(message) ? told(asked, Ending.ABORTED, List.of()) : null;
+          case Outcome.Unknown unknown -> asked;
+          default -> throw new IllegalArgumentException("no transaction ends with " + outcome);
+        });
+  }
+
+  private static boolean isAbort(String message) {
+    return message.startsWith("NOT_A_NUMBER:") || message.startsWith("OVERFLOW:");
+  }
+
+  private Attempt told(Attempt asked, Seen result) {
+    return told(asked, Ending.THEN_RAN, List.of(result));
+  }
+
+  private Attempt told(Attempt asked, Ending ending, List<Seen> results) {
+    return new Attempt(
+        asked.comparisons(),
+        asked.then(),
+        asked.otherwise(),
+        asked.invoked(),
+        now(),
+        ending,
+        results);
+  }
+
+  private Moment now() {
+    return new Moment(++events);
+  }
+
+  private static List<Term> terms(Transaction transaction, int section) {
+    return transaction.clauses().stream()
+        .filter(clause -> clause.section() == section)
+        .map(
+            clause ->
+                new Term(
+                    Attempt.Kind.valueOf(clause.kind().name()),
+                    text(clause.key()),
+                    clause.number(),
+                    text(clause.value())))
+        .toList();
+  }
+
+  private static Seen seen(OperationResult result) {
+    byte[] value = result.value();
+    String text = value == null ? "" : text(value);
+    return new Seen(result.found(), result.version(), result.created(), result.number(), text);
+  }
+
+  /** A key or value as the checker has it: one character for each byte. */
+  public static String text(byte[] bytes) {
+    return new String(bytes, ISO_8859_1);
+  }
+}

@@ -1,0 +1,97 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs of transactions. Their clients lose answers by themselves, so most need no fault. */
+final class TransactionMutants {
+
+  private static final String DRAFT = "io.apexkv.kernel.service.Draft";
+  private static final String TRANSACTIONS = "io.apexkv.kernel.service.Transactions";
+
+  private static final Mutant HALF_A_TRANSACTION =
+      new Mutant(
+          110,
+          "half-a-transaction",
+          "If an INCR fails, the operations before it take effect all the same.",
+          "A transaction is applied completely or not at all (transactions.md).",
+          List.of(
+              new Edit(
+                  DRAFT,
+                  "        forgetChanges();\n        return;",
+                  "if (isOutgrown) { forgetChanges(); } return;")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant LAST_COMPARISON_DECIDES =
+      new Mutant(
+          111,
+          "last-comparison-decides",
+          "Only the last comparison of a transaction chooses its branch.",
+          "The then-operations run only if all comparisons hold (transactions.md).",
+          List.of(new Edit(DRAFT, "holds && i < clauses.count()", "i < clauses.count()")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant RETRY_RUNS_AGAIN =
+      new Mutant(
+          112,
+          "retry-runs-again",
+          "A session does not keep long results, so a retry runs the transaction again.",
+          "Under a session, a retry gets the first result (thesis, 6.3).",
+          List.of(
+              new Edit(
+                  TRANSACTIONS,
+                  "    if (session != 0) {\n",
+                  "if (count > items) { slabs.free(slots[items]); } else if (session != 0) {\n")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant OUTGROWN_IS_HALF_APPLIED =
+      new Mutant(
+          113,
+          "outgrown-is-half-applied",
+          "A transaction that exceeds the bounds of its entry is refused, but keeps the changes"
+              + " that it has made until then.",
+          "After BUSY, the frame was not applied and never will be (wire-protocol.md).",
+          List.of(
+              new Edit(
+                  DRAFT,
+                  "        forgetChanges();\n        return;",
+                  "if (!isOutgrown) { forgetChanges(); } return;"),
+              new Edit(TRANSACTIONS, "    if (draft.isOutgrown()) {\n", "    if (false) {\n"),
+              new Edit(
+                  TRANSACTIONS,
+                  "    if (session != 0) {\n",
+                  "if (draft.isOutgrown()) { return StateMachine.Outcome.OUTGROWN; } if (session !="
+                      + " 0) {\n")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant SNAPSHOT_SEES_TRANSACTION =
+      new Mutant(
+          114,
+          "snapshot-sees-transaction",
+          "A transaction replaces items that a running snapshot has not saved yet.",
+          "A snapshot is the exact state after one log entry (architecture.md).",
+          List.of(
+              new Edit(TRANSACTIONS, "engine.isSweeping() &&", "false &&"),
+              new Edit(
+                  "io.apexkv.kernel.store.MemoryEngine",
+                  "    } else {\n      sweep.beforeChange(location);",
+                  "    } else {"),
+              new Edit(SnapshotMutants.SAVE, "items == begun.items()", "true"),
+              new Edit(SnapshotMutants.SAVE, "itemBytes == begun.itemBytes()", "true")),
+          Set.of(),
+          Checker.SNAPSHOT_IMAGE);
+
+  static final List<Mutant> ALL =
+      List.of(
+          HALF_A_TRANSACTION,
+          LAST_COMPARISON_DECIDES,
+          RETRY_RUNS_AGAIN,
+          OUTGROWN_IS_HALF_APPLIED,
+          SNAPSHOT_SEES_TRANSACTION);
+
+  private TransactionMutants() {}
+}

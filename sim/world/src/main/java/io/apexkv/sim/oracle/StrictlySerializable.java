@@ -1,0 +1,32 @@
+package io.apexkv.sim.oracle;
+
+import io.apexkv.checker.linearizability.Verdict;
+import io.apexkv.checker.transactions.Attempt;
+import io.apexkv.checker.transactions.SerializabilityChecker;
+import java.util.List;
+
+/**
+ * Transactions, and plain operations on their keys, are strictly serializable. So each is atomic,
+ * is applied once, and a retry has the results of that one time.
+ */
+public final class StrictlySerializable implements Oracle {
+
+  private static final int MOST_POSITIONS = 200_000;
+
+  /** Ready to judge histories. */
+  public StrictlySerializable() {}
+
+  @Override
+  public String name() {
+    return "serializable";
+  }
+
+  /** Judges a whole history; true if it was decided, false if the budget ran out. */
+  public boolean check(List<Attempt> attempts) {
+    SerializabilityChecker.Finding finding = SerializabilityChecker.check(attempts, MOST_POSITIONS);
+    if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
+      throw violation("no order of the transactions explains " + finding.culprit().orElseThrow());
+    }
+    return finding.verdict() == Verdict.LINEARIZABLE;
+  }
+}
