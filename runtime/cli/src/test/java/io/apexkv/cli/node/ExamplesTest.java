@@ -1,0 +1,93 @@
+package io.apexkv.cli.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.KeyValueClient;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The programs and commands on the pages of features run on a real node, and print what is shown.
+ */
+class ExamplesTest {
+
+  private static final Path DOCS = Path.of("..", "..", "docs");
+  private static final String CLI = "    $ ./apex cli ";
+
+  private final List<RunningNode> nodes = new ArrayList<>();
+  private String address = "";
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    DataDirectory.format(directory, RunningNode.CLUSTER, 1, 1);
+    NodeSettings settings = RunningNode.settings(1, RunningNode.members(1), directory);
+    nodes.add(RunningNode.start(settings));
+    KeyValueClient.await(settings.port()).close();
+    address = "127.0.0.1:" + settings.port();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    nodes.getFirst().close();
+  }
+
+  @Test
+  void transactions() throws Exception {
+    assertPageIsTrue("transactions.md", "Transfer.java");
+  }
+
+  @Test
+  void theShortFormsOfTransactions() {
+    assertEquals("1\n", cli("INCR n").out());
+    assertEquals("-4\n", cli("INCR n -5").out());
+    assertEquals("6\n", cli("APPEND n a bc").out());
+    assertTrue(cli("INCR n").out().startsWith("FAILED, not applied. NOT_A_NUMBER: "));
+    assertEquals("-4a bc\n", cli("GETSET n 7").out());
+    assertEquals("(not deleted: the key does not have the expected value)\n", cli("CAD n 8").out());
+    assertTrue(cli("CAD n --version 1").out().startsWith("(not deleted"));
+    assertEquals(
+        "ELSE\n  GET n: 7\n", cli("TXN IF n = 7 AND m PRESENT THEN DEL n ELSE GET n").out());
+    assertTrue(
+        cli("--json TXN GET n").out().contains("\"key\":\"n\",\"found\":true,\"value\":\"7\""));
+    assertEquals("OK\n", cli("CAD n 7").out());
+    assertEquals("(not found)\n", cli("GETSET n 8").out());
+    assertTrue(cli("TXN IF n IS 7").err().contains("expected =, VERSION, ABSENT or PRESENT"));
+    assertTrue(cli("TXN GET n GET m").err().contains("expected AND, THEN, ELSE or the end"));
+  }
+
+  private ApexRun cli(String command) {
+    return ApexRun.of(List.of(("cli " + address + " " + command).split(" ", -1)));
+  }
+
+  private void assertPageIsTrue(String name, String example) throws Exception {
+    String page = Files.readString(DOCS.resolve(name));
+    for (String line : page.lines().filter(each -> each.startsWith(CLI)).toList()) {
+      String shown = line + "\n" + cli(line.substring(CLI.length())).out().indent(4);
+      assertTrue(page.contains(shown), shown);
+    }
+    Path program = DOCS.resolve("examples").resolve(example);
+    assertTrue(page.contains("```java\n" + Files.readString(program) + "```"), example);
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    Process process =
+        new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-cp", classPath, program.toString(), address)
+            .redirectErrorStream(true)
+            .start();
+    String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.waitFor(), printed);
+    assertTrue(page.contains(example + " 127.0.0.1:7001\n" + printed.indent(4) + "\n"), printed);
+  }
+}
