@@ -187,4 +187,23 @@ final class ForwardedAnswersTest {
     cluster.await(() -> leader.traced("DRAINED") == 1, "drained");
     assertEquals(12, dropped[0]);
   }
+
+  @Test
+  void resultsWithoutRoomAreUnknownAndNoneIsLeftOut() {
+    write();
+    for (int i = 0; i < 30; i++) {
+      MiniTransaction.send(client, "INCR n #1; GET k");
+    }
+    int unknown = 0;
+    for (int i = 1; i <= 30; i++) {
+      String answer = MiniTransaction.answer(client);
+      if (answer.startsWith("UNKNOWN: no room for the transaction's results")) {
+        unknown++;
+      } else {
+        assertEquals("THEN #" + i + " " + VALUE, answer);
+      }
+    }
+    assertTrue(unknown > 0);
+    assertEquals("THEN 30", MiniTransaction.run(client, "GET n"));
+  }
 }

@@ -168,6 +168,28 @@ final class OrderedAnswersTest {
     assertEquals(available - 1, second.config.memory().available(), "but for the new connection");
   }
 
+  /** BUSY would promise that the transaction was not applied. */
+  @Test
+  void resultsWithoutRoomAreUnknown() {
+    client.put(keys[1], LARGE);
+    client.text();
+    MiniServer second = cluster.elect(2);
+    MiniClient there = MiniClient.ordered(cluster, second, 9);
+    cluster.disconnect(server.node, second.node);
+    there.get(keys[0]);
+    for (int i = 0; i < 20; i++) {
+      MiniTransaction.send(there, "GET " + keys[1]);
+    }
+    cluster.run(20);
+    cluster.connectAll();
+    for (int i = 0; i < 20; i++) {
+      there.frame();
+    }
+    assertEquals(
+        "UNKNOWN: no room for the transaction's results; under a session, send it again",
+        there.text());
+  }
+
   /** Each takes a block of 256 bytes, and a quarter of the 512 blocks is for one connection. */
   @Test
   void smallAnswersCountForTheMemoryThatTheyTake() {

@@ -90,6 +90,24 @@ final class TransactionMemoryTest {
     assertAllWell(cluster);
   }
 
+  /** Many keys in one crowded page need one new page, not one each. */
+  @Test
+  void manyNewKeysAtOnceFillMemoryAndStallNoReplica() {
+    MiniCluster cluster = small(3);
+    MiniClient client = new MiniClient(cluster, cluster.elect(1), 1);
+    String answer = "THEN";
+    int keys = 0;
+    while (answer.startsWith("THEN")) {
+      StringBuilder puts = new StringBuilder("PUT k" + keys++ + " v");
+      while (keys % 64 != 0) {
+        puts.append("; PUT k").append(keys++).append(" v");
+      }
+      answer = MiniTransaction.run(client, puts.toString());
+    }
+    assertTrue(answer.startsWith("BUSY: the memory for values") && keys > 3000, keys + answer);
+    assertAllWell(cluster);
+  }
+
   /** Other nodes count the bytes of entries as the memory that they will need. */
   @Test
   void theLogGrowsAtLeastAsFastAsKeptResults() {

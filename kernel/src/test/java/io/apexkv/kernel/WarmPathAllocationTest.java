@@ -82,6 +82,17 @@ final class WarmPathAllocationTest {
   }
 
   @Test
+  void aLeaderRunsTransactions() {
+    ByteBuffer[] transactions = new ByteBuffer[KEYS];
+    for (int i = 0; i < KEYS; i++) {
+      String text = "PRESENT n; PUT key" + i + " v #60000; APPEND key" + i + " w; ELSE; INCR n #1";
+      transactions[i] = MiniTransaction.append(new Payload(), text).frame(ClientCommand.TXN, 0, 1);
+    }
+    assertNone(bytes(cluster.node(true), gets, transactions));
+    assertEquals(ClientAnswer.RESULTS, cluster.node(true).lastAnswer);
+  }
+
+  @Test
   void aFollowerForwards() {
     assertNone(bytes(cluster.node(false), puts, gets));
     assertEquals(ClientAnswer.VALUE, cluster.node(false).lastAnswer);

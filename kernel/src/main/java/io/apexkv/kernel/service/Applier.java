@@ -214,18 +214,13 @@ final class Applier {
       return false;
     }
     awaitedTicket = machine.prefetch(kind, buffer, payload, payloadBytes);
-    if (awaitedTicket != Engine.READY) {
+    long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry.offset());
+    if (awaitedTicket != Engine.READY || machine.waitsForSnapshot(kind, logTimeMillis, results)) {
       return false;
     }
     results.applying(index);
     StateMachine.Outcome outcome =
-        machine.apply(
-            index,
-            kind,
-            EntryCodec.logTimeMillis(buffer, entry.offset()),
-            buffer,
-            payload,
-            payloadBytes);
+        machine.apply(index, kind, logTimeMillis, buffer, payload, payloadBytes);
     finish(index, outcome, buffer, payload);
     return true;
   }
@@ -237,7 +232,7 @@ final class Applier {
       return false;
     }
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry.offset());
-    transactions.draft(index);
+    transactions.draft(index, logTimeMillis);
     if (!transactions.giveToSnapshot(results)) {
       return false;
     }

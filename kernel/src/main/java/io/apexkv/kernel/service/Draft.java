@@ -39,6 +39,7 @@ final class Draft {
   private int itemsEnd;
   private int entryEnd;
   private long index;
+  private long logTimeMillis;
   private boolean isOutgrown;
 
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
@@ -51,9 +52,12 @@ final class Draft {
     return clauses;
   }
 
-  /** Runs the parsed transaction as the entry with this index. Its keys are resident. */
-  void make(Engine engine, long entryIndex) {
+  /**
+   * Runs the parsed transaction as the entry with this index and log time. Its keys are resident.
+   */
+  void make(Engine engine, long entryIndex, long entryMillis) {
     index = entryIndex;
+    logTimeMillis = entryMillis;
     begin(engine);
     boolean holds = true;
     for (int i = 0; holds && i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
@@ -102,7 +106,8 @@ final class Draft {
     writer[clause] = previous < 0 ? clause : writer[previous];
     if (item == UNCHANGED) {
       int key = clauses.keyOffset(clause);
-      return engine.get(hashes[clause], clauses.buffer(), key, clauses.keyLength(clause), current);
+      return engine.get(hashes[clause], clauses.buffer(), key, clauses.keyLength(clause), current)
+          && current.expiresAtMillis() > logTimeMillis;
     }
     if (item != ABSENT) {
       current.set(items, item);
@@ -132,8 +137,11 @@ final class Draft {
   private boolean run(int clause, boolean isPresent) {
     return switch (clauses.kind(clause)) {
       case GET -> isPresent ? addItem() : addFound(false);
-      case PUT -> write(clause, isPresent, 0);
-      case APPEND -> write(clause, isPresent, isPresent ? current.length() : 0);
+      case PUT -> write(clause, isPresent, 0, newExpiry(clause));
+      case APPEND ->
+          write(clause, isPresent, isPresent ? current.length() : 0, keptExpiry(isPresent));
+      case EXPIRE, PERSIST -> isPresent ? setExpiry(clause) : addFound(false);
+      case TTL -> isPresent ? addTimeToLive() : addFound(false);
       case INCR -> increment(clause, isPresent);
       case DEL -> {
         change(clause, ABSENT);
@@ -144,9 +152,9 @@ final class Draft {
   }
 
   /** The new value is so many bytes of the old one, and then the clause's. */
-  private boolean write(int clause, boolean isPresent, int keptBytes) {
+  private boolean write(int clause, boolean isPresent, int keptBytes, long expiresAtMillis) {
     int ownBytes = clauses.valueLength(clause);
-    if (!newItem(clause, isPresent, keptBytes + ownBytes)) {
+    if (!newItem(clause, isPresent, keptBytes + ownBytes, expiresAtMillis)) {
       return false;
     }
     int value = Items.valueOffset(items, itemAfter[clause]);
@@ -155,6 +163,33 @@ final class Draft {
     }
     Bytes.copy(clauses.buffer(), clauses.valueOffset(clause), items, value + keptBytes, ownBytes);
     return addNumber(index, keptBytes + ownBytes);
+  }
+
+  private long newExpiry(int clause) {
+    return clauses.number(clause) == 0 ? Items.NEVER : logTimeMillis + clauses.number(clause);
+  }
+
+  private long keptExpiry(boolean isPresent) {
+    return isPresent ? current.expiresAtMillis() : Items.NEVER;
+  }
+
+  /** The value and its version stay. */
+  private boolean setExpiry(int clause) {
+    if (!newItem(clause, true, current.length(), newExpiry(clause))) {
+      return false;
+    }
+    int item = itemAfter[clause];
+    Items.setHistory(items, item, current.created(), current.changed());
+    int value = Items.valueOffset(items, item);
+    Bytes.copy(current.buffer(), current.offset(), items, value, current.length());
+    return addFound(true);
+  }
+
+  private boolean addTimeToLive() {
+    long expiresAtMillis = current.expiresAtMillis();
+    return addNumber(
+        current.changed(),
+        expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
   }
 
   private boolean increment(int clause, boolean isPresent) {
@@ -166,7 +201,7 @@ final class Draft {
     if ((sum < old) != (clauses.number(clause) < 0)) {
       return abort(ResultCodes.OVERFLOW, clause);
     }
-    if (!newItem(clause, isPresent, Decimal.length(sum))) {
+    if (!newItem(clause, isPresent, Decimal.length(sum), keptExpiry(isPresent))) {
       return false;
     }
     Decimal.write(sum, items, Items.valueOffset(items, itemAfter[clause]));
@@ -174,7 +209,7 @@ final class Draft {
   }
 
   /** Makes a clause's item, but for the bytes of its value; false if these are too many. */
-  private boolean newItem(int clause, boolean isPresent, int valueLength) {
+  private boolean newItem(int clause, boolean isPresent, int valueLength, long expiresAtMillis) {
     isOutgrown = valueLength > valueBound(clause);
     if (isOutgrown) {
       return false;
@@ -183,6 +218,7 @@ final class Draft {
     int key = clauses.keyOffset(clause);
     Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
     Items.setHistory(items, item, isPresent ? current.created() : index, index);
+    Items.setExpiry(items, item, expiresAtMillis);
     itemsEnd += Items.bytes(items, item);
     change(clause, item);
     return true;

@@ -33,6 +33,7 @@ final class GroupService implements Applier.Results {
   private final SessionTable sessions;
   private final NewSessions newSessions;
   private final Promises promises;
+  private final ExpiryTicks ticks;
   private final WaitingReads waiting = new WaitingReads();
   private final PendingWrites writes = new PendingWrites();
   private final EntryRun entryRun;
@@ -64,6 +65,7 @@ final class GroupService implements Applier.Results {
     entryRun = new EntryRun(context.log);
     ahead = new Ahead(engine);
     promises = new Promises(engine, sessions, slabs, context);
+    ticks = new ExpiryTicks(raft, engine, sessions, context);
     Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
     applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
   }
@@ -202,8 +204,14 @@ final class GroupService implements Applier.Results {
     if (isStalled(request)) {
       return;
     }
+    long tick = ticks.indexFor(request, applier.applied(), buffer, keyOffset, keyLength);
+    if (tick == ExpiryTicks.REFUSED) {
+      context.answers.error(
+          request, "BUSY: the key is due to expire, but the log takes no entry now; read again");
+      return;
+    }
     int slot = keep(request, buffer, keyOffset, keyLength);
-    raft.registerRead(writes.lastIndexOf(request.origin), slot);
+    raft.registerRead(Math.max(tick, writes.lastIndexOf(request.origin)), slot);
   }
 
   /** Admits a read; returns its slot among the {@link PendingReads}. */
@@ -250,6 +258,7 @@ final class GroupService implements Applier.Results {
     }
     ahead.touch();
     int usedBytes = applier.run(budgetBytes, lastIndex);
+    ticks.flush(applier.applied());
     if (applier.hasMore()) {
       raft.visitAgain();
     }
@@ -443,7 +452,8 @@ final class GroupService implements Applier.Results {
     }
     context.metrics.got(context.nowNanos - answering.startedNanos);
     long hash = context.reads.hash(slot);
-    if (engine.get(hash, context.reads.key(slot), 0, context.reads.keyLength(slot), value)) {
+    if (engine.get(hash, context.reads.key(slot), 0, context.reads.keyLength(slot), value)
+        && value.expiresAtMillis() > sessions.logTimeMillis()) {
       context.answers.value(answering, value);
       context.reads.remove(slot);
       return ClientFrame.HEADER_BYTES + value.length();

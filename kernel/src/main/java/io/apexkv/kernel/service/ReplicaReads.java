@@ -79,6 +79,11 @@ final class ReplicaReads {
     return true;
   }
 
+  /** Whether a READ_INDEX is a replica's question: it has sequence 0, and comes from a peer. */
+  static boolean isQuestion(Request readIndex) {
+    return readIndex.forwarded() && readIndex.sequence == 0;
+  }
+
   /** A vacant group has applied nothing, and a stalled replica applies nothing more. */
   private static boolean hasState(GroupView view) {
     return view.appliedIndex() > 0 && !view.isLoading() && !view.isStalled();

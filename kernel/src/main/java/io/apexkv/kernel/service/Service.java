@@ -267,6 +267,9 @@ public final class Service implements PeerReceiver {
   public boolean flush(Host host) {
     replies.beginFlush(host);
     forwardAnswers.flush();
+    while (context.expiryTimers.nextDeadlineNanos() <= context.nowNanos) {
+      groups.at(context.expiryTimers.pollDue(context.nowNanos)).raft().visitAgain();
+    }
     for (int place = active.first(); place >= 0; place = active.next(place)) {
       groups.at(place).settleDeposed();
     }
@@ -324,6 +327,8 @@ public final class Service implements PeerReceiver {
   public long nextDeadlineNanos() {
     return Math.min(
         Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos()),
-        forwardAnswers.nextDeadlineNanos(context.nowNanos));
+        Math.min(
+            forwardAnswers.nextDeadlineNanos(context.nowNanos),
+            context.expiryTimers.nextDeadlineNanos()));
   }
 }

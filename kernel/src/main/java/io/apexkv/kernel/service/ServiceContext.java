@@ -3,6 +3,7 @@ package io.apexkv.kernel.service;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.wire.Placement;
@@ -22,6 +23,9 @@ final class ServiceContext {
   final TraceQueue traces;
   final Service.LogView log;
   final Snapshots snapshots;
+
+  /** By the place of a group: when its leader looks for due keys. */
+  final TimerQueue expiryTimers = new TimerQueue();
 
   /** Times of the input being handled. */
   long nowNanos;

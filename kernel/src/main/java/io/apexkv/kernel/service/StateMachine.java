@@ -44,6 +44,7 @@ final class StateMachine {
 
   private final Engine engine;
   private final SessionTable sessions;
+  private final DueKeys dueKeys;
   private final Operation operation = new Operation();
   private final ValueRef current = new ValueRef();
   private boolean duplicate;
@@ -61,6 +62,12 @@ final class StateMachine {
   StateMachine(Engine engine, SessionTable sessions) {
     this.engine = engine;
     this.sessions = sessions;
+    dueKeys = new DueKeys(engine);
+  }
+
+  /** Whether an entry must wait until a snapshot has room for the keys that it lets expire. */
+  boolean waitsForSnapshot(int kind, long logTimeMillis, Applier.Results snapshot) {
+    return kind == EntryCodec.NOOP && !dueKeys.giveToSnapshot(logTimeMillis, snapshot);
   }
 
   /** Whether the last command applied had been applied before, so that its old answer was given. */
@@ -119,6 +126,9 @@ final class StateMachine {
       long index, int kind, long logTimeMillis, ByteBuffer payload, int offset, int length) {
     duplicate = false;
     sessions.expire(logTimeMillis);
+    if (kind == EntryCodec.NOOP) {
+      dueKeys.removeSome(logTimeMillis);
+    }
     return switch (kind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.COMMAND -> applyCommand(index, payload, offset, length);
@@ -188,6 +198,8 @@ final class StateMachine {
 
   private Outcome execute(long index, ByteBuffer payload) {
     keyHash = engine.hash(payload, operation.keyOffset(), operation.keyLength());
+    dueKeys.remove(
+        sessions.logTimeMillis(), keyHash, payload, operation.keyOffset(), operation.keyLength());
     return switch (operation.code()) {
       case ClientCommand.PUT -> put(index, payload);
       case ClientCommand.DEL ->

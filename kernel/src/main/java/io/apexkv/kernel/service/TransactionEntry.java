@@ -217,8 +217,8 @@ final class TransactionEntry {
     return switch (clauses.kind(clause)) {
       case ABSENT, VALUE, VERSION, PRESENT -> 0;
       case GET -> ResultCodes.ITEM_BYTES + bounds[clause];
-      case DEL -> 1;
-      case PUT, INCR, APPEND -> ResultCodes.NUMBER_BYTES;
+      case DEL, EXPIRE, PERSIST -> 1;
+      case PUT, INCR, APPEND, TTL -> ResultCodes.NUMBER_BYTES;
     };
   }
 
@@ -236,7 +236,9 @@ final class TransactionEntry {
 
   /** The slot that is promised to a clause that stores. */
   static int promisedBytes(Clauses clauses, int clause, int valueBound) {
-    return Items.bytes(clauses.keyLength(clause), valueBound);
+    boolean mayExpire = clauses.kind(clause) != ClauseKind.PUT || clauses.number(clause) != 0;
+    int expiryBytes = mayExpire ? Items.EXPIRY_SLOT_BYTES : 0;
+    return Items.bytes(clauses.keyLength(clause), valueBound) + expiryBytes;
   }
 
   /** How many slots the transaction may need. */
@@ -259,7 +261,7 @@ final class TransactionEntry {
         : Room.ofSlots(Math.min(bytes, mostBytes()), sessionBytes);
   }
 
-  /** Memory that it may take for good. An APPEND frees the value that it has copied. */
+  /** Memory that it may take for good. A value that is copied, as by APPEND, is freed. */
   private int growthBytes() {
     int bytes = 0;
     for (int i = 0; i < slots; i++) {

@@ -75,12 +75,12 @@ final class Transactions {
   }
 
   /** Computes what the entry would do, and what it needs. */
-  void draft(long index) {
-    draft.make(engine, index);
+  void draft(long index, long logTimeMillis) {
+    draft.make(engine, index, logTimeMillis);
     count = 0;
     for (int i = 0; i < draft.clauses().count(); i++) {
       if (draft.changes(i) && draft.item(i) != Draft.ABSENT) {
-        need(draft.hash(i), Items.bytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
+        need(draft.hash(i), Items.slotBytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
       }
     }
     items = count;

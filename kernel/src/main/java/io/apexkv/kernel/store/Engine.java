@@ -114,7 +114,7 @@ public interface Engine {
   /**
    * Adds an item, or replaces the one with its key. {@link #hasRoomForKeys} has said yes.
    *
-   * @param slot from {@link Slabs#take}, large enough; it is the engine's from now on
+   * @param slot from {@link Slabs#take}, of {@link Items#slotBytes}; it is the engine's from now on
    */
   void store(long slot, long hash, ByteBuffer buffer, int item);
 
@@ -123,6 +123,21 @@ public interface Engine {
    * many items can give them one by one, before it changes any.
    */
   void giveToSweep(long hash, ByteBuffer key, int keyOffset, int keyLength);
+
+  /**
+   * The earliest expiry time of any key, or {@link Items#NEVER}. An engine knows no clock: it keeps
+   * and gives a key until its owner deletes it.
+   */
+  long firstExpiryMillis();
+
+  /** Points {@code value} at the item that expires first; false if none expires. */
+  boolean firstToExpire(ValueRef value);
+
+  /**
+   * Moves {@code value} on to the item that expires next; false if there is none. Equal contents
+   * have the same order.
+   */
+  boolean nextToExpire(ValueRef value);
 
   /**
    * Begins a sweep: from now on {@code sink} is given each item once, as it is at this moment. It

@@ -92,6 +92,21 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public long firstExpiryMillis() {
+    return engine.firstExpiryMillis();
+  }
+
+  @Override
+  public boolean firstToExpire(ValueRef value) {
+    return engine.firstToExpire(value);
+  }
+
+  @Override
+  public boolean nextToExpire(ValueRef value) {
+    return engine.nextToExpire(value);
+  }
+
+  @Override
   public void beginSweep(ItemSink sink) {
     engine.beginSweep(sink);
   }

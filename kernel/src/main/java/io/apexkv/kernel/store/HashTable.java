@@ -158,11 +158,6 @@ final class HashTable {
     return true;
   }
 
-  /** Whether an insertion may take a page, if it is one of so many. There must be a page. */
-  boolean mayTakePage(long hash, int insertions) {
-    return pageCount[pageOf(hash)] + insertions > TablePage.SPLIT_AT;
-  }
-
   /** A page that has entries, or -1 if none has. */
   int anyPage() {
     if (firstOverflow != NO_PAGE || pageNumbers == 0) {

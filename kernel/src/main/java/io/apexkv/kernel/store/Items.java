@@ -26,6 +26,9 @@ public final class Items {
   /** The expiry time of a key that has none. */
   public static final long NEVER = Long.MAX_VALUE;
 
+  /** What an expiry time adds to the slot of an item. */
+  public static final int EXPIRY_SLOT_BYTES = Long.BYTES + ExpiryOrder.LINK_BYTES;
+
   /** The same on all nodes, unlike the secret of a table: replicas compare their digests. */
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0001L;
 
@@ -84,7 +87,7 @@ public final class Items {
     return expires(buffer, item) ? buffer.getLong(item + bytes(buffer, item) - Long.BYTES) : NEVER;
   }
 
-  private static boolean expires(ByteBuffer buffer, int item) {
+  static boolean expires(ByteBuffer buffer, int item) {
     return (buffer.getShort(item) & EXPIRES) != 0;
   }
 
@@ -106,6 +109,19 @@ public final class Items {
       ByteBuffer buffer, int item, ByteBuffer key, int keyOffset, int keyLength, int valueLength) {
     writeKey(buffer, item, 0, key, keyOffset, keyLength);
     buffer.putInt(item + VALUE_LENGTH, valueLength);
+  }
+
+  /** Gives an item that was just begun an expiry time, unless that is {@link #NEVER}. */
+  public static void setExpiry(ByteBuffer buffer, int item, long expiresAtMillis) {
+    if (expiresAtMillis != NEVER) {
+      buffer.putLong(item + bytes(buffer, item), expiresAtMillis);
+      buffer.putShort(item, (short) (keyLength(buffer, item) | EXPIRES));
+    }
+  }
+
+  /** What the item that begins at an offset needs in memory. */
+  public static int slotBytes(ByteBuffer buffer, int item) {
+    return bytes(buffer, item) + (expires(buffer, item) ? ExpiryOrder.LINK_BYTES : 0);
   }
 
   /** Sets the log indexes of an item. */

@@ -19,6 +19,7 @@ public final class MemoryEngine implements Engine {
   private final Slabs slabs;
   private final HashTable table;
   private final Sweep sweep;
+  private final ExpiryOrder expiring;
   private final int maxValueBytes;
   private final KeyHash hash;
 
@@ -42,11 +43,15 @@ public final class MemoryEngine implements Engine {
    * @throws IllegalArgumentException if an item of the longest key and value doesn't fit in a chunk
    */
   public MemoryEngine(Slabs slabs, int maxValueBytes, long secret) {
-    this(slabs, maxValueBytes, SipHash.of(secret));
+    this(slabs, maxValueBytes, SipHash.of(secret), secret);
   }
 
   /** The same with another hash: for tests, whose keys have to collide. */
   public MemoryEngine(Slabs slabs, int maxValueBytes, KeyHash hash) {
+    this(slabs, maxValueBytes, hash, 0);
+  }
+
+  private MemoryEngine(Slabs slabs, int maxValueBytes, KeyHash hash, long secret) {
     if (maxValueBytes < 0 || maxValueBytes > slabs.largestBytes() - Items.longestBytes(0)) {
       throw new IllegalArgumentException(
           "values of up to "
@@ -59,6 +64,7 @@ public final class MemoryEngine implements Engine {
     this.slabs = slabs;
     this.table = new HashTable(slabs);
     this.sweep = new Sweep(table);
+    this.expiring = new ExpiryOrder(slabs, secret);
     this.maxValueBytes = maxValueBytes;
     this.hash = hash;
   }
@@ -135,6 +141,9 @@ public final class MemoryEngine implements Engine {
           slabs.buffer(address), Blocks.offset(address), created, key, keyOffset, keyLength);
     }
 
+    if (location >= 0) {
+      expiring.remove(oldAddress);
+    }
     storedBytes += itemBytes - oldBytes;
     size += location < 0 ? 1 : 0;
     Items.writeValue(
@@ -171,14 +180,27 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public boolean hasRoomForKeys(long[] hashes, int count) {
-    if (count > 0 && !table.prepare()) {
-      return false;
-    }
-    int pages = 0;
+    return count == 0 || (table.prepare() && slabs.hasPages(pagesFor(hashes, count)));
+  }
+
+  /**
+   * Pages that must be free so that all of some insertions succeed; there must be a page, and fewer
+   * than {@link TablePage#SPARE} insertions. Only a full page needs a new one. But pages that are
+   * merely crowded may take theirs first.
+   */
+  private int pagesFor(long[] hashes, int count) {
+    int crowded = 0;
+    boolean mayFill = false;
     for (int i = 0; i < count; i++) {
-      pages += table.mayTakePage(hashes[i], count) ? 1 : 0;
+      int page = table.pageOf(hashes[i]);
+      mayFill |= table.pageCount(page) + count > TablePage.FULL;
+      boolean counts = table.pageCount(page) + count > TablePage.SPLIT_AT;
+      for (int earlier = 0; counts && earlier < i; earlier++) {
+        counts = table.pageOf(hashes[earlier]) != page;
+      }
+      crowded += counts ? 1 : 0;
     }
-    return slabs.hasPages(pages);
+    return mayFill ? crowded : 0;
   }
 
   @Override
@@ -196,9 +218,33 @@ public final class MemoryEngine implements Engine {
       sweep.beforeChange(location);
       long oldAddress = addressAt(location);
       storedBytes -= itemBytes(oldAddress);
+      expiring.remove(oldAddress);
       table.setAddressAt(location, sweep.entry(slot));
       slabs.free(oldAddress);
     }
+    expiring.add(slot);
+  }
+
+  @Override
+  public long firstExpiryMillis() {
+    return expiring.firstMillis();
+  }
+
+  @Override
+  public boolean firstToExpire(ValueRef value) {
+    return pointAt(expiring.first(), value);
+  }
+
+  @Override
+  public boolean nextToExpire(ValueRef value) {
+    return pointAt(expiring.after(value.buffer(), value.item()), value);
+  }
+
+  private boolean pointAt(long address, ValueRef value) {
+    if (address != Blocks.NONE) {
+      value.set(slabs.buffer(address), Blocks.offset(address));
+    }
+    return address != Blocks.NONE;
   }
 
   @Override
@@ -245,11 +291,12 @@ public final class MemoryEngine implements Engine {
   public PutStatus load(ByteBuffer buffer, int offset, int length) {
     int keyOffset = offset + Items.HEADER_BYTES;
     long keyHash = hash.of(buffer, keyOffset, Items.keyLength(buffer, offset));
-    long address = insert(keyHash, length);
+    long address = insert(keyHash, Items.slotBytes(buffer, offset));
     if (address == Blocks.NONE) {
       return PutStatus.NO_MEMORY;
     }
     Bytes.copy(buffer, offset, slabs.buffer(address), Blocks.offset(address), length);
+    expiring.add(address);
     storedBytes += length;
     size++;
     return PutStatus.OK;
@@ -324,6 +371,7 @@ public final class MemoryEngine implements Engine {
     long address = addressAt(location);
     storedBytes -= itemBytes(address);
     size--;
+    expiring.remove(address);
     table.remove(location);
     slabs.free(address);
   }

@@ -41,6 +41,21 @@ public final class ValueRef {
     return Items.changed(buffer, item);
   }
 
+  /** The log time from which on the key counts as absent, or {@link Items#NEVER}. */
+  public long expiresAtMillis() {
+    return Items.expiresAtMillis(buffer, item);
+  }
+
+  /** Where in the buffer the key begins. */
+  public int keyOffset() {
+    return item + Items.HEADER_BYTES;
+  }
+
+  /** How many bytes long the key is. */
+  public int keyLength() {
+    return Items.keyLength(buffer, item);
+  }
+
   /** Where in the buffer the item begins that the value is in. */
   int item() {
     return item;

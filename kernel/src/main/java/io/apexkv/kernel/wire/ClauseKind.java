@@ -14,14 +14,23 @@ public enum ClauseKind {
   PRESENT(0x03),
   /** Reads the key. */
   GET(0x10),
-  /** Sets the key to the clause's value. */
+  /** Sets the key to the clause's value. Its number is a time to live in ms, or 0 for none. */
   PUT(0x11),
   /** Removes the key. */
   DEL(0x12),
   /** Adds the clause's number to the decimal number in the key. An absent key counts as 0. */
   INCR(0x13),
   /** Adds the clause's value at the end of the key's. An absent key counts as empty. */
-  APPEND(0x14);
+  APPEND(0x14),
+  /** Gives a key that is present the clause's number as its time to live, in ms. */
+  EXPIRE(0x15),
+  /** Removes the key's time to live. */
+  PERSIST(0x16),
+  /** Reads how long the key still lives. */
+  TTL(0x17);
+
+  /** The longest time to live: a hundred years. */
+  public static final long MOST_TIME_TO_LIVE_MILLIS = 36_525L * 86_400_000;
 
   private static final ClauseKind[] ALL = values();
 
@@ -53,7 +62,7 @@ public enum ClauseKind {
 
   /** Whether it may need memory for its key. */
   public boolean stores() {
-    return this == PUT || this == INCR || this == APPEND;
+    return this == PUT || this == INCR || this == APPEND || this == EXPIRE || this == PERSIST;
   }
 
   /** Whether it may change its key. */
@@ -63,7 +72,7 @@ public enum ClauseKind {
 
   /** Whether the value that it leaves or returns begins with the value before it. */
   public boolean keepsValue() {
-    return this == GET || this == APPEND;
+    return !compares() && this != PUT && this != DEL && this != INCR;
   }
 
   /** Whether its clause may have a value. */
@@ -76,7 +85,12 @@ public enum ClauseKind {
     return switch (this) {
       case INCR -> null;
       case VERSION -> number > 0 ? null : "a version is 1 or more, not " + number;
-      case ABSENT, VALUE, PRESENT, GET, PUT, DEL, APPEND ->
+      case PUT -> number == 0 ? null : EXPIRE.numberProblem(number);
+      case EXPIRE ->
+          number > 0 && number <= MOST_TIME_TO_LIVE_MILLIS
+              ? null
+              : "a time to live is 1 ms to 100 years, not " + number + " ms";
+      case ABSENT, VALUE, PRESENT, GET, DEL, APPEND, PERSIST, TTL ->
           number == 0 ? null : "the number of " + name() + " is 0, not " + number;
     };
   }

@@ -16,7 +16,9 @@ public final class EntryCodec {
   /** Bytes before the payload. */
   public static final int HEADER_BYTES = 24;
 
-  /** The first entry of a leader's term (Raft, section 8); no payload. */
+  /**
+   * The first entry of a leader's term (Raft, section 8), or one that lets keys expire; no payload.
+   */
   public static final int NOOP = 0;
 
   /** A client's command, with or without a session. */

@@ -36,5 +36,8 @@ public final class ResultCodes {
   /** Bytes of an {@link #ITEM} whose value is empty. */
   public static final int ITEM_BYTES = 21;
 
+  /** The number in the result of TTL, if the key has no time to live. */
+  public static final long NO_EXPIRY = -1;
+
   private ResultCodes() {}
 }

@@ -1,0 +1,144 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Lets log time pass for keys that expire. Only entries carry log time, so when a key is due by the
+ * leader's clock, the leader appends an empty entry: a <i>tick</i>. A read of that key waits for
+ * it. No replica ever looks at a clock to decide whether a key is present.
+ */
+final class ExpiryTicks {
+
+  /** What {@link #indexFor} answers if a read needs a tick, and the log takes none. */
+  static final long REFUSED = -1;
+
+  /** Log time between ticks that no read waits for, unless the last one left due keys. */
+  private static final long PAUSE_MILLIS = 10;
+
+  private static final long RETRY_MILLIS = 50;
+  private static final long LONGEST_SLEEP_MILLIS = 3_600_000;
+
+  /** Log time is at most a tenth faster than time. */
+  private static final long LEAST_NANOS_PER_MILLI = 900_000;
+
+  private static final int LANES = 16;
+
+  private final Group raft;
+  private final Engine engine;
+  private final SessionTable sessions;
+  private final ServiceContext context;
+  private final Proposal tick = new Proposal();
+  private final ValueRef value = new ValueRef();
+
+  /**
+   * By the last bits of an origin: the last tick that one of its reads waits for. Its later reads
+   * wait too, so that they see no older state.
+   */
+  private final long[] awaited = new long[LANES];
+
+  // The last tick of this leader.
+  private long term;
+  private long tickIndex;
+  private long tickMillis;
+
+  ExpiryTicks(Group raft, Engine engine, SessionTable sessions, ServiceContext context) {
+    this.raft = raft;
+    this.engine = engine;
+    this.sessions = sessions;
+    this.context = context;
+  }
+
+  /** The entry that a read on the leader must see; 0 if there is none, or {@link #REFUSED}. */
+  long indexFor(Request read, long applied, ByteBuffer key, int keyOffset, int keyLength) {
+    if (engine.firstExpiryMillis() == Items.NEVER && tickIndex <= applied) {
+      return 0;
+    }
+    long nowMillis = nowMillis();
+    int lane = (int) read.origin & (LANES - 1);
+    long neededMillis =
+        engine.firstExpiryMillis() > nowMillis
+            ? 0
+            : neededMillis(read, nowMillis, key, keyOffset, keyLength);
+    if (neededMillis > sessions.logTimeMillis()) {
+      if (neededMillis > tickMillis && !append(nowMillis)) {
+        return REFUSED;
+      }
+      awaited[lane] = tickIndex;
+    }
+    return awaited[lane];
+  }
+
+  /** The log time that the state must have reached for a read, while some key is due. */
+  private long neededMillis(Request read, long nowMillis, ByteBuffer key, int offset, int length) {
+    if (read.command == ClientCommand.READ_INDEX) {
+      // A replica may read any key. A backup needs no tick, and must work on a full disk.
+      return ReplicaReads.isQuestion(read) ? nowMillis : 0;
+    }
+    if (engine.prefetch(key, offset, length) != Engine.READY) {
+      return nowMillis;
+    }
+    boolean isDue =
+        engine.get(engine.hash(key, offset, length), key, offset, length, value)
+            && value.expiresAtMillis() <= nowMillis;
+    return isDue ? value.expiresAtMillis() : 0;
+  }
+
+  /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */
+  void flush(long applied) {
+    long firstMillis = engine.firstExpiryMillis();
+    if (firstMillis == Items.NEVER || !raft.isLeader()) {
+      return;
+    }
+    long nowMillis = nowMillis();
+    if (tickIndex > applied) {
+      return; // the group is visited when that one is applied
+    }
+    long atMillis =
+        firstMillis <= tickMillis ? nowMillis : Math.max(firstMillis, tickMillis + PAUSE_MILLIS);
+    if (atMillis > nowMillis) {
+      sleep(Math.min(atMillis - nowMillis, LONGEST_SLEEP_MILLIS));
+    } else if (!append(nowMillis)) {
+      sleep(RETRY_MILLIS);
+    }
+  }
+
+  private void sleep(long millis) {
+    TimerQueue timers = context.expiryTimers;
+    timers.set(raft.place(), context.nowNanos + millis * LEAST_NANOS_PER_MILLI);
+  }
+
+  /** This leader's log time. Ticks of an earlier term may have been cut off, so it forgets them. */
+  private long nowMillis() {
+    if (term != raft.view().term()) {
+      term = raft.view().term();
+      tickIndex = 0;
+      tickMillis = 0;
+      Arrays.fill(awaited, 0);
+    }
+    return raft.logTimeMillis(context.nowNanos, context.wallMillis);
+  }
+
+  /** A tick needs room in the log like a deletion, and must not prolong a hand-over. */
+  private boolean append(long nowMillis) {
+    boolean mayAppend =
+        context.state == NodeState.SERVING
+            && !raft.leadershipTransfer().holdsRequests()
+            && !context.logFull(raft.view().group(), false)
+            && raft.fullDisks(context.nowNanos, false).isEmpty();
+    long index = mayAppend ? raft.propose(context.nowNanos, context.wallMillis, tick) : 0;
+    if (index > 0) {
+      tickIndex = index;
+      tickMillis = nowMillis;
+    }
+    return index > 0;
+  }
+}
