@@ -6,10 +6,13 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,6 +37,9 @@ import java.util.concurrent.CompletableFuture;
  * IllegalStateException} there.
  */
 public interface ApexClient extends AutoCloseable {
+
+  /** The time to live of a key that does not expire. */
+  Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
   /**
    * A client with the usual settings.
@@ -78,7 +84,7 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #getItem(byte[])}. */
   CompletableFuture<Optional<Item>> getItemAsync(byte[] key);
 
-  /** Sets a key to a value. */
+  /** Sets a key to a value. It then does not expire. */
   void put(byte[] key, byte[] value);
 
   /** See {@link #put(byte[], byte[])}. */
@@ -192,6 +198,48 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #compareAndDelete(byte[], long)}. */
   default boolean compareAndDelete(String key, long version) {
     return compareAndDelete(key.getBytes(UTF_8), version);
+  }
+
+  /** Sets a key that expires after 1 ms to 100 years. */
+  default void put(byte[] key, byte[] value, Duration timeToLive) {
+    transact(new Transaction().put(key, value, timeToLive));
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}. */
+  default void put(String key, String value, Duration timeToLive) {
+    put(key.getBytes(UTF_8), value.getBytes(UTF_8), timeToLive);
+  }
+
+  /** Lets a key expire after 1 ms to 100 years from now; false if it is absent. */
+  default boolean expire(byte[] key, Duration timeToLive) {
+    return transact(new Transaction().expire(key, timeToLive)).get(0).found();
+  }
+
+  /** See {@link #expire(byte[], Duration)}. */
+  default boolean expire(String key, Duration timeToLive) {
+    return expire(key.getBytes(UTF_8), timeToLive);
+  }
+
+  /** Lets a key never expire; false if it is absent. */
+  default boolean persist(byte[] key) {
+    return transact(new Transaction().persist(key)).get(0).found();
+  }
+
+  /** See {@link #persist(byte[])}. */
+  default boolean persist(String key) {
+    return persist(key.getBytes(UTF_8));
+  }
+
+  /** How long a key still lives: {@link #FOREVER} if it does not expire, empty if it is absent. */
+  default Optional<Duration> timeToLive(byte[] key) {
+    OperationResult result = transact(new Transaction().timeToLive(key)).get(0);
+    Duration left = result.number() < 0 ? FOREVER : Duration.ofMillis(result.number());
+    return result.found() ? Optional.of(left) : Optional.empty();
+  }
+
+  /** See {@link #timeToLive(byte[])}. */
+  default Optional<Duration> timeToLive(String key) {
+    return timeToLive(key.getBytes(UTF_8));
   }
 
   /** What some node knows of the cluster. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param found false if the operation needs its key, and that was absent
  * @param version of the key's value; all values that one transaction sets get the same
  * @param created of a read: the version that the key had when it was created
- * @param number the sum of an increment, or the length of the value that was set
+ * @param number the sum of an increment, the length of the value that was set, or a time to live
  * @param value of a read that found its key, else null; the caller's own
  */
 public record OperationResult(

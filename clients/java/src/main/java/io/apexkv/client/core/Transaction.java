@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -91,7 +92,7 @@ public final class Transaction {
     return get(key.getBytes(UTF_8));
   }
 
-  /** Sets a key. The result has its new version. */
+  /** Sets a key, which then does not expire. The result has its new version. */
   public Transaction put(byte[] key, byte[] value) {
     return add(ClauseKind.PUT, key, 0, value);
   }
@@ -136,6 +137,59 @@ public final class Transaction {
   /** See {@link #append(byte[], byte[])}. */
   public Transaction append(String key, String value) {
     return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Sets a key that expires after 1 ms to 100 years. The result has its new version. */
+  public Transaction put(byte[] key, byte[] value, Duration timeToLive) {
+    return add(ClauseKind.PUT, key, millis(timeToLive), value);
+  }
+
+  /** See {@link #put(byte[], byte[], Duration)}. */
+  public Transaction put(String key, String value, Duration timeToLive) {
+    return put(key.getBytes(UTF_8), value.getBytes(UTF_8), timeToLive);
+  }
+
+  /** Lets a key expire after 1 ms to 100 years from now. The result tells whether it was found. */
+  public Transaction expire(byte[] key, Duration timeToLive) {
+    return add(ClauseKind.EXPIRE, key, millis(timeToLive), EMPTY);
+  }
+
+  /** See {@link #expire(byte[], Duration)}. */
+  public Transaction expire(String key, Duration timeToLive) {
+    return expire(key.getBytes(UTF_8), timeToLive);
+  }
+
+  /** Lets a key never expire. The result tells whether it was found. */
+  public Transaction persist(byte[] key) {
+    return add(ClauseKind.PERSIST, key, 0, EMPTY);
+  }
+
+  /** See {@link #persist(byte[])}. */
+  public Transaction persist(String key) {
+    return persist(key.getBytes(UTF_8));
+  }
+
+  /**
+   * Reads how long a key still lives. The number of the result is that time in milliseconds, or -1
+   * if the key does not expire.
+   */
+  public Transaction timeToLive(byte[] key) {
+    return add(ClauseKind.TTL, key, 0, EMPTY);
+  }
+
+  /** See {@link #timeToLive(byte[])}. */
+  public Transaction timeToLive(String key) {
+    return timeToLive(key.getBytes(UTF_8));
+  }
+
+  /** Rounded up, so that no key expires sooner than it was asked to. */
+  private static long millis(Duration timeToLive) {
+    if (!timeToLive.isPositive()
+        || timeToLive.compareTo(Duration.ofMillis(ClauseKind.MOST_TIME_TO_LIVE_MILLIS)) > 0) {
+      throw new IllegalArgumentException(
+          "a time to live is 1 ms to 100 years, not " + timeToLive.toSeconds() + " s");
+    }
+    return timeToLive.plusNanos(999_999).toMillis();
   }
 
   /** The operations that follow run if a comparison does not hold. */

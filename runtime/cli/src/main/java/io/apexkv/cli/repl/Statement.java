@@ -130,7 +130,7 @@ sealed interface Statement {
         byte[] held = expected.isBare(ABSENT) ? null : expected.bytes();
         yield new Operation(verb, key, ClientRequest.compareAndSet(key, held, rest(verb, words)));
       }
-      case CAD, GETSET, INCR, APPEND, TXN -> {
+      case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> {
         Transaction transaction = new TransactionWords(verb, words).read();
         yield new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
       }

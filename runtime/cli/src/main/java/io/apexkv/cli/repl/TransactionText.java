@@ -9,6 +9,7 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import java.math.BigDecimal;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
@@ -58,11 +59,14 @@ final class TransactionText {
     if (!result.found()) {
       return "(not found)";
     }
+    if (kind == ClauseKind.TTL) {
+      return result.number() < 0 ? "(no expiry)" : BigDecimal.valueOf(result.number(), 3) + " s";
+    }
     return hasNumber(kind) ? Long.toString(result.number()) : "OK";
   }
 
   private static boolean hasNumber(ClauseKind kind) {
-    return kind == ClauseKind.INCR || kind == ClauseKind.APPEND;
+    return kind == ClauseKind.INCR || kind == ClauseKind.APPEND || kind == ClauseKind.TTL;
   }
 
   /** As one line of JSON. */

@@ -3,7 +3,10 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads a transaction, or a short form of one. In TXN a value is one word.
@@ -13,6 +16,8 @@ import java.util.Locale;
  * </pre>
  */
 final class TransactionWords {
+
+  private static final Pattern TIME = Pattern.compile("([0-9]{1,13})(ms|s|m|h|d|)");
 
   private final Verb verb;
   private final CommandWords words;
@@ -36,6 +41,7 @@ final class TransactionWords {
         transaction.get(key).put(key, Statement.rest(verb, words));
       }
       case APPEND -> transaction.append(next().bytes(), Statement.rest(verb, words));
+      case PUTEX -> putExpiring(true);
       default -> operation(verb.name());
     }
     Word more = peek();
@@ -90,7 +96,7 @@ final class TransactionWords {
     do {
       Word word = next();
       if (!operation(keyword(word))) {
-        throw unexpected(word, "GET, PUT, DEL, INCR or APPEND");
+        throw unexpected(word, "GET, PUT, DEL, INCR, APPEND, PUTEX, EXPIRE, PERSIST or TTL");
       }
     } while (takes("AND"));
   }
@@ -103,11 +109,36 @@ final class TransactionWords {
       case "DEL" -> transaction.delete(next().bytes());
       case "INCR" -> transaction.increment(next().bytes(), endsHere() ? 1 : delta(next()));
       case "APPEND" -> transaction.append(next().bytes(), next().bytes());
+      case "PUTEX" -> putExpiring(false);
+      case "EXPIRE" -> transaction.expire(next().bytes(), timeToLive(next()));
+      case "PERSIST" -> transaction.persist(next().bytes());
+      case "TTL" -> transaction.timeToLive(next().bytes());
       default -> {
         return false;
       }
     }
     return true;
+  }
+
+  private void putExpiring(boolean valueIsTheRest) throws BadLine {
+    byte[] key = next().bytes();
+    Duration timeToLive = timeToLive(next());
+    transaction.put(key, valueIsTheRest ? Statement.rest(verb, words) : next().bytes(), timeToLive);
+  }
+
+  private Duration timeToLive(Word word) throws BadLine {
+    Matcher time = TIME.matcher(word.text());
+    if (!time.matches()) {
+      throw unexpected(word, "a time such as 30 (seconds), 500ms, 5m, 2h or 7d");
+    }
+    long count = Long.parseLong(time.group(1));
+    return switch (time.group(2)) {
+      case "ms" -> Duration.ofMillis(count);
+      case "m" -> Duration.ofMinutes(count);
+      case "h" -> Duration.ofHours(count);
+      case "d" -> Duration.ofDays(count);
+      default -> Duration.ofSeconds(count);
+    };
   }
 
   private boolean endsHere() throws BadLine {

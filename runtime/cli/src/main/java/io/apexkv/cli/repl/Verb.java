@@ -61,10 +61,25 @@ enum Verb {
       "APPEND greeting !",
       2,
       ""),
+  PUTEX(
+      "PUTEX key time value",
+      "sets a key that expires after a time: 30 (seconds), 500ms, 5m, 2h or 7d",
+      "PUTEX token 30s secret",
+      3,
+      "SETEX PSETEX"),
+  EXPIRE(
+      "EXPIRE key time",
+      "lets a key expire after a time from now",
+      "EXPIRE token 5m",
+      2,
+      "PEXPIRE"),
+  PERSIST("PERSIST key", "lets a key never expire", "PERSIST token", 1, ""),
+  TTL("TTL key", "prints how long a key still lives, or (no expiry)", "TTL token", 1, "PTTL"),
   TXN(
       "TXN IF..THEN..ELSE..",
       "does all in one step. Compare with key = value, key VERSION 7, key ABSENT or key PRESENT;"
-          + " then GET, PUT, DEL, INCR or APPEND. Join several with AND",
+          + " then GET, PUT, DEL, INCR, APPEND, PUTEX, EXPIRE, PERSIST or TTL. Join several with"
+          + " AND",
       "TXN IF {a}owner ABSENT THEN PUT {a}owner me AND INCR {a}owners ELSE GET {a}owner",
       1,
       "MULTI EXEC BEGIN TRANSACTION"),
