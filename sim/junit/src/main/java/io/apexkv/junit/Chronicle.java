@@ -13,6 +13,7 @@ import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.StrictlySerializable;
+import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -36,13 +37,14 @@ final class Chronicle {
   private final BitSet busy = new BitSet();
 
   /** All operations once more, as transactions; only this history judges the keys of real ones. */
-  private final TransactionJournal transactions = new TransactionJournal();
+  private final TransactionJournal transactions;
 
   private final TreeSet<String> transactionKeys = new TreeSet<>();
 
   private int[] processes = new int[64];
 
-  Chronicle(Journal.Listener listener) {
+  Chronicle(World world, Journal.Listener listener) {
+    transactions = new TransactionJournal(world);
     this.listener = listener;
   }
 

@@ -38,12 +38,13 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private final World world;
   private final RunRecorder recorder = new RunRecorder();
-  private final Chronicle chronicle = new Chronicle(recorder);
+  private final Chronicle chronicle;
   private final List<SimulatedClient> clients = new ArrayList<>();
   private final Trouble trouble;
 
   private SimulatedCluster(long seed, int servers, Faults faults) {
     world = World.idle(TestPlan.of(seed, servers), KernelSubject.FACTORY);
+    chronicle = new Chronicle(world, recorder);
     recorder.begins(world);
     world.observe(
         new BothObservers(recorder, new Oracles(world.plan(), TestPlan.disks(world), Set.of())));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.core.Transaction;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,25 @@ class TransactingTest {
       cluster.loseNextAnswer();
       assertTrue(client.compareAndDelete("k", client.getItem("k").orElseThrow().version()));
       assertEquals(Optional.empty(), client.getAndSet("k", "new"));
+      cluster.verify();
+    }
+  }
+
+  @Test
+  void keysExpireInSimulatedTime() {
+    try (SimulatedCluster cluster = SimulatedCluster.start(1, 3, Faults.NONE)) {
+      ApexClient client = cluster.newClient();
+      client.put("a", "1", Duration.ofSeconds(2));
+      client.put("b", "1", Duration.ofSeconds(2));
+      assertTrue(client.persist("b"));
+      assertEquals(1, client.timeToLive("a").orElseThrow().toSeconds());
+      cluster.killLeader();
+      assertEquals(Optional.of("1"), client.get("a"));
+      cluster.advance(Duration.ofSeconds(3));
+      assertEquals(Optional.empty(), client.get("a"));
+      assertFalse(client.expire("a", Duration.ofSeconds(1)));
+      assertEquals(Optional.of(ApexClient.FOREVER), client.timeToLive("b"));
+      assertThrows(IllegalArgumentException.class, () -> client.put("a", "1", Duration.ZERO));
       cluster.verify();
     }
   }

@@ -33,7 +33,10 @@ public record Attempt(
     PUT,
     DEL,
     INCR,
-    APPEND
+    APPEND,
+    EXPIRE,
+    PERSIST,
+    TTL
   }
 
   /** How it ended. */
@@ -46,7 +49,7 @@ public record Attempt(
     UNKNOWN
   }
 
-  /** A comparison or an operation. */
+  /** A comparison or an operation. The number of PUT and EXPIRE is a time to live in ms, or 0. */
   public record Term(Kind kind, String key, long number, String value) {
     @Override
     public String toString() {
@@ -60,7 +63,8 @@ public record Attempt(
    *
    * @param version 0 if the client was not told
    * @param created 0 if the client was not told
-   * @param number the sum of an increment, the length of a value that was set, or 0
+   * @param number the sum of an increment, the length of a value that was set, a time to live in ms
+   *     (-1: none), or 0
    * @param value what a read found, or empty
    */
   public record Seen(boolean found, long version, long created, long number, String value) {}
@@ -69,10 +73,12 @@ public record Attempt(
    * When something happened.
    *
    * @param order its place among all invocations and answers
+   * @param nanos true time
+   * @param elections how many leaders were elected so far
    */
-  public record Moment(long order) {
+  public record Moment(long order, long nanos, long elections) {
     /** Later than all others. */
-    public static final Moment NEVER = new Moment(Long.MAX_VALUE);
+    public static final Moment NEVER = new Moment(Long.MAX_VALUE, Long.MAX_VALUE, -1);
   }
 
   /** The keys of all its terms. */

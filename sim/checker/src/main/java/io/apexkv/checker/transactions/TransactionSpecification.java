@@ -37,10 +37,27 @@ final class TransactionSpecification {
     return states;
   }
 
-  /** What the client could not know: a version that nobody has seen may be the compared one. */
+  /**
+   * What the client could not know: a key may have expired, and a version that nobody has seen may
+   * be the compared one.
+   */
   private static List<SortedMap<String, KeyState>> guesses(
       SortedMap<String, KeyState> before, Attempt attempt) {
     List<SortedMap<String, KeyState>> guesses = new ArrayList<>(List.of(before));
+    for (String name : attempt.keys()) {
+      KeyState key = before.get(name);
+      if (key != null && key.lifetime().mayBeOver(attempt)) {
+        List<SortedMap<String, KeyState>> alive = List.copyOf(guesses);
+        if (key.lifetime().isOver(attempt)) {
+          guesses.clear();
+        }
+        for (SortedMap<String, KeyState> guess : alive) {
+          SortedMap<String, KeyState> other = new TreeMap<>(guess);
+          other.remove(name);
+          guesses.add(other);
+        }
+      }
+    }
     for (Term term : attempt.comparisons()) {
       for (SortedMap<String, KeyState> guess : List.copyOf(guesses)) {
         KeyState key = guess.get(term.key());
@@ -98,6 +115,12 @@ final class TransactionSpecification {
                   : new Seen(true, key.version(), key.created(), 0, key.value()));
       case DEL -> Optional.of(keys.remove(term.key()) == null ? NOT_FOUND : FOUND);
       case PUT -> Optional.of(set(term, term.value(), term.value().length()));
+      case EXPIRE, PERSIST -> {
+        keys.computeIfPresent(
+            term.key(), (name, old) -> old.with(Lifetime.of(term.number(), attempt)));
+        yield Optional.of(key == null ? NOT_FOUND : FOUND);
+      }
+      case TTL -> Optional.of(key == null ? NOT_FOUND : FOUND);
       case APPEND -> {
         String value = (key == null ? "" : key.value()) + term.value();
         yield Optional.of(set(term, value, value.length()));
@@ -122,18 +145,23 @@ final class TransactionSpecification {
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
     long version = attempt.version();
-    long floor = old == null || version != 0 ? 0 : Math.max(old.version(), old.floor());
+    Lifetime kept = old == null ? Lifetime.FOREVER : old.lifetime();
+    Lifetime lifetime = term.kind() == Kind.PUT ? Lifetime.of(term.number(), attempt) : kept;
+    long floor = (old == null || version != 0) ? 0 : Math.max(old.version(), old.floor());
     keys.put(
-        term.key(), new KeyState(value, version, old == null ? version : old.created(), floor));
+        term.key(),
+        new KeyState(value, version, old == null ? version : old.created(), floor, lifetime));
     return new Seen(true, version, 0, number, "");
   }
 
   /** Whether a client can have been told this. It may be the first to see a key's history. */
   private boolean agrees(Term term, Seen result, Seen told) {
     KeyState key = keys.get(term.key());
-    if (result.found() != told.found()
-        || result.number() != told.number()
-        || !result.value().equals(told.value())) {
+    boolean numberFits =
+        (term.kind() == Kind.TTL && key != null)
+            ? key.lifetime().mayHaveLeft(told.number())
+            : result.number() == told.number();
+    if (result.found() != told.found() || !numberFits || !result.value().equals(told.value())) {
       return false;
     }
     if (key == null || told.version() == 0) {

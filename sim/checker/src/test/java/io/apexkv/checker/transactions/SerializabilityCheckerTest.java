@@ -37,7 +37,7 @@ class SerializabilityCheckerTest {
   }
 
   private static Moment at(long time) {
-    return new Moment(time);
+    return new Moment(time, time * 1_000_000, time / 1000); // a leader is elected each second
   }
 
   private static Attempt ran(long from, long to, List<Term> terms, Seen... results) {
@@ -102,6 +102,33 @@ class SerializabilityCheckerTest {
     assertValid(false, abort);
     assertValid(true, reason, abort, ran(5, 6, List.of(get("b")), ABSENT));
     assertValid(false, reason, abort, ran(5, 6, List.of(get("b")), one(6)));
+  }
+
+  @Test
+  void aKeyExpiresNeitherEarlyNorLateAndStaysGone() {
+    Attempt write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
+    List<Term> read = List.of(get("a"));
+    assertValid(false, write, ran(80, 81, read, ABSENT));
+    assertValid(true, write, ran(90, 91, read, ABSENT));
+    assertValid(true, write, ran(115, 116, read, one(5)));
+    assertValid(false, write, ran(125, 126, read, one(5)));
+    assertValid(true, write, ran(1125, 1126, read, one(5)));
+    assertValid(false, write, ran(90, 91, read, ABSENT), ran(92, 93, read, one(5)));
+  }
+
+  @Test
+  void onlyPutAndPersistEndATimeToLive() {
+    Attempt write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
+    Attempt gone = ran(200, 201, List.of(get("a")), ABSENT);
+    Seen found = new Seen(true, 0, 0, 0, "");
+    assertValid(true, write, ran(3, 4, List.of(term(Kind.INCR, "a", 0)), stored(6, 1)), gone);
+    assertValid(false, write, ran(3, 4, List.of(put("a")), stored(6, 1)), gone);
+    assertValid(false, write, ran(3, 4, List.of(term(Kind.PERSIST, "a", 0)), found), gone);
+    assertValid(false, write, ran(3, 4, List.of(term(Kind.EXPIRE, "a", 500)), found), gone);
+    List<Term> timeToLive = List.of(term(Kind.TTL, "a", 0));
+    assertValid(true, write, ran(3, 4, timeToLive, stored(5, 98)));
+    assertValid(false, write, ran(3, 4, timeToLive, stored(5, 101)));
+    assertValid(false, write, ran(3, 4, timeToLive, stored(5, -1)));
   }
 
   @Test

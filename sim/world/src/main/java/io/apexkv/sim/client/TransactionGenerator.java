@@ -9,14 +9,16 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 
 /**
  * Draws one client's transactions, and plain operations on the same keys. Keys come in families of
  * three that share a part in braces: two with text, and a counter. Comparisons use what the client
- * has seen last, so they often hold.
+ * has seen last, so they often hold. The keys of every second family get times to live.
  */
 final class TransactionGenerator {
 
@@ -36,6 +38,7 @@ final class TransactionGenerator {
   private final TreeMap<String, Long> versions = new TreeMap<>();
   private int written;
   private List<String> keys = family(0);
+  private boolean expires;
 
   TransactionGenerator(Prng prng, int client, int maxValueBytes) {
     this.prng = prng;
@@ -53,7 +56,9 @@ final class TransactionGenerator {
   }
 
   Drawn next() {
-    keys = family(below(FAMILIES));
+    int family = below(FAMILIES);
+    keys = family(family);
+    expires = family % 2 == 1;
     if (prng.chance(1, 3)) {
       return plain();
     }
@@ -101,7 +106,11 @@ final class TransactionGenerator {
 
   private void operate(Transaction transaction) {
     byte[] text = keys.get(below(2)).getBytes(UTF_8);
-    switch (below(12)) {
+    switch (below(expires ? 19 : 12)) {
+      case 12, 13, 14 -> transaction.put(text, newValue(), timeToLive());
+      case 15, 16 -> transaction.expire(anyKey(), timeToLive());
+      case 17 -> transaction.persist(anyKey());
+      case 18 -> transaction.timeToLive(anyKey());
       case 0, 1 -> transaction.put(text, newValue());
       case 2, 3 -> transaction.append(text, newValue());
       case 4 -> transaction.delete(anyKey());
@@ -109,6 +118,11 @@ final class TransactionGenerator {
       case 7 -> transaction.increment(anyKey(), prng.chance(1, 4) ? Long.MAX_VALUE : 1);
       default -> transaction.get(anyKey());
     }
+  }
+
+  /** Mostly over before the key is written again; some outlive elections and restarts. */
+  private Duration timeToLive() {
+    return Duration.ofMillis(1L + below(prng.chance(1, 4) ? 1500 : 20));
   }
 
   private String anyKey() {
@@ -144,7 +158,7 @@ final class TransactionGenerator {
   private void saw(Transaction.Clause clause, OperationResult result) {
     String key = TransactionJournal.text(clause.key());
     byte[] value = result.value();
-    if (result.version() > 0) {
+    if (result.version() > 0 && clause.kind() != ClauseKind.TTL) {
       versions.put(key, result.version());
       values.put(key, value == null ? clause.value() : value);
     }

@@ -11,8 +11,10 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,10 +30,13 @@ public final class TransactionJournal {
   /** Null where one has certainly failed. */
   private final List<@Nullable Attempt> attempts = new ArrayList<>();
 
+  private final World world;
   private long events;
 
   /** An empty journal. */
-  public TransactionJournal() {}
+  public TransactionJournal(World world) {
+    this.world = world;
+  }
 
   /** All that did not certainly fail. */
   public List<Attempt> attempts() {
@@ -97,7 +102,7 @@ public final class TransactionJournal {
   }
 
   private Moment now() {
-    return new Moment(++events);
+    return new Moment(++events, world.nowNanos(), world.traced(Trace.LEADER));
   }
 
   private static List<Term> terms(Transaction transaction, int section) {

@@ -83,8 +83,8 @@ final class Leases {
   private static final Edit TELLS_WHEN_A_READ_COMES =
       new Edit(
           SERVICE,
-          "raft.registerRead(writes.lastIndexOf(request.origin), slot);",
-          "raft.registerRead(writes.lastIndexOf(request.origin), slot," + " context.nowNanos);");
+          "writes.lastIndexOf(request.origin)), slot);",
+          "writes.lastIndexOf(request.origin)), slot, context.nowNanos);");
 
   private static final Edit PASSES_ON_WHEN_IT_CAME =
       new Edit(

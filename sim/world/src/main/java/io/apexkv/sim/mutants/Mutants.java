@@ -28,7 +28,8 @@ public final class Mutants {
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,
-              TransactionMutants.ALL)
+              TransactionMutants.ALL,
+              ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
           .toList();

@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Transactions, and plain operations on their keys, are strictly serializable. So each is atomic,
- * is applied once, and a retry has the results of that one time.
+ * is applied once, and a retry has the results of that one time. Keys expire neither early nor
+ * late.
  */
 public final class StrictlySerializable implements Oracle {
 

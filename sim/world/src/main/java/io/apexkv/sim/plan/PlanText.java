@@ -54,7 +54,7 @@ final class PlanText {
     row("clients without", Integer.toString(workload.rawClients()));
     row("of all, who only read", Integer.toString(workload.readers()));
     if (workload.transactionClients() > 0) {
-      row("clients of transactions", Integer.toString(workload.transactionClients()));
+      row("transaction clients", Integer.toString(workload.transactionClients()));
     }
     row("window", workload.window() + " operations");
     row("keys", workload.keys() + ", " + word(workload.keyShape()));

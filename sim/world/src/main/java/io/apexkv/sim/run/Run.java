@@ -78,7 +78,7 @@ public final class Run {
   private final ConnectionOrder order;
   private final Convergence convergence = new Convergence();
   private final List<SimClient> clients = new ArrayList<>();
-  private final TransactionJournal transactions = new TransactionJournal();
+  private final TransactionJournal transactions;
   private final List<TransactionClient> transactionClients = new ArrayList<>();
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
@@ -92,6 +92,7 @@ public final class Run {
     this.plan = plan;
     this.off = new TreeSet<>(off);
     this.world = new World(plan, factory);
+    this.transactions = new TransactionJournal(world);
     DurableImage[] images = new DurableImage[world.size()];
     for (int id = 1; id <= world.size(); id++) {
       images[id - 1] = world.node(id).disk();

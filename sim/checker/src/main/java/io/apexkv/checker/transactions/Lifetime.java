@@ -1,0 +1,47 @@
+package io.apexkv.checker.transactions;
+
+/**
+ * When a key may expire, and when it must, in true time. The store counts in log time. That runs
+ * within a tenth of a leader's clock, which may drift by a twentieth, and it may stand still
+ * between two leaders.
+ *
+ * @param millis the time to live that was asked for; 0 if the key does not expire
+ * @param elections so many leaders were elected when it was asked for
+ */
+record Lifetime(long millis, long earliestNanos, long latestNanos, long elections) {
+
+  static final Lifetime FOREVER = new Lifetime(0, Long.MAX_VALUE, Long.MAX_VALUE, 0);
+
+  /** True nanoseconds of a millisecond of log time: 1 / (1.1 × 1.05), and 1 / (0.9 × 0.95). */
+  private static final long LEAST_NANOS = 865_000;
+
+  private static final long MOST_NANOS = 1_170_000;
+
+  /** What an attempt gives a key. Log time is rounded to milliseconds. */
+  static Lifetime of(long millis, Attempt attempt) {
+    if (millis == 0) {
+      return FOREVER;
+    }
+    long returned = attempt.returned().nanos();
+    return new Lifetime(
+        millis,
+        attempt.invoked().nanos() + (millis - 1) * LEAST_NANOS,
+        returned == Long.MAX_VALUE ? returned : returned + (millis + 1) * MOST_NANOS,
+        attempt.invoked().elections());
+  }
+
+  /** Whether an attempt may find the key expired. */
+  boolean mayBeOver(Attempt attempt) {
+    return millis != 0 && attempt.returned().nanos() >= earliestNanos;
+  }
+
+  /** Whether it must: it came too late, and no other leader was elected meanwhile. */
+  boolean isOver(Attempt attempt) {
+    return attempt.invoked().nanos() > latestNanos && attempt.returned().elections() == elections;
+  }
+
+  /** Whether a client can be told that so much of it is left. */
+  boolean mayHaveLeft(long leftMillis) {
+    return millis == 0 ? leftMillis == -1 : leftMillis >= 1 && leftMillis <= millis;
+  }
+}

@@ -1,0 +1,83 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs of keys that have a time to live: they go too early, too late, or not for everybody. */
+final class ExpiryMutants {
+
+  private static final String TICKS = "io.apexkv.kernel.service.ExpiryTicks";
+  private static final String DUE = "io.apexkv.kernel.service.DueKeys";
+  private static final String DRAFT = "io.apexkv.kernel.service.Draft";
+
+  private static final Mutant READ_WAITS_FOR_NO_TICK =
+      new Mutant(
+          115,
+          "read-waits-for-no-tick",
+          "A leader serves a read of a key that is due without waiting for an entry that lets it"
+              + " expire.",
+          "A GET of a due key waits for it (expiry.md).",
+          List.of(new Edit(TICKS, "neededMillis > sessions.logTimeMillis()", "false")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant REPLICA_READS_DUE_KEY =
+      new Mutant(
+          116,
+          "replica-reads-due-key",
+          "A leader gives a replica a read index at which due keys have not expired yet.",
+          "A read at a replica is as fresh as one at the leader (expiry.md).",
+          List.of(new Edit(TICKS, "ReplicaReads.isQuestion(read) ? nowMillis : 0", "0")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant PLAIN_WRITE_SEES_DUE_KEY =
+      new Mutant(
+          117,
+          "plain-write-sees-due-key",
+          "PUT, DEL and CAS find a key that has expired, until its memory is freed.",
+          "From its expiry time on, a key is absent for every entry (expiry.md).",
+          List.of(
+              new Edit(
+                  DUE,
+                  "&& item.expiresAtMillis() <= logTimeMillis) {\n      engine.delete",
+                  "&& false) { engine.delete")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant APPEND_ENDS_EXPIRY =
+      new Mutant(
+          118,
+          "append-ends-expiry",
+          "APPEND and INCR remove the time to live of their key.",
+          "Only PUT, CAS and PERSIST remove a time to live (expiry.md).",
+          List.of(
+              new Edit(
+                  DRAFT, "isPresent ? current.expiresAtMillis() : Items.NEVER", "Items.NEVER")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant TICK_REMOVES_EARLY =
+      new Mutant(
+          119,
+          "tick-removes-early",
+          "An empty entry also removes keys that are due within the next second.",
+          "No key expires before its time (expiry.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.StateMachine",
+                  "removeSome(logTimeMillis)",
+                  "removeSome(logTimeMillis + 1000)")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  static final List<Mutant> ALL =
+      List.of(
+          READ_WAITS_FOR_NO_TICK,
+          REPLICA_READS_DUE_KEY,
+          PLAIN_WRITE_SEES_DUE_KEY,
+          APPEND_ENDS_EXPIRY,
+          TICK_REMOVES_EARLY);
+
+  private ExpiryMutants() {}
+}
