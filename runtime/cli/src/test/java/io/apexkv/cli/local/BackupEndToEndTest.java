@@ -10,6 +10,7 @@ import io.apexkv.client.ApexClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -64,6 +65,7 @@ class BackupEndToEndTest {
     done(apex("new", "up"));
     try (ApexClient client = connect("new")) {
       assertTrue(client.compareAndSet("k0", version, 0 + VALUE));
+      assertEquals(23, client.timeToLive("expiring").orElseThrow().toHours());
     }
     done(apex("new", "kill", "all"));
     done(apex("new", "up"));
@@ -91,6 +93,7 @@ class BackupEndToEndTest {
       for (int i = 0; i < KEYS; i++) {
         client.put("k" + i, i + VALUE);
       }
+      client.put("expiring", "v", Duration.ofDays(1));
       CompletableFuture<ApexRun> backup =
           CompletableFuture.supplyAsync(() -> apex("old", "backup", file));
       while (!backup.isDone() && !hasFile(".part")) {

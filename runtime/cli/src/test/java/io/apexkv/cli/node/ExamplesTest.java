@@ -67,6 +67,15 @@ class ExamplesTest {
     assertTrue(cli("TXN GET n GET m").err().contains("expected AND, THEN, ELSE or the end"));
   }
 
+  @Test
+  void expiry() throws Exception {
+    assertPageIsTrue("expiry.md", "Presence.java");
+    assertEquals(
+        "THEN\n  PUT k: OK\n  TTL k: 7200.000 s\n", cli("TXN PUTEX k 2h v AND TTL k").out());
+    assertTrue(cli("EXPIRE k soon").err().contains("expected a time such as 30"));
+    assertTrue(cli("EXPIRE k 0").err().contains("a time to live is 1 ms to 100 years"));
+  }
+
   private ApexRun cli(String command) {
     return ApexRun.of(List.of(("cli " + address + " " + command).split(" ", -1)));
   }
