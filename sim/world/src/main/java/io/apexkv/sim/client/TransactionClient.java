@@ -1,5 +1,6 @@
 package io.apexkv.sim.client;
 
+import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
@@ -21,6 +22,10 @@ public final class TransactionClient implements SimClient {
   private static final int WINDOW = 2;
   private static final long MEAN_THINK_NANOS = 12_000_000;
   private static final int LOSES_ONE_IN = 40;
+  private static final int BAITS_ONE_IN = 10;
+
+  /** Just after the key of a bait must be gone. */
+  private static final long BITE_NANOS = (TransactionGenerator.BAIT_MILLIS + 1) * 1_200_000L;
 
   private final World world;
   private final TransactionJournal journal;
@@ -68,7 +73,9 @@ public final class TransactionClient implements SimClient {
     for (int family = 0; family < TransactionGenerator.FAMILIES; family++) {
       for (String key : TransactionGenerator.family(family)) {
         unread++;
-        invoke(TransactionGenerator.read(key, ReadFrom.LEADER), true);
+        invoke(
+            TransactionGenerator.read(key, ReadFrom.LEADER),
+            outcome -> unread -= outcome instanceof Outcome.Failed ? 0 : 1);
       }
     }
   }
@@ -83,20 +90,24 @@ public final class TransactionClient implements SimClient {
     for (int family = 0; family < TransactionGenerator.FAMILIES; family++) {
       Transaction deletions = new Transaction();
       TransactionGenerator.family(family).forEach(deletions::delete);
-      invoke(Drawn.of(deletions), false);
+      invoke(Drawn.of(deletions), outcome -> {});
     }
   }
 
   private void think() {
+    later(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+  }
+
+  private void later(long delayNanos, Runnable action) {
     world
         .queue()
         .after(
-            1 + prng.below(2 * MEAN_THINK_NANOS),
+            delayNanos,
             new Event() {
               @Override
               protected void happen() {
                 if (!stopped) {
-                  act();
+                  action.run();
                 }
               }
             });
@@ -106,25 +117,28 @@ public final class TransactionClient implements SimClient {
     if (prng.chance(1, LOSES_ONE_IN)) {
       core.loseNextAnswer();
     }
-    invoke(generator.next(), false);
+    if (prng.chance(1, BAITS_ONE_IN)) {
+      int family = 1 + 2 * (int) prng.below(TransactionGenerator.FAMILIES / 2);
+      Runnable bite = () -> invoke(generator.bite(family), outcome -> think());
+      invoke(generator.bait(family), outcome -> later(BITE_NANOS, bite));
+    } else {
+      invoke(generator.next(), outcome -> think());
+    }
   }
 
-  private void invoke(Drawn drawn, boolean isLastRead) {
+  private void invoke(Drawn drawn, Completion then) {
     int number = journal.invoked(drawn.meaning());
     pending++;
     core.submit(
         drawn.request(),
         outcome -> {
           pending--;
-          unread -= isLastRead && !(outcome instanceof Outcome.Failed) ? 1 : 0;
           journal.ended(number, outcome);
           generator.saw(drawn.meaning(), outcome);
           if (outcome instanceof TransactionResult result) {
             world.mark(result.succeeded() ? RarePath.TRANSACTION_THEN : RarePath.TRANSACTION_ELSE);
           }
-          if (!stopped) {
-            think();
-          }
+          then.completed(outcome);
         });
   }
 }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 final class TransactionGenerator {
 
   static final int FAMILIES = 4;
+  static final int BAIT_MILLIS = 4;
 
   /** A request, and the transaction that it is or that it is a short form of. */
   record Drawn(ClientRequest request, Transaction meaning) {
@@ -60,7 +61,7 @@ final class TransactionGenerator {
     keys = family(family);
     expires = family % 2 == 1;
     if (prng.chance(1, 3)) {
-      return plain();
+      return plain(keys.get(below(2)), below(8));
     }
     Transaction transaction = new Transaction();
     int comparisons = below(3);
@@ -77,20 +78,36 @@ final class TransactionGenerator {
     return Drawn.of(transaction);
   }
 
-  private Drawn plain() {
-    String name = keys.get(below(2));
+  /**
+   * Lets the text keys of a family expire shortly after each other, within {@link #BAIT_MILLIS}. A
+   * leader pauses after its entry for the first, so the second stays due for a while.
+   */
+  Drawn bait(int family) {
+    List<String> texts = family(family);
+    return Drawn.of(
+        new Transaction()
+            .put(texts.get(0).getBytes(UTF_8), newValue(), Duration.ofMillis(1))
+            .put(texts.get(1).getBytes(UTF_8), newValue(), Duration.ofMillis(BAIT_MILLIS)));
+  }
+
+  /** A plain operation on the key of a bait that expires last. */
+  Drawn bite(int family) {
+    return plain(family(family).get(1), 1 + below(6));
+  }
+
+  private Drawn plain(String name, int kind) {
     byte[] key = name.getBytes(UTF_8);
     byte[] value = newValue();
     byte[] expected = values.getOrDefault(name, value);
-    return switch (below(8)) {
+    return switch (kind) {
       case 0 -> new Drawn(ClientRequest.put(key, value), new Transaction().put(key, value));
       case 1 -> new Drawn(ClientRequest.delete(key), new Transaction().delete(key));
       case 2 ->
           new Drawn(
               ClientRequest.compareAndSet(key, expected, value),
               new Transaction().ifValue(key, expected).put(key, value));
-      case 3, 4 -> read(anyKey(), ReadFrom.ANY_REPLICA);
-      default -> read(anyKey(), ReadFrom.LEADER);
+      case 3, 4 -> read(name, ReadFrom.ANY_REPLICA);
+      default -> read(name, ReadFrom.LEADER);
     };
   }
 
