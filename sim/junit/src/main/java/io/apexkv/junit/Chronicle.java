@@ -4,7 +4,7 @@ import io.apexkv.checker.history.ByteString;
 import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.HistoryBuilder;
-import io.apexkv.checker.transactions.Attempt;
+import io.apexkv.checker.transactions.Submission;
 import io.apexkv.client.UnknownOutcomeException;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Transaction;
@@ -54,9 +54,10 @@ final class Chronicle {
 
   /** Throws a {@link io.apexkv.sim.world.Violation} if no order explains what clients saw. */
   void verify() {
-    List<Attempt> attempts = transactions.attempts();
+    List<Submission> submissions = transactions.submissions();
     new StrictlySerializable()
-        .check(attempts.stream().filter(each -> transactionKeys.containsAll(each.keys())).toList());
+        .check(
+            submissions.stream().filter(each -> transactionKeys.containsAll(each.keys())).toList());
     BitSet judged = new BitSet();
     transactionKeys.forEach(key -> judged.set(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
     new Linearizable().check(history(), judged);

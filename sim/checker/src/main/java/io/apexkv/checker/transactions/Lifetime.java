@@ -17,27 +17,28 @@ record Lifetime(long millis, long earliestNanos, long latestNanos, long election
 
   private static final long MOST_NANOS = 1_170_000;
 
-  /** What an attempt gives a key. Log time is rounded to milliseconds. */
-  static Lifetime of(long millis, Attempt attempt) {
+  /** What a submission gives a key. Log time is rounded to milliseconds. */
+  static Lifetime of(long millis, Submission submission) {
     if (millis == 0) {
       return FOREVER;
     }
-    long returned = attempt.returned().nanos();
+    long returned = submission.returned().nanos();
     return new Lifetime(
         millis,
-        attempt.invoked().nanos() + (millis - 1) * LEAST_NANOS,
+        submission.invoked().nanos() + (millis - 1) * LEAST_NANOS,
         returned == Long.MAX_VALUE ? returned : returned + (millis + 1) * MOST_NANOS,
-        attempt.invoked().elections());
+        submission.invoked().elections());
   }
 
-  /** Whether an attempt may find the key expired. */
-  boolean mayBeOver(Attempt attempt) {
-    return millis != 0 && attempt.returned().nanos() >= earliestNanos;
+  /** Whether a submission may find the key expired. */
+  boolean mayBeOver(Submission submission) {
+    return millis != 0 && submission.returned().nanos() >= earliestNanos;
   }
 
   /** Whether it must: it came too late, and no other leader was elected meanwhile. */
-  boolean isOver(Attempt attempt) {
-    return attempt.invoked().nanos() > latestNanos && attempt.returned().elections() == elections;
+  boolean isOver(Submission submission) {
+    return submission.invoked().nanos() > latestNanos
+        && submission.returned().elections() == elections;
   }
 
   /** Whether a client can be told that so much of it is left. */

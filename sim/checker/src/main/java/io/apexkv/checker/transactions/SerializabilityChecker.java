@@ -1,7 +1,7 @@
 package io.apexkv.checker.transactions;
 
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.checker.transactions.Attempt.Ending;
+import io.apexkv.checker.transactions.Submission.Ending;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -18,33 +18,33 @@ import java.util.TreeSet;
  * (2017) do for single objects. In that order, versions must grow. Keys that no transactions
  * connect are checked apart.
  *
- * <p>The search goes on where it has come furthest. It places an attempt with an unknown outcome
+ * <p>The search goes on where it has come furthest. It places a submission with an unknown outcome
  * only after it has tried other orders of the last few answered ones.
  */
 public final class SerializabilityChecker {
 
-  /** An unknown attempt that is placed counts against a position like so many steps back. */
+  /** An unknown submission that is placed counts against a position like so many steps back. */
   private static final int COST_OF_UNKNOWN = 8;
 
   /**
    * What a check found.
    *
-   * @param culprit if there is no order: the answered attempt that the longest order lacks first
+   * @param culprit if there is no order: the answered submission that the longest order lacks first
    */
-  public record Finding(Verdict verdict, Optional<Attempt> culprit) {}
+  public record Finding(Verdict verdict, Optional<Submission> culprit) {}
 
-  /** Some attempts are placed, and have left these keys. */
+  /** Some submissions are placed, and have left these keys. */
   private record Position(BitSet answered, BitSet unknown, SortedMap<String, KeyState> keys) {}
 
   private record Open(Position position, int score, int arrival) {}
 
-  private final List<Attempt> answered;
-  private final List<Attempt> unknown;
+  private final List<Submission> answered;
+  private final List<Submission> unknown;
 
   /** Those of the answered ones that were told a version, by their versions. */
   private final List<Integer> writes = new ArrayList<>();
 
-  /** By answered attempt: the one that was told the next lower version, or -1. */
+  /** By answered submission: the one that was told the next lower version, or -1. */
   private final int[] previousWrite;
 
   /** By their hash codes. */
@@ -55,11 +55,11 @@ public final class SerializabilityChecker {
       new PriorityQueue<>(
           Comparator.comparingInt(Open::score).thenComparingInt(Open::arrival).reversed());
 
-  private SerializabilityChecker(List<Attempt> attempts) {
-    List<Attempt> sorted = new ArrayList<>(attempts);
-    sorted.sort(Comparator.comparingLong(attempt -> attempt.invoked().order()));
-    answered = sorted.stream().filter(attempt -> attempt.ending() != Ending.UNKNOWN).toList();
-    unknown = sorted.stream().filter(attempt -> attempt.ending() == Ending.UNKNOWN).toList();
+  private SerializabilityChecker(List<Submission> submissions) {
+    List<Submission> sorted = new ArrayList<>(submissions);
+    sorted.sort(Comparator.comparingLong(submission -> submission.invoked().order()));
+    answered = sorted.stream().filter(submission -> submission.ending() != Ending.UNKNOWN).toList();
+    unknown = sorted.stream().filter(submission -> submission.ending() == Ending.UNKNOWN).toList();
     previousWrite = new int[answered.size()];
     for (int i = 0; i < answered.size(); i++) {
       previousWrite[i] = -1;
@@ -78,9 +78,9 @@ public final class SerializabilityChecker {
    *
    * @param mostPositions the budget for each set of connected keys
    */
-  public static Finding check(List<Attempt> attempts, int mostPositions) {
+  public static Finding check(List<Submission> submissions, int mostPositions) {
     Finding worst = new Finding(Verdict.LINEARIZABLE, Optional.empty());
-    for (List<Attempt> part : connected(attempts)) {
+    for (List<Submission> part : connected(submissions)) {
       Finding finding = new SerializabilityChecker(part).search(mostPositions);
       if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
         return finding;
@@ -90,11 +90,11 @@ public final class SerializabilityChecker {
     return worst;
   }
 
-  private static List<List<Attempt>> connected(List<Attempt> attempts) {
+  private static List<List<Submission>> connected(List<Submission> submissions) {
     SortedMap<String, TreeSet<String>> setOfKey = new TreeMap<>();
-    for (Attempt attempt : attempts) {
-      TreeSet<String> first = setOf(attempt.keys().getFirst(), setOfKey);
-      for (String key : attempt.keys()) {
+    for (Submission submission : submissions) {
+      TreeSet<String> first = setOf(submission.keys().getFirst(), setOfKey);
+      for (String key : submission.keys()) {
         if (!first.contains(key)) {
           TreeSet<String> other = setOf(key, setOfKey);
           first.addAll(other);
@@ -102,10 +102,10 @@ public final class SerializabilityChecker {
         }
       }
     }
-    SortedMap<String, List<Attempt>> parts = new TreeMap<>();
-    for (Attempt attempt : attempts) {
-      String name = setOf(attempt.keys().getFirst(), setOfKey).first();
-      parts.computeIfAbsent(name, none -> new ArrayList<>()).add(attempt);
+    SortedMap<String, List<Submission>> parts = new TreeMap<>();
+    for (Submission submission : submissions) {
+      String name = setOf(submission.keys().getFirst(), setOfKey).first();
+      parts.computeIfAbsent(name, none -> new ArrayList<>()).add(submission);
     }
     return List.copyOf(parts.values());
   }

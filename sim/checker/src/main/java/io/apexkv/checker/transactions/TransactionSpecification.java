@@ -1,9 +1,9 @@
 package io.apexkv.checker.transactions;
 
-import io.apexkv.checker.transactions.Attempt.Ending;
-import io.apexkv.checker.transactions.Attempt.Kind;
-import io.apexkv.checker.transactions.Attempt.Seen;
-import io.apexkv.checker.transactions.Attempt.Term;
+import io.apexkv.checker.transactions.Submission.Ending;
+import io.apexkv.checker.transactions.Submission.Kind;
+import io.apexkv.checker.transactions.Submission.Seen;
+import io.apexkv.checker.transactions.Submission.Term;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,20 +19,22 @@ final class TransactionSpecification {
   private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
   private static final Seen FOUND = new Seen(true, 0, 0, 0, "");
 
-  private final Attempt attempt;
+  private final Submission submission;
   private final SortedMap<String, KeyState> keys;
 
-  private TransactionSpecification(Attempt attempt, SortedMap<String, KeyState> before) {
-    this.attempt = attempt;
+  private TransactionSpecification(Submission submission, SortedMap<String, KeyState> before) {
+    this.submission = submission;
     keys = new TreeMap<>(before);
   }
 
-  /** All states that can follow, if the attempt runs now and has the results that it was told. */
+  /**
+   * All states that can follow, if the submission runs now and has the results that it was told.
+   */
   static List<SortedMap<String, KeyState>> after(
-      SortedMap<String, KeyState> before, Attempt attempt) {
+      SortedMap<String, KeyState> before, Submission submission) {
     List<SortedMap<String, KeyState>> states = new ArrayList<>();
-    for (SortedMap<String, KeyState> guess : guesses(before, attempt)) {
-      new TransactionSpecification(attempt, guess).run().ifPresent(states::add);
+    for (SortedMap<String, KeyState> guess : guesses(before, submission)) {
+      new TransactionSpecification(submission, guess).run().ifPresent(states::add);
     }
     return states;
   }
@@ -42,13 +44,13 @@ final class TransactionSpecification {
    * be the compared one.
    */
   private static List<SortedMap<String, KeyState>> guesses(
-      SortedMap<String, KeyState> before, Attempt attempt) {
+      SortedMap<String, KeyState> before, Submission submission) {
     List<SortedMap<String, KeyState>> guesses = new ArrayList<>(List.of(before));
-    for (String name : attempt.keys()) {
+    for (String name : submission.keys()) {
       KeyState key = before.get(name);
-      if (key != null && key.lifetime().mayBeOver(attempt)) {
+      if (key != null && key.lifetime().mayBeOver(submission)) {
         List<SortedMap<String, KeyState>> alive = List.copyOf(guesses);
-        if (key.lifetime().isOver(attempt)) {
+        if (key.lifetime().isOver(submission)) {
           guesses.clear();
         }
         for (SortedMap<String, KeyState> guess : alive) {
@@ -58,7 +60,7 @@ final class TransactionSpecification {
         }
       }
     }
-    for (Term term : attempt.comparisons()) {
+    for (Term term : submission.comparisons()) {
       for (SortedMap<String, KeyState> guess : List.copyOf(guesses)) {
         KeyState key = guess.get(term.key());
         if (term.kind() == Kind.VERSION && key != null && key.mayHaveVersion(term.number())) {
@@ -73,12 +75,12 @@ final class TransactionSpecification {
 
   private Optional<SortedMap<String, KeyState>> run() {
     SortedMap<String, KeyState> before = new TreeMap<>(keys);
-    boolean holds = attempt.comparisons().stream().allMatch(this::holds);
-    List<Term> branch = holds ? attempt.then() : attempt.otherwise();
-    Ending ending = attempt.ending();
+    boolean holds = submission.comparisons().stream().allMatch(this::holds);
+    List<Term> branch = holds ? submission.then() : submission.otherwise();
+    Ending ending = submission.ending();
     boolean isTold = ending == Ending.THEN_RAN || ending == Ending.ELSE_RAN;
     if (isTold
-        && (holds != (ending == Ending.THEN_RAN) || branch.size() != attempt.results().size())) {
+        && (holds != (ending == Ending.THEN_RAN) || branch.size() != submission.results().size())) {
       return Optional.empty();
     }
     for (int i = 0; i < branch.size(); i++) {
@@ -86,7 +88,7 @@ final class TransactionSpecification {
       if (result.isEmpty()) {
         return isTold ? Optional.empty() : Optional.of(before);
       }
-      if (isTold && !agrees(branch.get(i), result.get(), attempt.results().get(i))) {
+      if (isTold && !agrees(branch.get(i), result.get(), submission.results().get(i))) {
         return Optional.empty();
       }
     }
@@ -117,7 +119,7 @@ final class TransactionSpecification {
       case PUT -> Optional.of(set(term, term.value(), term.value().length()));
       case EXPIRE, PERSIST -> {
         keys.computeIfPresent(
-            term.key(), (name, old) -> old.with(Lifetime.of(term.number(), attempt)));
+            term.key(), (name, old) -> old.with(Lifetime.of(term.number(), submission)));
         yield Optional.of(key == null ? NOT_FOUND : FOUND);
       }
       case TTL -> Optional.of(key == null ? NOT_FOUND : FOUND);
@@ -144,9 +146,9 @@ final class TransactionSpecification {
 
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
-    long version = attempt.version();
+    long version = submission.version();
     Lifetime kept = old == null ? Lifetime.FOREVER : old.lifetime();
-    Lifetime lifetime = term.kind() == Kind.PUT ? Lifetime.of(term.number(), attempt) : kept;
+    Lifetime lifetime = term.kind() == Kind.PUT ? Lifetime.of(term.number(), submission) : kept;
     long floor = (old == null || version != 0) ? 0 : Math.max(old.version(), old.floor());
     keys.put(
         term.key(),

@@ -4,7 +4,8 @@
  * order of those that did not overlap.
  *
  * <ul>
- *   <li>{@link io.apexkv.checker.transactions.Attempt}: what a client asked, and what it was told.
+ *   <li>{@link io.apexkv.checker.transactions.Submission}: what a client asked, and what it was
+ *       told.
  *   <li>{@code KeyState}, {@code TransactionSpecification}: what a transaction does to keys.
  *   <li>{@code Lifetime}: when a key with a time to live may be gone, and when it must.
  *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.

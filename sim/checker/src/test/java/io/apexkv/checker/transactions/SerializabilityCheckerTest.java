@@ -3,11 +3,11 @@ package io.apexkv.checker.transactions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.checker.transactions.Attempt.Ending;
-import io.apexkv.checker.transactions.Attempt.Kind;
-import io.apexkv.checker.transactions.Attempt.Moment;
-import io.apexkv.checker.transactions.Attempt.Seen;
-import io.apexkv.checker.transactions.Attempt.Term;
+import io.apexkv.checker.transactions.Submission.Ending;
+import io.apexkv.checker.transactions.Submission.Kind;
+import io.apexkv.checker.transactions.Submission.Moment;
+import io.apexkv.checker.transactions.Submission.Seen;
+import io.apexkv.checker.transactions.Submission.Term;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,27 +40,27 @@ class SerializabilityCheckerTest {
     return new Moment(time, time * 1_000_000, time / 1000); // a leader is elected each second
   }
 
-  private static Attempt ran(long from, long to, List<Term> terms, Seen... results) {
+  private static Submission ran(long from, long to, List<Term> terms, Seen... results) {
     List<Term> comparisons =
         terms.stream().filter(term -> term.kind().compareTo(Kind.GET) < 0).toList();
     List<Term> then = terms.subList(comparisons.size(), terms.size());
-    return new Attempt(
+    return new Submission(
         comparisons, then, List.of(), at(from), at(to), Ending.THEN_RAN, List.of(results));
   }
 
-  private static Attempt ended(long from, Moment to, Ending ending, Term... then) {
-    return new Attempt(List.of(), List.of(then), List.of(), at(from), to, ending, List.of());
+  private static Submission ended(long from, Moment to, Ending ending, Term... then) {
+    return new Submission(List.of(), List.of(then), List.of(), at(from), to, ending, List.of());
   }
 
-  private static void assertValid(boolean isValid, Attempt... attempts) {
+  private static void assertValid(boolean isValid, Submission... submissions) {
     assertEquals(
         isValid ? Verdict.LINEARIZABLE : Verdict.NOT_LINEARIZABLE,
-        SerializabilityChecker.check(List.of(attempts), 1000).verdict());
+        SerializabilityChecker.check(List.of(submissions), 1000).verdict());
   }
 
   @Test
   void aReadSeesAllOfATransactionOrNothing() {
-    Attempt write = ran(1, 4, List.of(put("a"), put("b")), stored(5, 1), stored(5, 1));
+    Submission write = ran(1, 4, List.of(put("a"), put("b")), stored(5, 1), stored(5, 1));
     List<Term> both = List.of(get("a"), get("b"));
     assertValid(true, write, ran(2, 3, both, one(5), one(5)));
     assertValid(true, write, ran(2, 3, both, ABSENT, ABSENT));
@@ -70,7 +70,7 @@ class SerializabilityCheckerTest {
 
   @Test
   void writeSkewIsFound() {
-    Attempt one = ran(1, 4, List.of(term(Kind.ABSENT, "a", 0), put("b")), stored(5, 1));
+    Submission one = ran(1, 4, List.of(term(Kind.ABSENT, "a", 0), put("b")), stored(5, 1));
     assertValid(false, one, ran(2, 3, List.of(term(Kind.ABSENT, "b", 0), put("a")), stored(6, 1)));
     assertValid(true, one, ran(2, 3, List.of(term(Kind.PRESENT, "b", 0), put("a")), stored(6, 1)));
   }
@@ -78,7 +78,7 @@ class SerializabilityCheckerTest {
   @Test
   void anUnknownTransactionRunsOnceOrNever() {
     Term increment = term(Kind.INCR, "n", 1);
-    Attempt unknown = ended(1, Moment.NEVER, Ending.UNKNOWN, increment);
+    Submission unknown = ended(1, Moment.NEVER, Ending.UNKNOWN, increment);
     assertValid(true, unknown, ran(2, 3, List.of(increment), stored(5, 1)));
     assertValid(true, unknown, ran(2, 3, List.of(increment), stored(5, 2)));
     assertValid(false, unknown, ran(2, 3, List.of(increment), stored(5, 3)));
@@ -86,19 +86,20 @@ class SerializabilityCheckerTest {
 
   @Test
   void versionsGrowAndAreWhatWasTold() {
-    Attempt first = ran(1, 2, List.of(put("a")), stored(5, 1));
+    Submission first = ran(1, 2, List.of(put("a")), stored(5, 1));
     assertValid(false, first, ran(3, 4, List.of(put("a")), stored(4, 1)));
     assertValid(false, first, ran(3, 4, List.of(put("a")), stored(5, 1)));
     assertValid(false, first, ran(3, 4, List.of(get("a")), one(6)));
-    Attempt plain = ran(3, 4, List.of(put("a")), stored(0, 1));
+    Submission plain = ran(3, 4, List.of(put("a")), stored(0, 1));
     assertValid(true, first, plain, ran(5, 6, List.of(term(Kind.VERSION, "a", 6))));
     assertValid(false, first, plain, ran(5, 6, List.of(term(Kind.VERSION, "a", 5))));
   }
 
   @Test
   void anAbortNeedsAReasonAndChangesNothing() {
-    Attempt abort = ended(3, at(4), Ending.ABORTED, put("b"), term(Kind.INCR, "a", Long.MAX_VALUE));
-    Attempt reason = ran(1, 2, List.of(put("a")), stored(5, 1));
+    Submission abort =
+        ended(3, at(4), Ending.ABORTED, put("b"), term(Kind.INCR, "a", Long.MAX_VALUE));
+    Submission reason = ran(1, 2, List.of(put("a")), stored(5, 1));
     assertValid(false, abort);
     assertValid(true, reason, abort, ran(5, 6, List.of(get("b")), ABSENT));
     assertValid(false, reason, abort, ran(5, 6, List.of(get("b")), one(6)));
@@ -106,7 +107,7 @@ class SerializabilityCheckerTest {
 
   @Test
   void aKeyExpiresNeitherEarlyNorLateAndStaysGone() {
-    Attempt write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
+    Submission write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
     List<Term> read = List.of(get("a"));
     assertValid(false, write, ran(80, 81, read, ABSENT));
     assertValid(true, write, ran(90, 91, read, ABSENT));
@@ -118,8 +119,8 @@ class SerializabilityCheckerTest {
 
   @Test
   void onlyPutAndPersistEndATimeToLive() {
-    Attempt write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
-    Attempt gone = ran(200, 201, List.of(get("a")), ABSENT);
+    Submission write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
+    Submission gone = ran(200, 201, List.of(get("a")), ABSENT);
     Seen found = new Seen(true, 0, 0, 0, "");
     assertValid(true, write, ran(3, 4, List.of(term(Kind.INCR, "a", 0)), stored(6, 1)), gone);
     assertValid(false, write, ran(3, 4, List.of(put("a")), stored(6, 1)), gone);
@@ -133,7 +134,7 @@ class SerializabilityCheckerTest {
 
   @Test
   void aBudgetThatRunsOutIsNoVerdict() {
-    List<Attempt> attempts = List.of(ran(1, 2, List.of(get("a")), ABSENT));
-    assertEquals(Verdict.UNKNOWN, SerializabilityChecker.check(attempts, 0).verdict());
+    List<Submission> submissions = List.of(ran(1, 2, List.of(get("a")), ABSENT));
+    assertEquals(Verdict.UNKNOWN, SerializabilityChecker.check(submissions, 0).verdict());
   }
 }

@@ -2,11 +2,11 @@ package io.apexkv.sim.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.apexkv.checker.transactions.Attempt;
-import io.apexkv.checker.transactions.Attempt.Ending;
-import io.apexkv.checker.transactions.Attempt.Moment;
-import io.apexkv.checker.transactions.Attempt.Seen;
-import io.apexkv.checker.transactions.Attempt.Term;
+import io.apexkv.checker.transactions.Submission;
+import io.apexkv.checker.transactions.Submission.Ending;
+import io.apexkv.checker.transactions.Submission.Moment;
+import io.apexkv.checker.transactions.Submission.Seen;
+import io.apexkv.checker.transactions.Submission.Term;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
@@ -28,7 +28,7 @@ public final class TransactionJournal {
   private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
 
   /** Null where one has certainly failed. */
-  private final List<@Nullable Attempt> attempts = new ArrayList<>();
+  private final List<@Nullable Submission> submissions = new ArrayList<>();
 
   private final World world;
   private long events;
@@ -39,14 +39,14 @@ public final class TransactionJournal {
   }
 
   /** All that did not certainly fail. */
-  public List<Attempt> attempts() {
-    return attempts.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
+  public List<Submission> submissions() {
+    return submissions.stream().filter(Objects::nonNull).map(Objects::requireNonNull).toList();
   }
 
   /** A client asks; returns the number for {@link #ended}. Until then its outcome is unknown. */
   public int invoked(Transaction transaction) {
-    attempts.add(
-        new Attempt(
+    submissions.add(
+        new Submission(
             terms(transaction, Clauses.IF),
             terms(transaction, Clauses.THEN),
             terms(transaction, Clauses.ELSE),
@@ -54,13 +54,13 @@ public final class TransactionJournal {
             Moment.NEVER,
             Ending.UNKNOWN,
             List.of()));
-    return attempts.size() - 1;
+    return submissions.size() - 1;
   }
 
   /** A client is told an outcome. */
   public void ended(int number, Outcome outcome) {
-    Attempt asked = Objects.requireNonNull(attempts.get(number));
-    attempts.set(
+    Submission asked = Objects.requireNonNull(submissions.get(number));
+    submissions.set(
         number,
         switch (outcome) {
           case TransactionResult result ->
@@ -86,12 +86,12 @@ public final class TransactionJournal {
     return message.startsWith("NOT_A_NUMBER:") || message.startsWith("OVERFLOW:");
   }
 
-  private Attempt told(Attempt asked, Seen result) {
+  private Submission told(Submission asked, Seen result) {
     return told(asked, Ending.THEN_RAN, List.of(result));
   }
 
-  private Attempt told(Attempt asked, Ending ending, List<Seen> results) {
-    return new Attempt(
+  private Submission told(Submission asked, Ending ending, List<Seen> results) {
+    return new Submission(
         asked.comparisons(),
         asked.then(),
         asked.otherwise(),
@@ -111,7 +111,7 @@ public final class TransactionJournal {
         .map(
             clause ->
                 new Term(
-                    Attempt.Kind.valueOf(clause.kind().name()),
+                    Submission.Kind.valueOf(clause.kind().name()),
                     text(clause.key()),
                     clause.number(),
                     text(clause.value())))

@@ -1,8 +1,8 @@
 package io.apexkv.sim.oracle;
 
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.checker.transactions.Attempt;
 import io.apexkv.checker.transactions.SerializabilityChecker;
+import io.apexkv.checker.transactions.Submission;
 import java.util.List;
 
 /**
@@ -23,8 +23,9 @@ public final class StrictlySerializable implements Oracle {
   }
 
   /** Judges a whole history; true if it was decided, false if the budget ran out. */
-  public boolean check(List<Attempt> attempts) {
-    SerializabilityChecker.Finding finding = SerializabilityChecker.check(attempts, MOST_POSITIONS);
+  public boolean check(List<Submission> submissions) {
+    SerializabilityChecker.Finding finding =
+        SerializabilityChecker.check(submissions, MOST_POSITIONS);
     if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
       throw violation("no order of the transactions explains " + finding.culprit().orElseThrow());
     }

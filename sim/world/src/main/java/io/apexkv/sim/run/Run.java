@@ -393,7 +393,7 @@ public final class Run {
     }
     StrictlySerializable serializable = new StrictlySerializable();
     if (!off.contains(serializable.name()) && !oracles.mayHaveLostWrites()) {
-      undecided |= !serializable.check(transactions.attempts());
+      undecided |= !serializable.check(transactions.submissions());
     }
     if (!off.contains(convergence.name())) {
       Journal.Service owed = serviceOwed();

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param returned when it was answered; {@link Moment#NEVER} if the outcome is unknown
  * @param results of the operations that ran
  */
-public record Attempt(
+public record Submission(
     List<Term> comparisons,
     List<Term> then,
     List<Term> otherwise,
