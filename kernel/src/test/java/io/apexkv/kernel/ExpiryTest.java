@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MiniClient.Payload;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Keys expire by log time, on all replicas alike. */
@@ -85,6 +88,37 @@ final class ExpiryTest {
     MiniClient stale = new MiniClient(cluster, cluster.follower(1), 2);
     stale.send(ClientCommand.GET, ClientFrame.FLAG_STALE, new Payload().string("a"));
     assertEquals("NOT_FOUND", stale.text());
+  }
+
+  @Test
+  void aRestartDoesNotRenewTheKeysOfAnIdleGroup() {
+    use(new MiniCluster(1, 1));
+    run("PUT a 1 #90000");
+    cluster.run(65_000);
+    cluster.restart(leader);
+    use(cluster);
+    assertEquals("1", get("a"));
+    cluster.run(31_000);
+    assertEquals("NOT_FOUND", get("a"));
+  }
+
+  @Test
+  void aFollowerThatMissedManyTicksDoesNotApplyThemInOneFlush() {
+    for (int i = 0; i < 800; i++) {
+      String keys = "PUT " + i + "-%d 1 #9000";
+      run(IntStream.range(0, 50).mapToObj(keys::formatted).collect(Collectors.joining("; ")));
+    }
+    cluster.assertEqualReplicas(1);
+    MiniServer away = cluster.follower(1);
+    long written = lastIndex();
+    cluster.kill(away);
+    cluster.run(12_000);
+    away.isDead = false;
+    cluster.connectAll();
+    GroupView view = away.kernel.view(1);
+    cluster.await(() -> view.commitIndex() == lastIndex(), "it has the ticks");
+    assertTrue(view.appliedIndex() > written && view.appliedIndex() < lastIndex());
+    cluster.assertEqualReplicas(1);
   }
 
   @Test

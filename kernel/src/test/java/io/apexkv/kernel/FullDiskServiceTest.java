@@ -53,6 +53,8 @@ final class FullDiskServiceTest {
         "LOG_FULL: the disk of node 1 is full; reads and deletions go on, and writes do as soon as"
             + " there is room",
         answer);
+    String longComparisons = "VALUE a " + "v".repeat(8_000) + "; VALUE a " + "v".repeat(8_000);
+    assertEquals(answer, MiniTransaction.run(client, longComparisons), "it is no deletion");
     int deletions = -1;
     do {
       client.delete("none");

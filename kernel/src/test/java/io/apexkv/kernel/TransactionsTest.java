@@ -8,6 +8,7 @@ import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What transactions do, and what is refused. */
@@ -182,6 +183,20 @@ final class TransactionsTest {
     assertEquals("THEN old #3 #1", MiniTransaction.answer(next));
     MiniTransaction.send(next, session, 2, 1, "VALUE b 1; DEL b");
     assertEquals("THEN done", MiniTransaction.answer(next));
+  }
+
+  @Test
+  void repeatsWithLongResultsLeaveRoomForTheAnswersOfOthers() {
+    client.open(1, 0);
+    long session = client.session();
+    run("PUT a " + "v".repeat(8_000));
+    MiniTransaction.send(client, session, 1, 1, "GET a");
+    assertBegins("THEN v", MiniTransaction.answer(client));
+    for (int i = 0; i < 200; i++) {
+      MiniTransaction.send(client, session, 1, 1, "GET a");
+    }
+    cluster.run(5);
+    assertEquals(List.of(), cluster.elect(1).orders, "no connection is closed");
   }
 
   @Test

@@ -20,6 +20,18 @@ public final class Bytes {
 
   private Bytes() {}
 
+  /** Sets a range to 0. */
+  public static void zero(ByteBuffer buffer, int offset, int length) {
+    int end = offset + length;
+    int at = offset;
+    for (; at + Long.BYTES <= end; at += Long.BYTES) {
+      buffer.putLong(at, 0);
+    }
+    for (; at < end; at++) {
+      buffer.put(at, (byte) 0);
+    }
+  }
+
   /** Copies a range; within one buffer the ranges may overlap. */
   public static void copy(
       ByteBuffer source, int sourceOffset, ByteBuffer target, int targetOffset, int length) {

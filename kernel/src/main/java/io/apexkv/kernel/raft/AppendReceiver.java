@@ -216,7 +216,9 @@ final class AppendReceiver {
       log.truncateFrom(index);
     }
     // The first entry of a term is what reads wait for, and small: a full disk has room for it.
-    boolean first = EntryCodec.kind(buffer, at) == EntryCodec.NOOP;
+    boolean first =
+        EntryCodec.kind(buffer, at) == EntryCodec.NOOP
+            && EntryCodec.term(buffer, at) > log.lastTerm();
     // Entries of older terms stand before it, so they may exceed the budget.
     boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;
     // A change of the cluster may be what lets the log forget again.

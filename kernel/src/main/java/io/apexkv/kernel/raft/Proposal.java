@@ -21,6 +21,11 @@ public final class Proposal {
   private int offset;
   private int length;
 
+  /** Zeros that stand within the range, behind so many of its bytes. */
+  private int paddingBytes;
+
+  private int paddingAt;
+
   /** A {@link EntryCodec#NOOP}, until it is set. */
   public Proposal() {
     kind = EntryCodec.NOOP;
@@ -48,6 +53,15 @@ public final class Proposal {
     rest = newRest;
     offset = restOffset;
     length = restBytes;
+    return pad(restBytes, 0);
+  }
+
+  /**
+   * Inserts zeros behind the first bytes of the range. They cost nothing if the entry is refused.
+   */
+  public Proposal pad(int behindBytes, int zeros) {
+    paddingAt = behindBytes;
+    paddingBytes = zeros;
     return this;
   }
 
@@ -57,13 +71,18 @@ public final class Proposal {
   }
 
   /** Bytes of the payload. */
-  int payloadBytes() {
-    return head.capacity() + length;
+  public int payloadBytes() {
+    return head.capacity() + length + paddingBytes;
   }
 
   /** Writes the payload. */
   void putPayload(ByteBuffer target, int at) {
     Bytes.copy(head, 0, target, at, head.capacity());
-    Bytes.copy(rest, offset, target, at + head.capacity(), length);
+    Bytes.copy(rest, offset, target, at + head.capacity(), paddingAt);
+    if (paddingAt < length + paddingBytes) {
+      int padding = at + head.capacity() + paddingAt;
+      Bytes.zero(target, padding, paddingBytes);
+      Bytes.copy(rest, offset + paddingAt, target, padding + paddingBytes, length - paddingAt);
+    }
   }
 }

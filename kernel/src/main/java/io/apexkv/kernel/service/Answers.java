@@ -74,7 +74,11 @@ final class Answers {
 
   /** The RESULTS of a transaction that ran before. */
   void results(Request to, KeptResults kept) {
-    results(to, kept.buffer(), kept.offset(), kept.length());
+    if (replies.hasSpilled() && kept.length() > NO_ROOM.length()) {
+      error(to, NO_ROOM); // short requests must not use up the room for the answers of others
+    } else {
+      results(to, kept.buffer(), kept.offset(), kept.length());
+    }
   }
 
   /** The RESULTS of a transaction. It has run, so no error may say that it failed. */

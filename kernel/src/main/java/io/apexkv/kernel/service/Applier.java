@@ -128,7 +128,7 @@ final class Applier {
         if (!applyEntry()) {
           return used;
         }
-        used += isTransaction ? entryBytes + transactions.workBytes() : entryBytes;
+        used += entryBytes + (isTransaction ? transactions.workBytes() : machine.workBytes());
       } else {
         entryRun.release();
         return used;

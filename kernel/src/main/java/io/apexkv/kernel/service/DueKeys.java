@@ -14,6 +14,9 @@ final class DueKeys {
   /** So many that removal keeps up with writes, and so few that no flush takes long. */
   static final int MOST_PER_ENTRY = 1024;
 
+  /** To remove a key takes about as long as to apply an entry of this size. */
+  private static final int REMOVAL_BYTES = 256;
+
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
@@ -34,12 +37,15 @@ final class DueKeys {
     return true;
   }
 
-  /** What an empty entry does. */
-  void removeSome(long logTimeMillis) {
+  /** What an empty entry does. Returns the work, in bytes of entries that would take as long. */
+  int removeSome(long logTimeMillis) {
+    int workBytes = 0;
     for (int i = 0; i < MOST_PER_ENTRY && engine.firstExpiryMillis() <= logTimeMillis; i++) {
       engine.firstToExpire(item);
+      workBytes += REMOVAL_BYTES + item.keyLength();
       engine.delete(hash(), item.buffer(), item.keyOffset(), item.keyLength());
     }
+    return workBytes;
   }
 
   /** Removes one key if it is due, so that a plain write finds it absent. */

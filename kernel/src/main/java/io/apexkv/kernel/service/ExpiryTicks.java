@@ -25,7 +25,12 @@ final class ExpiryTicks {
   private static final long PAUSE_MILLIS = 10;
 
   private static final long RETRY_MILLIS = 50;
-  private static final long LONGEST_SLEEP_MILLIS = 3_600_000;
+
+  /**
+   * A restart goes on from the log time of the last entry. So while any key is to expire, entries
+   * are at most this far apart. Otherwise each restart would renew the keys of an idle group.
+   */
+  private static final long LONGEST_GAP_MILLIS = 60_000;
 
   /** Log time is at most a tenth faster than time. */
   private static final long LEAST_NANOS_PER_MILLI = 900_000;
@@ -104,8 +109,9 @@ final class ExpiryTicks {
     }
     long atMillis =
         firstMillis <= tickMillis ? nowMillis : Math.max(firstMillis, tickMillis + PAUSE_MILLIS);
+    atMillis = Math.min(atMillis, sessions.logTimeMillis() + LONGEST_GAP_MILLIS);
     if (atMillis > nowMillis) {
-      sleep(Math.min(atMillis - nowMillis, LONGEST_SLEEP_MILLIS));
+      sleep(atMillis - nowMillis);
     } else if (!append(nowMillis)) {
       sleep(RETRY_MILLIS);
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.Group;
@@ -109,7 +110,9 @@ final class GroupService implements Applier.Results {
       return;
     }
     boolean hasValue = Room.hasValue(room);
-    if (context.logFull(number, hasValue)) {
+    // The log's last room is for deletions, and a transaction can be long though it stores nothing.
+    boolean isLong = hasValue || proposal.payloadBytes() > 2 * Limits.MAX_KEY_BYTES;
+    if (context.logFull(number, isLong)) {
       context.answers.error(
           request,
           (context.snapshots.waitsForRoom() ? "LOG_FULL" : "BUSY")
@@ -118,7 +121,7 @@ final class GroupService implements Applier.Results {
               + " bytes; writes go on after the next snapshots. If this lasts, raise --log-budget");
       return;
     }
-    List<Integer> fullDisks = raft.fullDisks(context.nowNanos, hasValue);
+    List<Integer> fullDisks = raft.fullDisks(context.nowNanos, isLong);
     if (!fullDisks.isEmpty()) {
       boolean takesDeletions = raft.fullDisks(context.nowNanos, false).isEmpty();
       context.answers.error(request, DiskFull.message(fullDisks, takesDeletions));

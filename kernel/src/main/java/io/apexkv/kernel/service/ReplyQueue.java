@@ -75,6 +75,11 @@ final class ReplyQueue {
     return true;
   }
 
+  /** Whether the inputs of this batch have filled a chunk already. */
+  boolean hasSpilled() {
+    return !filled.isEmpty();
+  }
+
   /** Queues the frame that was encoded at {@link #offset}. */
   void add(long connection, int frameBytes) {
     row(FRAME, connection, frameBytes);

@@ -48,6 +48,7 @@ final class StateMachine {
   private final Operation operation = new Operation();
   private final ValueRef current = new ValueRef();
   private boolean duplicate;
+  private int workBytes;
 
   // What the entry needs that was asked about last; its key and value are in the operation.
   private int askedKind;
@@ -68,6 +69,11 @@ final class StateMachine {
   /** Whether an entry must wait until a snapshot has room for the keys that it lets expire. */
   boolean waitsForSnapshot(int kind, long logTimeMillis, Applier.Results snapshot) {
     return kind == EntryCodec.NOOP && !dueKeys.giveToSnapshot(logTimeMillis, snapshot);
+  }
+
+  /** What the last entry did besides its own bytes, unless it was a transaction. */
+  int workBytes() {
+    return workBytes;
   }
 
   /** Whether the last command applied had been applied before, so that its old answer was given. */
@@ -126,9 +132,7 @@ final class StateMachine {
       long index, int kind, long logTimeMillis, ByteBuffer payload, int offset, int length) {
     duplicate = false;
     sessions.expire(logTimeMillis);
-    if (kind == EntryCodec.NOOP) {
-      dueKeys.removeSome(logTimeMillis);
-    }
+    workBytes = kind == EntryCodec.NOOP ? dueKeys.removeSome(logTimeMillis) : 0;
     return switch (kind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.COMMAND -> applyCommand(index, payload, offset, length);

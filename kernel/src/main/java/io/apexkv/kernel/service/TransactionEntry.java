@@ -276,19 +276,19 @@ final class TransactionEntry {
 
   /** Makes the entry, behind the head of a COMMAND that begins at an offset. */
   void propose(ByteBuffer head, int offset, Proposal proposal) {
-    int end = Math.clamp(growthBytes(), unpaddedBytes(), mostPayloadBytes());
+    int end = unpaddedBytes();
     if (payload.capacity() < end) {
       payload = ByteBuffer.allocate(Math.min(2 * end, mostPayloadBytes()));
     }
     Bytes.copy(head, offset, payload, 0, LogEntry.OPERATION_PARTS);
     Bytes.copy(clauses.buffer(), clausesOffset, payload, LogEntry.OPERATION_PARTS, clausesBytes);
-    for (int at = LogEntry.OPERATION_PARTS + clausesBytes; at < end; at++) {
-      payload.put(at, (byte) 0);
-    }
     for (int i = 0; i < clauses.count(); i++) {
       payload.putInt(boundAt(end, i), bounds[i]);
     }
     payload.putInt(end - LAST_FIELDS_BYTES, resultsBound).putInt(end - 4, clausesBytes);
-    proposal.set(EntryCodec.COMMAND, payload, 0, end);
+    int zeros = Math.clamp(growthBytes(), end, mostPayloadBytes()) - end;
+    proposal
+        .set(EntryCodec.COMMAND, payload, 0, end)
+        .pad(LogEntry.OPERATION_PARTS + clausesBytes, zeros);
   }
 }

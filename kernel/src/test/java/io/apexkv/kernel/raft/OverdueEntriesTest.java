@@ -28,6 +28,17 @@ final class OverdueEntriesTest {
   }
 
   @Test
+  void ofEmptyEntriesItTakesOnlyTheFirstOfATerm() {
+    TestNode node = Scenario.withLog(3, 1);
+    node.room.isOverBudget = true;
+    ByteBuffer entries = ByteBuffer.allocate(2 * EntryCodec.HEADER_BYTES);
+    EntryCodec.putHeader(entries, 0, 0, EntryCodec.NOOP, 2, 0);
+    EntryCodec.putHeader(entries, EntryCodec.HEADER_BYTES, 0, EntryCodec.NOOP, 2, 0);
+    node.group(1).fromLeader().onAppend(0, node.from(1), 2, 1, 1, 1, 0, 2, entries, 0);
+    assertEquals(2, node.group(1).view().lastIndex());
+  }
+
+  @Test
   void itNeverTakesOneThatOthersHaveCommitted() {
     assertEquals(1, lastIndexAfter(100, 2));
   }
