@@ -167,24 +167,26 @@ public final class MapRules {
       return new Verdict(
           map, "server " + id + " answers, so it is not lost; use 'apex server leave " + id + "'");
     }
-    List<Integer> absent = new ArrayList<>();
+    List<Integer> lost = new ArrayList<>();
     for (ServerRow other : map.servers()) {
-      if (other.state() == State.LOST || !seen.of(other.id()).answers()) {
-        absent.add(other.id());
+      if (other.state() == State.LOST || other.id() == id) {
+        lost.add(other.id());
       }
     }
     for (Assignment partition : map.partitions()) {
       Row row = partition.reported().onServer(id);
       if (row != null
           && !row.isLearner()
-          && !LostMajority.survives(partition.reported().rows(), absent)) {
+          && !LostMajority.survives(partition.reported().rows(), lost)) {
         return new Verdict(
             map,
             "partition "
                 + partition.group()
-                + " has no majority without the servers that do not answer, "
-                + absent
-                + "; start one again, or see 'apex refound'");
+                + " has no majority without the lost servers "
+                + lost
+                + "; start server "
+                + id
+                + " again, or see 'apex refound'");
       }
     }
     return granted(map.with(server.with(State.LOST)));

@@ -54,11 +54,10 @@ class MapRulesTest {
     List<Row> alone = List.of(Row.voter(2, 2), Row.learner(3, 3));
     map = map.with(new Assignment(2, alone, new Configuration(9, alone), Assignment.Reason.COPIES));
     liveness.putAll(Map.of(2, Liveness.DEAD, 3, Liveness.DEAD));
+    refused(new MapChange.Replace(2), "partition 2 has no majority without the lost servers [2]");
+    granted(new MapChange.Replace(3));
     refused(
-        new MapChange.Replace(3),
-        "partition 1 has no majority without the servers that do not answer, [2, 3]");
-    liveness.remove(3);
-    refused(new MapChange.Replace(2), "partition 2 has no majority");
+        new MapChange.Replace(2), "partition 1 has no majority without the lost servers [2, 3]");
   }
 
   @Test
