@@ -72,6 +72,9 @@ final class SnapshotFetch {
   private boolean isMakingFile;
   private boolean isEnding;
 
+  /** A fetch was dropped, and its file is still reserved. */
+  private boolean owesRelease;
+
   /** Has nothing to fetch yet; the writer is its alone. */
   SnapshotFetch(
       Config config,
@@ -149,9 +152,16 @@ final class SnapshotFetch {
 
   /** Leaders offer their snapshots again as long as they are needed. */
   private void drop() {
-    if (header != null) {
+    owesRelease |= header != null;
+    header = null;
+    releaseIfIdle();
+  }
+
+  /** A write that is under way could land on the next snapshot in the same file. */
+  private void releaseIfIdle() {
+    if (owesRelease && !writer.isWriting()) {
+      owesRelease = false;
       owner.release();
-      header = null;
     }
   }
 
@@ -181,6 +191,7 @@ final class SnapshotFetch {
 
   /** Writes what came, asks for more, and ends when all is there. */
   void flush(long nowNanos) {
+    releaseIfIdle();
     SnapshotHeader fetched = header;
     if (fetched == null) {
       return;

@@ -99,6 +99,7 @@ class ScenarioTeethTest {
         told("follower-catches-up-from-disk", READS_NOTHING_BACK, "node 3 has applied 0"),
         told("follower-fetches-a-snapshot", GIVES_NO_PIECES, "node 3 has applied 0"),
         checked("read-back-entries-are-replaced", APPLIES_WHATEVER_IT_READ_BACK, "state-digest"),
+        checked("dropped-fetch-keeps-its-file", RELEASES_WHILE_IT_WRITES, "snapshot-image"),
         checked("full-memory-stops-nobody", EACH_PROMISES_THE_SAME_SLOTS, "kernel-halt"),
         checked("value-finds-room-in-pieces", TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY, "convergence"),
         checked("reserve-is-not-spent-on-one-slab", SPENDS_THE_RESERVE_ON_ONE_SLAB, "convergence"),
