@@ -135,9 +135,9 @@ final class PlantedBugs {
 
   // Memory that is full.
 
-  private static final String ROOM_IS_WANTED = "if (!reserve(room)) {";
+  private static final String ROOM_IS_WANTED = "if (!promises.reserve(room)) {";
 
-  private static final String NO_ROOM = "(!reserve(room))";
+  private static final String NO_ROOM = "(!promises.reserve(room))";
 
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
@@ -188,7 +188,7 @@ final class PlantedBugs {
               "if (!divisible) {"),
           new Edit(
               KERNEL + "store.MemoryEngine",
-              "this(slabs, maxValueBytes, SipHash.of(secret));",
+              "this(slabs, maxValueBytes, SipHash.of(secret), secret);",
               """
               this(
                       slabs,
