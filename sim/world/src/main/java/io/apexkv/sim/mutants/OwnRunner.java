@@ -38,6 +38,9 @@ public final class OwnRunner implements SeedRunner {
     if (without.contains(FaultKind.DELAY)) {
       plan = plan.withoutTails(); // ordinary delays have long ones too
     }
+    if (without.contains(FaultKind.CONNECTION_RESET)) {
+      plan = plan.withoutTransactions(); // their clients lose answers on purpose
+    }
     RunResult result = new Run(plan, KernelSubject.FACTORY, checksOff).run();
     RunResult.Failure failure = result.failure();
     return failure == null

@@ -126,6 +126,22 @@ public record Plan(
     return with(shapes.withoutTails(), faults, safetyNanos, livenessNanos, core, strikes);
   }
 
+  /** The same plan without clients of transactions. */
+  public Plan withoutTransactions() {
+    return new Plan(
+        seed,
+        cluster,
+        shapes,
+        workload.withTransactionClients(0),
+        enabled,
+        faults,
+        safetyNanos,
+        livenessNanos,
+        core,
+        outsiders,
+        strikes);
+  }
+
   /** The same plan with all nodes in the core, so that nothing is wrong with any in the end. */
   public Plan withWholeCore() {
     return with(shapes, faults, safetyNanos, livenessNanos, cluster.everyNode(), strikes);
