@@ -114,7 +114,7 @@ public final class TransferCommand implements Callable<Integer> {
       if (!skipped.isEmpty()) {
         screen.say(named(skipped) + ": unchanged, because node " + target + " has no vote there");
       }
-      if (map != null) {
+      if (map != null && moves.stream().anyMatch(move -> move.leader != move.from)) {
         screen.say("This cluster spreads its leaders evenly, so it soon moves them back.");
       }
     }
