@@ -46,6 +46,11 @@ final class HeardPeer {
     return cameLater;
   }
 
+  /** The {@link BootId} of the process that is connected. */
+  long bootId() {
+    return bootId;
+  }
+
   /** Which start of the peer is connected. */
   long bootCounter() {
     return BootId.counter(bootId);

@@ -106,7 +106,7 @@ final class Membership implements MapService.Owner {
             + peer
             + " has left the cluster. To use this machine again, delete its data directory and let"
             + " it join as a new server";
-    outbox.refuse(kernel.config().node(), peer, new Refusal(Refusal.REMOVED, sentence));
+    outbox.refuse(kernel.config().node(), peer, 0, new Refusal(Refusal.REMOVED, sentence));
     return false;
   }
 

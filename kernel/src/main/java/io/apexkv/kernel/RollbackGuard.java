@@ -119,19 +119,19 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
       }
       kernel.traces().add(Trace.PEER_OUTDATED, 0, peer, sender.bootCounter());
     }
-    refuse(peer, sender.loss());
+    refuse(sender);
     return false;
   }
 
-  private void refuse(int peer, String loss) {
+  private void refuse(HeardPeer peer) {
     String sentence =
         "node "
-            + peer
+            + peer.node()
             + " runs on an older copy of its data directory: node "
             + node
             + " has heard "
-            + loss;
-    outbox.refuse(node, peer, new Refusal(Refusal.OLDER_DISK, sentence));
+            + peer.loss();
+    outbox.refuse(node, peer.node(), peer.bootId(), new Refusal(Refusal.OLDER_DISK, sentence));
   }
 
   /** Tells the log position on each new connection, and to everybody from time to time. */
@@ -174,6 +174,9 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
     }
     if (refusal == null || refusal.code() != Refusal.OLDER_DISK) {
       return FrameError.BODY;
+    }
+    if (PeerFrame.term(buffer, offset) != kernel.bootId()) {
+      return null; // it is about an earlier process, and this one may have the right disk
     }
     wal.notes().refused(); // later boots have higher numbers, and might be let in
     kernel.endAs(HaltReason.DAMAGE, refusal.sentence() + ". " + Damage.ADVICE);

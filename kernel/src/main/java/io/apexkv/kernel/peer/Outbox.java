@@ -226,9 +226,13 @@ public final class Outbox {
     open = null;
   }
 
-  /** Writes REFUSED; false if there is no room. */
-  public boolean refuse(int node, int peer, Refusal refusal) {
-    int body = begin(peer, PeerFrame.REFUSED, 0, node, peer, 0, Refusal.MAX_BODY_BYTES);
+  /**
+   * Writes REFUSED; false if there is no room.
+   *
+   * @param bootId of the peer's process that is meant, or 0 if all are
+   */
+  public boolean refuse(int node, int peer, long bootId, Refusal refusal) {
+    int body = begin(peer, PeerFrame.REFUSED, 0, node, peer, bootId, Refusal.MAX_BODY_BYTES);
     if (body >= 0) {
       end(refusal.putBody(buffer(), body));
     }

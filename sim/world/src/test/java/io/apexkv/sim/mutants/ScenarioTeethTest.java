@@ -88,6 +88,7 @@ class ScenarioTeethTest {
         told("hanging-disk-of-the-leader", ofMutant(49), "node 1 leads"),
         checked("torn-write-is-cut", ofMutant(103), "kernel-halt"),
         told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "node 3 is not down"),
+        checked("refusal-is-for-one-process", TAKES_ANY_REFUSAL_FOR_ITS_OWN, "kernel-halt"),
         checked("copy-of-a-running-node-is-refused", ofMutant(71), "leader-completeness"),
         told("unsafe-cluster-loses-power", ofMutant(72), "leads"),
         checked("read-does-not-see-a-later-write", CONFIRMS_READS_LATE, "connection-order"),
