@@ -9,12 +9,23 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Transactions and their results as text: {@code VALUE a 1; PUT a 2; INCR n #5; ELSE; GET a}. A
  * word with # is a clause's number.
  */
 final class MiniTransaction {
+
+  private static final List<String> ABORTS =
+      List.of(
+          "NOT_A_NUMBER",
+          "OVERFLOW",
+          "FENCED",
+          "LEASE_ENDED",
+          "LEASE_FULL",
+          "NOT_A_LOCK",
+          "LOCK_FULL");
 
   private MiniTransaction() {}
 
@@ -58,7 +69,7 @@ final class MiniTransaction {
     }
     int status = frame.position(ClientFrame.HEADER_BYTES).get();
     if (status > ResultCodes.THEN_RAN) {
-      return (status == ResultCodes.OVERFLOW ? "OVERFLOW " : "NOT_A_NUMBER ") + frame.get();
+      return ABORTS.get(status - ResultCodes.NOT_A_NUMBER) + " " + frame.get();
     }
     StringBuilder text = new StringBuilder(status == ResultCodes.THEN_RAN ? "THEN" : "ELSE");
     while (frame.hasRemaining()) {

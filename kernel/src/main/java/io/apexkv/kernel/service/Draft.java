@@ -5,7 +5,9 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 
@@ -17,6 +19,9 @@ final class Draft {
 
   /** In the place of an item: the key is absent. */
   static final int ABSENT = -1;
+
+  /** In the place of the time at which a lease ends: now. */
+  static final long REVOKED = -1;
 
   /** In the place of an item: the key is as the engine has it. */
   private static final int UNCHANGED = -2;
@@ -34,6 +39,7 @@ final class Draft {
   private final boolean[] isFinal = new boolean[Clauses.MOST];
 
   private final ValueRef current = new ValueRef();
+  private final LockQueue queue = new LockQueue();
   private ByteBuffer items = ByteBuffer.allocate(0);
   private ByteBuffer results = ByteBuffer.allocate(0);
   private int itemsEnd;
@@ -41,6 +47,15 @@ final class Draft {
   private long index;
   private long logTimeMillis;
   private boolean isOutgrown;
+
+  // The lease that the guard has named; its keys are counted only if one joins it.
+  private long guardedLease;
+  private long guardedLeaseEndMillis;
+  private int guardedLeaseKeys;
+
+  // The lease that is renewed or revoked.
+  private long changedLease;
+  private long changedLeaseEndMillis;
 
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
   Clauses parse(ByteBuffer entry, int payload, int length) {
@@ -59,6 +74,11 @@ final class Draft {
     index = entryIndex;
     logTimeMillis = entryMillis;
     begin(engine);
+    for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
+      if (clauses.kind(i).guards() && !guard(i, find(engine, i))) {
+        return;
+      }
+    }
     boolean holds = true;
     for (int i = 0; holds && i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
       holds = holds(i, find(engine, i));
@@ -66,7 +86,7 @@ final class Draft {
     results.put((byte) (holds ? ResultCodes.THEN_RAN : ResultCodes.ELSE_RAN));
     int branch = holds ? Clauses.THEN : Clauses.ELSE;
     for (int i = 0; i < clauses.count(); i++) {
-      if (clauses.section(i) == branch && !run(i, find(engine, i))) {
+      if (clauses.section(i) == branch && !run(engine, i, find(engine, i))) {
         forgetChanges();
         return;
       }
@@ -80,9 +100,10 @@ final class Draft {
       itemBytes += clauses.kind(i).stores() ? promisedBytes(i) : 0;
     }
     items = atLeast(items, itemBytes);
-    results = atLeast(results, resultsBound()).clear();
+    results = atLeast(results, Math.max(resultsBound(), 2)).clear();
     itemsEnd = 0;
     isOutgrown = false;
+    guardedLeaseKeys = 0;
     forgetChanges();
   }
 
@@ -91,6 +112,7 @@ final class Draft {
   }
 
   private void forgetChanges() {
+    changedLease = Items.NO_LEASE;
     for (int i = 0; i < clauses.count(); i++) {
       isFinal[i] = false;
     }
@@ -115,8 +137,21 @@ final class Draft {
     return item != ABSENT;
   }
 
+  /** Checks a guard; false if the transaction must not change anything. */
+  private boolean guard(int clause, boolean isPresent) {
+    long named = clauses.number(clause);
+    if (clauses.kind(clause) == ClauseKind.FENCE) {
+      return (readQueue(isPresent) && queue.holder() == named) || abort(ResultCodes.FENCED, clause);
+    }
+    guardedLease = isPresent ? current.lease() : Items.NO_LEASE;
+    guardedLeaseEndMillis = keptExpiry(isPresent);
+    boolean lives = guardedLease != Items.NO_LEASE && (named == 0 || named == guardedLease);
+    return lives || abort(ResultCodes.LEASE_ENDED, clause);
+  }
+
   private boolean holds(int clause, boolean isPresent) {
     return switch (clauses.kind(clause)) {
+      case FENCE, LEASE -> true;
       case ABSENT -> !isPresent;
       case PRESENT -> isPresent;
       case VERSION -> isPresent && current.changed() == clauses.number(clause);
@@ -134,12 +169,22 @@ final class Draft {
   }
 
   /** Runs an operation; false if the transaction must not change anything. */
-  private boolean run(int clause, boolean isPresent) {
+  private boolean run(Engine engine, int clause, boolean isPresent) {
     return switch (clauses.kind(clause)) {
       case GET -> isPresent ? addItem() : addFound(false);
-      case PUT -> write(clause, isPresent, 0, newExpiry(clause));
-      case APPEND ->
-          write(clause, isPresent, isPresent ? current.length() : 0, keptExpiry(isPresent));
+      case PUT -> write(clause, isPresent, 0, newExpiry(clause), Items.NO_LEASE);
+      case APPEND -> {
+        int keptBytes = isPresent ? current.length() : 0;
+        yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
+      }
+      case GRANT -> write(clause, isPresent, 0, newExpiry(clause), index);
+      case PUT_LEASED -> putLeased(engine, clause, isPresent);
+      case RENEW -> changeLease(isPresent, newExpiry(clause));
+      case REVOKE -> changeLease(isPresent, REVOKED);
+      case LOCK, RENEW_LOCK, UNLOCK ->
+          readQueue(isPresent)
+              ? changeLock(clause, isPresent)
+              : abort(ResultCodes.NOT_A_LOCK, clause);
       case EXPIRE, PERSIST -> isPresent ? setExpiry(clause) : addFound(false);
       case TTL -> isPresent ? addTimeToLive() : addFound(false);
       case INCR -> increment(clause, isPresent);
@@ -152,9 +197,10 @@ final class Draft {
   }
 
   /** The new value is so many bytes of the old one, and then the clause's. */
-  private boolean write(int clause, boolean isPresent, int keptBytes, long expiresAtMillis) {
+  private boolean write(
+      int clause, boolean isPresent, int keptBytes, long expiresAtMillis, long lease) {
     int ownBytes = clauses.valueLength(clause);
-    if (!newItem(clause, isPresent, keptBytes + ownBytes, expiresAtMillis)) {
+    if (!newItem(clause, isPresent, keptBytes + ownBytes, expiresAtMillis, lease)) {
       return false;
     }
     int value = Items.valueOffset(items, itemAfter[clause]);
@@ -173,9 +219,71 @@ final class Draft {
     return isPresent ? current.expiresAtMillis() : Items.NEVER;
   }
 
-  /** The value and its version stay. */
+  private long keptLease(boolean isPresent) {
+    return isPresent ? current.lease() : Items.NO_LEASE;
+  }
+
+  private boolean putLeased(Engine engine, int clause, boolean isPresent) {
+    if (keptLease(isPresent) != guardedLease) {
+      guardedLeaseKeys =
+          guardedLeaseKeys == 0 ? engine.keysOfLease(guardedLease) : guardedLeaseKeys;
+      if (++guardedLeaseKeys > ResultCodes.LEASE_KEYS) {
+        return abort(ResultCodes.LEASE_FULL, clause);
+      }
+    }
+    return write(clause, isPresent, 0, guardedLeaseEndMillis, guardedLease);
+  }
+
+  private boolean changeLease(boolean isPresent, long endMillis) {
+    changedLease = keptLease(isPresent);
+    changedLeaseEndMillis = endMillis;
+    return addFound(changedLease != Items.NO_LEASE);
+  }
+
+  /** False if the key is no lock. */
+  private boolean readQueue(boolean isPresent) {
+    queue.clear(logTimeMillis);
+    return !isPresent
+        || queue.read(current.buffer(), current.offset(), current.length(), logTimeMillis);
+  }
+
+  private boolean changeLock(int clause, boolean isPresent) {
+    ClauseKind kind = clauses.kind(clause);
+    long token = kind == ClauseKind.LOCK ? index : clauses.number(clause);
+    int place = queue.placeOf(token);
+    if (place < 0 && kind == ClauseKind.LOCK) {
+      place = queue.add(token, clauses.number(clause));
+    }
+    if (place < 0) {
+      return kind == ClauseKind.LOCK ? abort(ResultCodes.LOCK_FULL, clause) : addFound(false);
+    }
+    if (kind == ClauseKind.UNLOCK) {
+      queue.remove(place);
+      return writeQueue(clause, isPresent) && addFound(true);
+    }
+    queue.renew(place);
+    return writeQueue(clause, isPresent) && addNumber(token, queue.waitMillis(place));
+  }
+
+  /** If the same tickets stay, so does the version: renewals must not wake all who wait. */
+  private boolean writeQueue(int clause, boolean isPresent) {
+    if (queue.isEmpty()) {
+      change(clause, ABSENT);
+      return true;
+    }
+    if (!newItem(clause, isPresent, queue.bytes(), queue.expiresAtMillis(), Items.NO_LEASE)) {
+      return false;
+    }
+    if (clauses.kind(clause) == ClauseKind.RENEW_LOCK && queue.bytes() == current.length()) {
+      Items.setHistory(items, itemAfter[clause], current.created(), current.changed());
+    }
+    queue.write(items, Items.valueOffset(items, itemAfter[clause]));
+    return true;
+  }
+
+  /** The value and its version stay. The key leaves its lease. */
   private boolean setExpiry(int clause) {
-    if (!newItem(clause, true, current.length(), newExpiry(clause))) {
+    if (!newItem(clause, true, current.length(), newExpiry(clause), Items.NO_LEASE)) {
       return false;
     }
     int item = itemAfter[clause];
@@ -201,7 +309,8 @@ final class Draft {
     if ((sum < old) != (clauses.number(clause) < 0)) {
       return abort(ResultCodes.OVERFLOW, clause);
     }
-    if (!newItem(clause, isPresent, Decimal.length(sum), keptExpiry(isPresent))) {
+    if (!newItem(
+        clause, isPresent, Decimal.length(sum), keptExpiry(isPresent), keptLease(isPresent))) {
       return false;
     }
     Decimal.write(sum, items, Items.valueOffset(items, itemAfter[clause]));
@@ -209,7 +318,8 @@ final class Draft {
   }
 
   /** Makes a clause's item, but for the bytes of its value; false if these are too many. */
-  private boolean newItem(int clause, boolean isPresent, int valueLength, long expiresAtMillis) {
+  private boolean newItem(
+      int clause, boolean isPresent, int valueLength, long expiresAtMillis, long lease) {
     isOutgrown = valueLength > valueBound(clause);
     if (isOutgrown) {
       return false;
@@ -218,7 +328,11 @@ final class Draft {
     int key = clauses.keyOffset(clause);
     Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
     Items.setHistory(items, item, isPresent ? current.created() : index, index);
-    Items.setExpiry(items, item, expiresAtMillis);
+    if (lease == Items.NO_LEASE) {
+      Items.setExpiry(items, item, expiresAtMillis);
+    } else {
+      Items.setLease(items, item, lease, expiresAtMillis);
+    }
     itemsEnd += Items.bytes(items, item);
     change(clause, item);
     return true;
@@ -284,6 +398,16 @@ final class Draft {
     return isFinal[clause];
   }
 
+  /** The lease whose keys are renewed or removed, or {@link Items#NO_LEASE}. */
+  long changedLease() {
+    return changedLease;
+  }
+
+  /** The log time at which that lease will end, or {@link #REVOKED}. */
+  long changedLeaseEndMillis() {
+    return changedLeaseEndMillis;
+  }
+
   /** The engine's hash of a clause's key. */
   long hash(int clause) {
     return hashes[clause];
@@ -316,8 +440,8 @@ final class Draft {
     return TransactionEntry.resultsBound(clauses.buffer(), entryEnd);
   }
 
-  /** Bytes that were copied to make it. */
+  /** Bytes that were copied or looked at to make it. */
   int workBytes() {
-    return itemsEnd + resultsLength();
+    return itemsEnd + resultsLength() + guardedLeaseKeys * Items.HEADER_BYTES;
   }
 }

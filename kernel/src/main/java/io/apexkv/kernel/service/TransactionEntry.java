@@ -11,6 +11,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
@@ -24,7 +25,8 @@ import java.nio.ByteBuffer;
  * transaction that would exceed a bound changes nothing on any replica, and is sent again.
  *
  * <p>Other nodes count the bytes of an entry as the memory that it will take. So the entry is
- * padded to that size. Then no client fills memory faster than it fills the log.
+ * padded to that size. Then no client fills memory faster than it fills the log. A RENEW is padded
+ * for each of its keys, so that a log of renewals takes no longer to read again than any other.
  *
  * <pre>
  *   the head of a COMMAND · clauses · zeros
@@ -55,6 +57,9 @@ final class TransactionEntry {
   private int clausesOffset;
   private int clausesBytes;
   private int resultsBound;
+
+  /** How many keys a RENEW would change now. */
+  private int renewedKeys;
 
   /** The sizes of the slots that the transaction may need. */
   private final int[] slotBytes = new int[Clauses.MOST + 1];
@@ -144,8 +149,11 @@ final class TransactionEntry {
   String bound(Engine engine, boolean keepsResults) {
     for (int i = 0; i < clauses.count(); i++) {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
-      storedLengths[i] = clauses.kind(i).keepsValue() ? storedLength(engine, i) : 0;
+      storedLengths[i] = clauses.kind(i).keepsValue() && find(engine, i) ? value.length() : 0;
     }
+    int last = clauses.count() - 1;
+    boolean renews = clauses.kind(last) == ClauseKind.RENEW && find(engine, last);
+    renewedKeys = renews ? engine.keysOfLease(value.lease()) : 0;
     long leastBytes = measure(false);
     for (int i = 0; i < clauses.count(); i++) {
       if (bounds[i] > maxValueBytes) {
@@ -173,14 +181,12 @@ final class TransactionEntry {
   }
 
   /** Nobody waits for a key here. If the guess is too low, the key is at hand the next time. */
-  private int storedLength(Engine engine, int clause) {
+  private boolean find(Engine engine, int clause) {
     ByteBuffer frame = clauses.buffer();
     int key = clauses.keyOffset(clause);
     int keyLength = clauses.keyLength(clause);
-    boolean isKnown =
-        engine.prefetch(frame, key, keyLength) == Engine.READY
-            && engine.get(hashes[clause], frame, key, keyLength, value);
-    return isKnown ? value.length() : 0;
+    return engine.prefetch(frame, key, keyLength) == Engine.READY
+        && engine.get(hashes[clause], frame, key, keyLength, value);
   }
 
   /** Sets the bounds; returns the bytes of all keys and values that are stored or returned. */
@@ -202,7 +208,7 @@ final class TransactionEntry {
 
   private int valueBound(int clause, boolean withSlack) {
     ClauseKind kind = clauses.kind(clause);
-    int own = clauses.valueLength(clause);
+    int own = ownBytes(clause);
     if (!kind.keepsValue()) {
       return kind == ClauseKind.INCR ? Math.min(Decimal.MOST_BYTES, maxValueBytes) : own;
     }
@@ -213,12 +219,18 @@ final class TransactionEntry {
     return withSlack ? Math.min(bound, maxValueBytes) : bound;
   }
 
+  /** What a clause itself adds to a value. */
+  private int ownBytes(int clause) {
+    boolean isLock = clauses.kind(clause) == ClauseKind.LOCK;
+    return isLock ? LockQueue.GROWTH_BYTES : clauses.valueLength(clause);
+  }
+
   private int resultBytes(int clause) {
     return switch (clauses.kind(clause)) {
-      case ABSENT, VALUE, VERSION, PRESENT -> 0;
+      case ABSENT, VALUE, VERSION, PRESENT, FENCE, LEASE -> 0;
       case GET -> ResultCodes.ITEM_BYTES + bounds[clause];
-      case DEL, EXPIRE, PERSIST -> 1;
-      case PUT, INCR, APPEND, TTL -> ResultCodes.NUMBER_BYTES;
+      case DEL, EXPIRE, PERSIST, RENEW, REVOKE, UNLOCK -> 1;
+      case PUT, INCR, APPEND, TTL, GRANT, PUT_LEASED, LOCK, RENEW_LOCK -> ResultCodes.NUMBER_BYTES;
     };
   }
 
@@ -238,7 +250,8 @@ final class TransactionEntry {
   static int promisedBytes(Clauses clauses, int clause, int valueBound) {
     boolean mayExpire = clauses.kind(clause) != ClauseKind.PUT || clauses.number(clause) != 0;
     int expiryBytes = mayExpire ? Items.EXPIRY_SLOT_BYTES : 0;
-    return Items.bytes(clauses.keyLength(clause), valueBound) + expiryBytes;
+    int leaseBytes = clauses.kind(clause).mayLease() ? Items.LEASE_SLOT_BYTES : 0;
+    return Items.bytes(clauses.keyLength(clause), valueBound) + expiryBytes + leaseBytes;
   }
 
   /** How many slots the transaction may need. */
@@ -269,7 +282,7 @@ final class TransactionEntry {
     }
     for (int i = 0; i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);
-      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - clauses.valueLength(i) : 0;
+      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - ownBytes(i) : 0;
     }
     return bytes;
   }
@@ -286,7 +299,8 @@ final class TransactionEntry {
       payload.putInt(boundAt(end, i), bounds[i]);
     }
     payload.putInt(end - LAST_FIELDS_BYTES, resultsBound).putInt(end - 4, clausesBytes);
-    int zeros = Math.clamp(growthBytes(), end, mostPayloadBytes()) - end;
+    int paddedBytes = Math.max(growthBytes(), renewedKeys * LeaseKeys.WORK_BYTES);
+    int zeros = Math.clamp(paddedBytes, end, mostPayloadBytes()) - end;
     proposal
         .set(EntryCodec.COMMAND, payload, 0, end)
         .pad(LogEntry.OPERATION_PARTS + clausesBytes, zeros);

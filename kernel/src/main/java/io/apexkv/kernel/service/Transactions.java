@@ -30,6 +30,7 @@ final class Transactions {
   private final SessionTable sessions;
   private final Slabs slabs;
   private final Draft draft;
+  private final LeaseKeys leaseKeys;
 
   /** The entry whose keys are being fetched, and how many of them are resident. */
   private long fetchedIndex;
@@ -42,6 +43,7 @@ final class Transactions {
   private long lowestUnanswered;
   private int items;
   private int count;
+  private int leaseWorkBytes;
 
   // By slot: first those of the items, in the order of their clauses, and then that of the results.
   private long[] hashes = new long[0];
@@ -54,6 +56,7 @@ final class Transactions {
     this.sessions = sessions;
     this.slabs = slabs;
     this.draft = draft;
+    leaseKeys = new LeaseKeys(engine);
   }
 
   /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
@@ -78,6 +81,7 @@ final class Transactions {
   void draft(long index, long logTimeMillis) {
     draft.make(engine, index, logTimeMillis);
     count = 0;
+    leaseWorkBytes = 0;
     for (int i = 0; i < draft.clauses().count(); i++) {
       if (draft.changes(i) && draft.item(i) != Draft.ABSENT) {
         need(draft.hash(i), Items.slotBytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
@@ -115,7 +119,8 @@ final class Transactions {
             draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       }
     }
-    return true;
+    long lease = draft.changedLease();
+    return lease == Items.NO_LEASE || leaseKeys.giveToSnapshot(lease, snapshot);
   }
 
   /** Takes all memory that the draft needs; false, and none is taken, if there is too little. */
@@ -169,6 +174,7 @@ final class Transactions {
         engine.store(slots[next++], draft.hash(i), draft.items(), draft.item(i));
       }
     }
+    changeLease(draft.changedLease(), draft.changedLeaseEndMillis());
     if (session != 0) {
       long slot = count > items ? slots[items] : Records.NONE;
       sessions.rememberResults(session, number, slot, draft.results(), draft.resultsLength());
@@ -176,8 +182,15 @@ final class Transactions {
     return StateMachine.Outcome.RESULTS;
   }
 
-  /** Bytes that the last draft has copied. */
+  private void changeLease(long lease, long endMillis) {
+    if (lease != Items.NO_LEASE) {
+      leaseWorkBytes =
+          endMillis == Draft.REVOKED ? leaseKeys.revoke(lease) : leaseKeys.renew(lease, endMillis);
+    }
+  }
+
+  /** The work of the last transaction, in bytes of entries that would take as long. */
   int workBytes() {
-    return draft.workBytes();
+    return draft.workBytes() + leaseWorkBytes;
   }
 }

@@ -57,6 +57,14 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    digest -= stored(hash, key, keyOffset, keyLength);
+    engine.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+    digest += stored(hash, key, keyOffset, keyLength);
+  }
+
+  @Override
   public PutStatus load(ByteBuffer buffer, int offset, int length) {
     PutStatus status = engine.load(buffer, offset, length);
     digest += status == PutStatus.OK ? Items.digest(buffer, offset) : 0;

@@ -139,6 +139,21 @@ public interface Engine {
    */
   boolean nextToExpire(ValueRef value);
 
+  /** Points {@code value} at the first item of a lease; false if no key belongs to it. */
+  boolean firstOfLease(long lease, ValueRef value);
+
+  /**
+   * Moves {@code value} on to the next item of its lease; false if there is none. Equal contents
+   * have the same order, and {@link #replaceExpiry} does not change it.
+   */
+  boolean nextOfLease(ValueRef value);
+
+  /** How many keys belong to a lease. Its time grows with their number. */
+  int keysOfLease(long lease);
+
+  /** Gives a key that has an expiry time another one. Needs no room, and moves no item. */
+  void replaceExpiry(long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis);
+
   /**
    * Begins a sweep: from now on {@code sink} is given each item once, as it is at this moment. It
    * is given some in {@link #sweep}, and others when they are about to change, in {@link #put} and

@@ -107,6 +107,27 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public boolean firstOfLease(long lease, ValueRef value) {
+    return engine.firstOfLease(lease, value);
+  }
+
+  @Override
+  public boolean nextOfLease(ValueRef value) {
+    return engine.nextOfLease(value);
+  }
+
+  @Override
+  public int keysOfLease(long lease) {
+    return engine.keysOfLease(lease);
+  }
+
+  @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    engine.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+  }
+
+  @Override
   public void beginSweep(ItemSink sink) {
     engine.beginSweep(sink);
   }

@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  *   flags u3, keyLength u13 · valueLength u32 · created u64 · changed u64 · key · value
- *   expiresAtMillis u64, only with flag 1
+ *   lease u64, only with flag 2 · expiresAtMillis u64, only with flag 1
  * </pre>
  *
  * <p>{@code created} is the index of the log entry that made the key, {@code changed} that of the
  * last one that set its value. The expiry time stands last, so that key and value have the same
- * place with and without it.
+ * place with and without it. A key that belongs to a lease has the expiry time of that lease.
  */
 public final class Items {
 
@@ -27,14 +27,20 @@ public final class Items {
   public static final long NEVER = Long.MAX_VALUE;
 
   /** What an expiry time adds to the slot of an item. */
-  public static final int EXPIRY_SLOT_BYTES = Long.BYTES + ExpiryOrder.LINK_BYTES;
+  public static final int EXPIRY_SLOT_BYTES = Long.BYTES + ItemTreap.LINK_BYTES;
+
+  /** The lease of a key that belongs to none. */
+  public static final long NO_LEASE = 0;
+
+  /** What a lease adds to that. */
+  public static final int LEASE_SLOT_BYTES = Long.BYTES + ItemTreap.LINK_BYTES;
 
   /** The same on all nodes, unlike the secret of a table: replicas compare their digests. */
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0001L;
 
   private static final int KEY_LENGTH_MASK = 0x1FFF;
   private static final int EXPIRES = 0x2000;
-  private static final int UNKNOWN_FLAGS = 0xC000;
+  private static final int LEASED = 0x4000;
   private static final int VALUE_LENGTH = 2;
   private static final int CREATED = 6;
   private static final int CHANGED = 14;
@@ -48,18 +54,24 @@ public final class Items {
 
   /** The length of the item that begins at an offset. */
   public static int bytes(ByteBuffer buffer, int item) {
-    int expiryBytes = expires(buffer, item) ? Long.BYTES : 0;
-    return bytes(keyLength(buffer, item), valueLength(buffer, item)) + expiryBytes;
+    int lastBytes = lastFields(buffer, item) * Long.BYTES;
+    return bytes(keyLength(buffer, item), valueLength(buffer, item)) + lastBytes;
+  }
+
+  /** How many fields follow the value. */
+  private static int lastFields(ByteBuffer buffer, int item) {
+    return Integer.bitCount(buffer.getShort(item) & (EXPIRES | LEASED));
   }
 
   /** The length of the longest item whose value has this length. */
   public static int longestBytes(int valueLength) {
-    return bytes(MAX_KEY_BYTES, valueLength) + Long.BYTES;
+    return bytes(MAX_KEY_BYTES, valueLength) + 2 * Long.BYTES;
   }
 
   /** Whether a later version wrote the item. Then not even its length is known. */
   public static boolean hasUnknownFlags(ByteBuffer buffer, int item) {
-    return (buffer.getShort(item) & UNKNOWN_FLAGS) != 0;
+    int flags = buffer.getChar(item) & ~KEY_LENGTH_MASK;
+    return flags != 0 && flags != EXPIRES && flags != (EXPIRES | LEASED);
   }
 
   /** The length of the key of the item that begins at an offset. */
@@ -91,6 +103,17 @@ public final class Items {
     return (buffer.getShort(item) & EXPIRES) != 0;
   }
 
+  /** The lease that the key belongs to, or {@link #NO_LEASE}. */
+  public static long lease(ByteBuffer buffer, int item) {
+    return isLeased(buffer, item)
+        ? buffer.getLong(item + bytes(buffer, item) - 2 * Long.BYTES)
+        : NO_LEASE;
+  }
+
+  static boolean isLeased(ByteBuffer buffer, int item) {
+    return (buffer.getShort(item) & LEASED) != 0;
+  }
+
   /** Where in the buffer the item's value begins. */
   public static int valueOffset(ByteBuffer buffer, int item) {
     return item + HEADER_BYTES + keyLength(buffer, item);
@@ -119,9 +142,21 @@ public final class Items {
     }
   }
 
+  /** Lets an item that was just begun belong to a lease, which ends at a time. */
+  public static void setLease(ByteBuffer buffer, int item, long lease, long expiresAtMillis) {
+    buffer.putLong(item + bytes(buffer, item), lease);
+    buffer.putShort(item, (short) (keyLength(buffer, item) | EXPIRES | LEASED));
+    replaceExpiry(buffer, item, expiresAtMillis);
+  }
+
+  /** Gives an item that has an expiry time another one. */
+  static void replaceExpiry(ByteBuffer buffer, int item, long expiresAtMillis) {
+    buffer.putLong(item + bytes(buffer, item) - Long.BYTES, expiresAtMillis);
+  }
+
   /** What the item that begins at an offset needs in memory. */
   public static int slotBytes(ByteBuffer buffer, int item) {
-    return bytes(buffer, item) + (expires(buffer, item) ? ExpiryOrder.LINK_BYTES : 0);
+    return bytes(buffer, item) + lastFields(buffer, item) * ItemTreap.LINK_BYTES;
   }
 
   /** Sets the log indexes of an item. */

@@ -240,6 +240,29 @@ public final class MemoryEngine implements Engine {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
   }
 
+  @Override
+  public boolean firstOfLease(long lease, ValueRef value) {
+    return pointAt(expiring.firstOf(lease), value);
+  }
+
+  @Override
+  public boolean nextOfLease(ValueRef value) {
+    return pointAt(expiring.nextOfLease(value.buffer(), value.item()), value);
+  }
+
+  @Override
+  public int keysOfLease(long lease) {
+    return expiring.countOf(lease);
+  }
+
+  @Override
+  public void replaceExpiry(
+      long keyHash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    long location = locate(keyHash, key, keyOffset, keyLength);
+    sweep.beforeChange(location);
+    expiring.replaceExpiry(addressAt(location), expiresAtMillis);
+  }
+
   private boolean pointAt(long address, ValueRef value) {
     if (address != Blocks.NONE) {
       value.set(slabs.buffer(address), Blocks.offset(address));

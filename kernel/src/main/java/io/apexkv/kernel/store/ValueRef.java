@@ -46,6 +46,11 @@ public final class ValueRef {
     return Items.expiresAtMillis(buffer, item);
   }
 
+  /** The lease that the key belongs to, or {@link Items#NO_LEASE}. */
+  public long lease() {
+    return Items.lease(buffer, item);
+  }
+
   /** Where in the buffer the key begins. */
   public int keyOffset() {
     return item + Items.HEADER_BYTES;

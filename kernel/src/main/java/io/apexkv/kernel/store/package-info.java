@@ -12,7 +12,8 @@
  *   <li>{@code HashTable}: from the hash of a key to the address of its <em>item</em> (key and
  *       value, {@code Items}). Extendible hashing: a <em>directory</em> of pages that are split and
  *       merged one at a time. {@code TablePage}: a page, Robin Hood hashing with backward shift.
- *   <li>{@code ExpiryOrder}: the items that have an expiry time, in the order of these times.
+ *   <li>{@code ExpiryOrder}: the items that have an expiry time, in the order of these times, and
+ *       of their leases. Each order is an {@code ItemTreap}.
  *   <li>{@code Sweep}: gives all items to an {@link io.apexkv.kernel.store.ItemSink} as they are at
  *       one moment, while the engine goes on: what snapshots are made of.
  *   <li>{@link io.apexkv.kernel.store.Slabs}: the memory of all engines of a node. A <em>slot</em>

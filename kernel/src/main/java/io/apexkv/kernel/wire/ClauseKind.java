@@ -12,6 +12,10 @@ public enum ClauseKind {
   VERSION(0x02),
   /** Holds if the key is present. */
   PRESENT(0x03),
+  /** A guard: the key is a lock, and the clause's number is the token of its holder. */
+  FENCE(0x04),
+  /** A guard: the key belongs to the lease that is the clause's number, or to any if that is 0. */
+  LEASE(0x05),
   /** Reads the key. */
   GET(0x10),
   /** Sets the key to the clause's value. Its number is a time to live in ms, or 0 for none. */
@@ -27,7 +31,21 @@ public enum ClauseKind {
   /** Removes the key's time to live. */
   PERSIST(0x16),
   /** Reads how long the key still lives. */
-  TTL(0x17);
+  TTL(0x17),
+  /** A PUT with a time to live that begins a lease. The key is the first that belongs to it. */
+  GRANT(0x18),
+  /** Sets the key to the clause's value, and lets it belong to the lease of the LEASE guard. */
+  PUT_LEASED(0x19),
+  /** Gives all keys of the key's lease the clause's number as their time to live, in ms. */
+  RENEW(0x1A),
+  /** Removes all keys of the key's lease. */
+  REVOKE(0x1B),
+  /** Joins the queue of a lock. The clause's number is the time to live of the ticket, in ms. */
+  LOCK(0x1C),
+  /** Renews the ticket whose token is the clause's number. */
+  RENEW_LOCK(0x1D),
+  /** Removes the ticket whose token is the clause's number. */
+  UNLOCK(0x1E);
 
   /** The longest time to live: a hundred years. */
   public static final long MOST_TIME_TO_LIVE_MILLIS = 36_525L * 86_400_000;
@@ -60,24 +78,45 @@ public enum ClauseKind {
     return code < GET.code;
   }
 
+  /** Whether it is a comparison that must hold: otherwise neither branch runs. */
+  public boolean guards() {
+    return this == FENCE || this == LEASE;
+  }
+
+  /** Whether it is on a whole lease, and so must be the only operation of its transaction. */
+  public boolean standsAlone() {
+    return this == GRANT || this == RENEW || this == REVOKE;
+  }
+
   /** Whether it may need memory for its key. */
   public boolean stores() {
-    return this == PUT || this == INCR || this == APPEND || this == EXPIRE || this == PERSIST;
+    return switch (this) {
+      case PUT, INCR, APPEND, EXPIRE, PERSIST, GRANT, PUT_LEASED, LOCK, RENEW_LOCK, UNLOCK -> true;
+      case ABSENT, VALUE, VERSION, PRESENT, FENCE, LEASE, GET, DEL, TTL, RENEW, REVOKE -> false;
+    };
   }
 
   /** Whether it may change its key. */
   public boolean writes() {
-    return stores() || this == DEL;
+    return !compares() && this != GET && this != TTL;
   }
 
-  /** Whether the value that it leaves or returns begins with the value before it. */
+  /** Whether the value that it leaves or returns is made of the value before it. */
   public boolean keepsValue() {
-    return !compares() && this != PUT && this != DEL && this != INCR;
+    return switch (this) {
+      case GET, APPEND, EXPIRE, PERSIST, TTL, LOCK, RENEW_LOCK, UNLOCK -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether its key may belong to a lease afterwards. */
+  public boolean mayLease() {
+    return this == GRANT || this == PUT_LEASED || this == INCR || this == APPEND;
   }
 
   /** Whether its clause may have a value. */
   public boolean hasValue() {
-    return this == VALUE || this == PUT || this == APPEND;
+    return this == VALUE || this == PUT || this == APPEND || this == GRANT || this == PUT_LEASED;
   }
 
   /** What is wrong with this number in its clause; null if nothing is. */
@@ -86,11 +125,13 @@ public enum ClauseKind {
       case INCR -> null;
       case VERSION -> number > 0 ? null : "a version is 1 or more, not " + number;
       case PUT -> number == 0 ? null : EXPIRE.numberProblem(number);
-      case EXPIRE ->
+      case LEASE -> number >= 0 ? null : "a lease is 1 or more, not " + number;
+      case FENCE, RENEW_LOCK, UNLOCK -> number > 0 ? null : "a token is 1 or more, not " + number;
+      case EXPIRE, GRANT, RENEW, LOCK ->
           number > 0 && number <= MOST_TIME_TO_LIVE_MILLIS
               ? null
               : "a time to live is 1 ms to 100 years, not " + number + " ms";
-      case ABSENT, VALUE, PRESENT, GET, DEL, APPEND, PERSIST, TTL ->
+      case ABSENT, VALUE, PRESENT, GET, DEL, APPEND, PERSIST, TTL, PUT_LEASED, REVOKE ->
           number == 0 ? null : "the number of " + name() + " is 0, not " + number;
     };
   }

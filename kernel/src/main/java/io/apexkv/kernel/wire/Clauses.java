@@ -41,6 +41,7 @@ public final class Clauses {
   private final ClauseKind[] kinds = new ClauseKind[MOST];
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int count;
+  private int leaseGuard;
 
   /**
    * Parses clauses, which must fill the range exactly.
@@ -50,6 +51,7 @@ public final class Clauses {
   public @Nullable String parse(ByteBuffer source, int offset, int length, int maxValueBytes) {
     buffer = source;
     count = 0;
+    leaseGuard = -1;
     int end = offset + length;
     for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
       if (count == MOST) {
@@ -107,7 +109,21 @@ public final class Clauses {
       return malformed("has a value, but that of " + kind.name() + " is empty");
     }
     String problem = kind.numberProblem(number(count));
-    return problem == null ? null : malformed("is invalid; " + problem);
+    return problem == null ? leaseProblem(kind) : malformed("is invalid; " + problem);
+  }
+
+  private @Nullable String leaseProblem(ClauseKind kind) {
+    if (kind == ClauseKind.LEASE && leaseGuard >= 0) {
+      return malformed("names a second lease; a transaction has one LEASE at most");
+    }
+    leaseGuard = kind == ClauseKind.LEASE ? count : leaseGuard;
+    if (kind == ClauseKind.PUT_LEASED && leaseGuard < 0) {
+      return malformed("is PUT_LEASED, but no LEASE before it names the lease");
+    }
+    boolean followsOperation = count > 0 && !kinds[count - 1].compares();
+    return followsOperation && (kind.standsAlone() || kinds[count - 1].standsAlone())
+        ? malformed("is one too many; GRANT, RENEW and REVOKE allow no other operation")
+        : null;
   }
 
   private String malformed(String problem) {

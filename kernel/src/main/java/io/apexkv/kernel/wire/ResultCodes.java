@@ -18,6 +18,27 @@ public final class ResultCodes {
   /** Status: nothing was changed, because the sum of an INCR does not fit into 64 bits. */
   public static final int OVERFLOW = 3;
 
+  /** Status: nothing was changed, because the token of a FENCE does not hold its lock. */
+  public static final int FENCED = 4;
+
+  /** Status: nothing was changed, because the key of a LEASE does not belong to that lease. */
+  public static final int LEASE_ENDED = 5;
+
+  /** Status: nothing was changed, because a lease would have more than {@link #LEASE_KEYS}. */
+  public static final int LEASE_FULL = 6;
+
+  /** Status: nothing was changed, because the key has a value that no LOCK has made. */
+  public static final int NOT_A_LOCK = 7;
+
+  /** Status: nothing was changed, because a lock would have more than {@link #LOCK_TICKETS}. */
+  public static final int LOCK_FULL = 8;
+
+  /** Most keys of a lease. One entry renews or removes all of them. */
+  public static final int LEASE_KEYS = 1024;
+
+  /** Most tickets of a lock: its holder's, and those that wait. */
+  public static final int LOCK_TICKETS = 256;
+
   /** Result: the key was absent. */
   public static final int NOT_FOUND = 0;
 

@@ -1,0 +1,137 @@
+package io.apexkv.kernel.wire;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The value of a key that is a lock: <i>tickets</i>, in the order of their requests. The first
+ * ticket that has not expired holds the lock. A ticket's token is the index of the log entry that
+ * asked for it, so each holder has a higher token than all before it.
+ *
+ * <pre>
+ *   magic u32 "lock" · for each ticket: token u64 · timeToLiveMillis u64 · expiresAtMillis u64
+ * </pre>
+ *
+ * <p>One instance is used again and again: {@link #read}, change, {@link #write}.
+ */
+public final class LockQueue {
+
+  private static final int MAGIC = 0x6C6F_636B;
+  private static final int MAGIC_BYTES = 4;
+  private static final int TICKET_BYTES = 24;
+
+  /** The most that one ticket adds to a value. */
+  public static final int GROWTH_BYTES = MAGIC_BYTES + TICKET_BYTES;
+
+  private final long[] tokens = new long[ResultCodes.LOCK_TICKETS];
+  private final long[] timesToLive = new long[ResultCodes.LOCK_TICKETS];
+  private final long[] expiries = new long[ResultCodes.LOCK_TICKETS];
+  private int count;
+  private long nowMillis;
+
+  /** A queue without tickets. */
+  public LockQueue() {}
+
+  /** Becomes the queue of a key that is absent, at a log time. */
+  public void clear(long logTimeMillis) {
+    count = 0;
+    nowMillis = logTimeMillis;
+  }
+
+  /**
+   * Takes up the tickets of a value that are alive at a log time.
+   *
+   * @return false if the value is no queue; any client can write any bytes
+   */
+  public boolean read(ByteBuffer buffer, int offset, int length, long logTimeMillis) {
+    clear(logTimeMillis);
+    if (length % TICKET_BYTES != MAGIC_BYTES
+        || length / TICKET_BYTES > tokens.length
+        || buffer.getInt(offset) != MAGIC) {
+      return false;
+    }
+    for (int at = offset + MAGIC_BYTES; at < offset + length; at += TICKET_BYTES) {
+      tokens[count] = buffer.getLong(at);
+      timesToLive[count] = buffer.getLong(at + 8);
+      expiries[count] = buffer.getLong(at + 16);
+      if (ClauseKind.LOCK.numberProblem(timesToLive[count]) != null) {
+        return false;
+      }
+      count += expiries[count] > nowMillis ? 1 : 0;
+    }
+    return true;
+  }
+
+  /** The token of the holder; 0 if there is none. */
+  public long holder() {
+    return count == 0 ? 0 : tokens[0];
+  }
+
+  /** How many tickets stand before that with this token; -1 if there is no such ticket. */
+  public int placeOf(long token) {
+    for (int place = 0; place < count; place++) {
+      if (tokens[place] == token) {
+        return place;
+      }
+    }
+    return -1;
+  }
+
+  /** Adds a ticket at the end, and returns its place; -1 if the queue is full. */
+  public int add(long token, long timeToLiveMillis) {
+    if (count == tokens.length) {
+      return -1;
+    }
+    tokens[count] = token;
+    timesToLive[count] = timeToLiveMillis;
+    renew(count);
+    return count++;
+  }
+
+  /** Lets a ticket live for its whole time again. */
+  public void renew(int place) {
+    expiries[place] = nowMillis + timesToLive[place];
+  }
+
+  /** Removes a ticket. */
+  public void remove(int place) {
+    count--;
+    System.arraycopy(tokens, place + 1, tokens, place, count - place);
+    System.arraycopy(timesToLive, place + 1, timesToLive, place, count - place);
+    System.arraycopy(expiries, place + 1, expiries, place, count - place);
+  }
+
+  /** After how many ms all tickets before a place have expired, unless they are renewed. */
+  public long waitMillis(int place) {
+    long lastMillis = nowMillis;
+    for (int before = 0; before < place; before++) {
+      lastMillis = Math.max(lastMillis, expiries[before]);
+    }
+    return lastMillis - nowMillis;
+  }
+
+  /** The log time at which all tickets have expired, and so the key does. */
+  public long expiresAtMillis() {
+    return nowMillis + waitMillis(count);
+  }
+
+  /** The length of its value. */
+  public int bytes() {
+    return MAGIC_BYTES + count * TICKET_BYTES;
+  }
+
+  /** Writes its value. */
+  public void write(ByteBuffer buffer, int offset) {
+    buffer.putInt(offset, MAGIC);
+    for (int place = 0; place < count; place++) {
+      int at = offset + MAGIC_BYTES + place * TICKET_BYTES;
+      buffer.putLong(at, tokens[place]);
+      buffer.putLong(at + 8, timesToLive[place]);
+      buffer.putLong(at + 16, expiries[place]);
+    }
+  }
+
+  /** Whether it has no ticket. */
+  public boolean isEmpty() {
+    return count == 0;
+  }
+}
