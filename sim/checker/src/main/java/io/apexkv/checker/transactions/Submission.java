@@ -36,14 +36,31 @@ public record Submission(
     APPEND,
     EXPIRE,
     PERSIST,
-    TTL
+    TTL,
+    FENCE,
+    LEASE,
+    GRANT,
+    PUT_LEASED,
+    RENEW,
+    REVOKE,
+    LOCK,
+    RENEW_LOCK,
+    UNLOCK;
+
+    /** Whether its result has the version of its own transaction. */
+    boolean tellsVersion() {
+      return switch (this) {
+        case PUT, INCR, APPEND, GRANT, PUT_LEASED, LOCK -> true;
+        default -> false;
+      };
+    }
   }
 
   /** How it ended. */
   public enum Ending {
     THEN_RAN,
     ELSE_RAN,
-    /** An increment failed, and nothing was changed. */
+    /** A guard or an operation failed, and nothing was changed. */
     ABORTED,
     /** It may have run, at any time after it was invoked. */
     UNKNOWN
@@ -94,8 +111,7 @@ public record Submission(
   long version() {
     List<Term> ran = ending == Ending.THEN_RAN ? then : otherwise;
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
-      Kind kind = ran.get(i).kind();
-      if (kind == Kind.PUT || kind == Kind.INCR || kind == Kind.APPEND) {
+      if (ran.get(i).kind().tellsVersion()) {
         return results.get(i).version();
       }
     }

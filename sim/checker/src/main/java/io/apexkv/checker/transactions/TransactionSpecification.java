@@ -1,5 +1,6 @@
 package io.apexkv.checker.transactions;
 
+import io.apexkv.checker.transactions.KeyState.Ticket;
 import io.apexkv.checker.transactions.Submission.Ending;
 import io.apexkv.checker.transactions.Submission.Kind;
 import io.apexkv.checker.transactions.Submission.Seen;
@@ -19,8 +20,14 @@ final class TransactionSpecification {
   private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
   private static final Seen FOUND = new Seen(true, 0, 0, 0, "");
 
+  private static final int LEASE_KEYS = 1024;
+  private static final int LOCK_TICKETS = 256;
+
   private final Submission submission;
   private final SortedMap<String, KeyState> keys;
+
+  /** The key by which a guard has named a lease, as it was then. */
+  private Optional<KeyState> leaseGuard = Optional.empty();
 
   private TransactionSpecification(Submission submission, SortedMap<String, KeyState> before) {
     this.submission = submission;
@@ -40,26 +47,12 @@ final class TransactionSpecification {
   }
 
   /**
-   * What the client could not know: a key may have expired, and a version that nobody has seen may
-   * be the compared one.
+   * What the client could not know: something may have expired, and a version that nobody has seen
+   * may be the compared one.
    */
   private static List<SortedMap<String, KeyState>> guesses(
       SortedMap<String, KeyState> before, Submission submission) {
-    List<SortedMap<String, KeyState>> guesses = new ArrayList<>(List.of(before));
-    for (String name : submission.keys()) {
-      KeyState key = before.get(name);
-      if (key != null && key.lifetime().mayBeOver(submission)) {
-        List<SortedMap<String, KeyState>> alive = List.copyOf(guesses);
-        if (key.lifetime().isOver(submission)) {
-          guesses.clear();
-        }
-        for (SortedMap<String, KeyState> guess : alive) {
-          SortedMap<String, KeyState> other = new TreeMap<>(guess);
-          other.remove(name);
-          guesses.add(other);
-        }
-      }
-    }
+    List<SortedMap<String, KeyState>> guesses = Expiries.possible(before, submission);
     for (Term term : submission.comparisons()) {
       for (SortedMap<String, KeyState> guess : List.copyOf(guesses)) {
         KeyState key = guess.get(term.key());
@@ -75,10 +68,13 @@ final class TransactionSpecification {
 
   private Optional<SortedMap<String, KeyState>> run() {
     SortedMap<String, KeyState> before = new TreeMap<>(keys);
-    boolean holds = submission.comparisons().stream().allMatch(this::holds);
-    List<Term> branch = holds ? submission.then() : submission.otherwise();
     Ending ending = submission.ending();
     boolean isTold = ending == Ending.THEN_RAN || ending == Ending.ELSE_RAN;
+    if (!submission.comparisons().stream().allMatch(this::passes)) {
+      return isTold ? Optional.empty() : Optional.of(before);
+    }
+    boolean holds = submission.comparisons().stream().allMatch(this::holds);
+    List<Term> branch = holds ? submission.then() : submission.otherwise();
     if (isTold
         && (holds != (ending == Ending.THEN_RAN) || branch.size() != submission.results().size())) {
       return Optional.empty();
@@ -95,9 +91,26 @@ final class TransactionSpecification {
     return ending == Ending.ABORTED ? Optional.empty() : Optional.of(keys);
   }
 
+  /** False if the term is a guard that stops the transaction. */
+  private boolean passes(Term term) {
+    KeyState key = keys.get(term.key());
+    return switch (term.kind()) {
+      case FENCE ->
+          key != null && key.isLock() && key.tickets().getFirst().token() == term.number();
+      case LEASE -> {
+        leaseGuard = Optional.ofNullable(key);
+        yield key != null
+            && key.lease() != 0
+            && (term.number() == 0 || term.number() == key.lease());
+      }
+      default -> true;
+    };
+  }
+
   private boolean holds(Term term) {
     KeyState key = keys.get(term.key());
     return switch (term.kind()) {
+      case FENCE, LEASE -> true;
       case ABSENT -> key == null;
       case PRESENT -> key != null;
       case VALUE -> key != null && key.value().equals(term.value());
@@ -116,10 +129,10 @@ final class TransactionSpecification {
                   ? NOT_FOUND
                   : new Seen(true, key.version(), key.created(), 0, key.value()));
       case DEL -> Optional.of(keys.remove(term.key()) == null ? NOT_FOUND : FOUND);
-      case PUT -> Optional.of(set(term, term.value(), term.value().length()));
+      case PUT, GRANT -> Optional.of(set(term, term.value(), term.value().length()));
       case EXPIRE, PERSIST -> {
         keys.computeIfPresent(
-            term.key(), (name, old) -> old.with(Lifetime.of(term.number(), submission)));
+            term.key(), (name, old) -> old.with(Lifetime.of(term.number(), submission), 0));
         yield Optional.of(key == null ? NOT_FOUND : FOUND);
       }
       case TTL -> Optional.of(key == null ? NOT_FOUND : FOUND);
@@ -130,8 +143,53 @@ final class TransactionSpecification {
       case INCR ->
           sum(key == null ? "0" : key.value(), term.number())
               .map(sum -> set(term, sum.toString(), sum));
+      case PUT_LEASED -> {
+        Seen result = set(term, term.value(), term.value().length());
+        long lease = leaseGuard.orElseThrow().lease();
+        long count = keys.values().stream().filter(each -> each.lease() == lease).count();
+        yield count > LEASE_KEYS ? Optional.empty() : Optional.of(result);
+      }
+      case RENEW, REVOKE -> Optional.of(key == null ? NOT_FOUND : changeLease(term, key.lease()));
+      case LOCK, RENEW_LOCK, UNLOCK ->
+          key != null && !key.isLock()
+              ? Optional.empty()
+              : changeLock(term, key == null ? List.of() : key.tickets());
       default -> throw new IllegalArgumentException(term + " is no operation");
     };
+  }
+
+  private Seen changeLease(Term term, long lease) {
+    if (lease == 0) {
+      return NOT_FOUND;
+    }
+    if (term.kind() == Kind.REVOKE) {
+      Expiries.endLease(keys, lease);
+    } else {
+      Lifetime renewed = Lifetime.of(term.number(), submission);
+      keys.replaceAll((name, key) -> key.lease() == lease ? key.with(renewed, lease) : key);
+    }
+    return FOUND;
+  }
+
+  /** The number of the result is the place of the ticket. */
+  private Optional<Seen> changeLock(Term term, List<Ticket> before) {
+    List<Ticket> tickets = new ArrayList<>(before);
+    int place = before.stream().map(Ticket::token).toList().indexOf(term.number());
+    if (term.kind() == Kind.LOCK) {
+      place = tickets.size();
+      tickets.add(new Ticket(submission.version(), Lifetime.of(term.number(), submission)));
+    } else if (place < 0) {
+      return Optional.of(NOT_FOUND);
+    } else if (term.kind() == Kind.UNLOCK) {
+      Expiries.endTicket(keys, term.key(), tickets.get(place));
+      return Optional.of(FOUND);
+    } else {
+      long millis = tickets.get(place).lifetime().millis();
+      tickets.set(place, new Ticket(term.number(), Lifetime.of(millis, submission)));
+    }
+    keys.put(term.key(), KeyState.lock(tickets));
+    Seen result = new Seen(true, tickets.get(place).token(), 0, place, "");
+    return tickets.size() > LOCK_TICKETS ? Optional.empty() : Optional.of(result);
   }
 
   private static Optional<Long> sum(String value, long delta) {
@@ -147,18 +205,40 @@ final class TransactionSpecification {
   private Seen set(Term term, String value, long number) {
     KeyState old = keys.get(term.key());
     long version = submission.version();
-    Lifetime kept = old == null ? Lifetime.FOREVER : old.lifetime();
-    Lifetime lifetime = term.kind() == Kind.PUT ? Lifetime.of(term.number(), submission) : kept;
+    Lifetime lifetime = old == null ? Lifetime.FOREVER : old.lifetime();
+    long lease = old == null ? 0 : old.lease();
+    if (term.kind() == Kind.PUT_LEASED) {
+      lifetime = leaseGuard.orElseThrow().lifetime();
+      lease = leaseGuard.orElseThrow().lease();
+    } else if (term.kind() == Kind.PUT || term.kind() == Kind.GRANT) {
+      lifetime = Lifetime.of(term.number(), submission);
+      lease = term.kind() == Kind.PUT ? 0 : version != 0 ? version : -submission.invoked().order();
+    }
     long floor = (old == null || version != 0) ? 0 : Math.max(old.version(), old.floor());
     keys.put(
         term.key(),
-        new KeyState(value, version, old == null ? version : old.created(), floor, lifetime));
+        new KeyState(
+            value,
+            version,
+            old == null ? version : old.created(),
+            floor,
+            lifetime,
+            lease,
+            List.of()));
     return new Seen(true, version, 0, number, "");
   }
 
   /** Whether a client can have been told this. It may be the first to see a key's history. */
   private boolean agrees(Term term, Seen result, Seen told) {
+    if (term.kind() == Kind.LOCK || term.kind() == Kind.RENEW_LOCK) {
+      return result.found() == told.found()
+          && result.version() == told.version()
+          && (result.number() == 0) == (told.number() == 0);
+    }
     KeyState key = keys.get(term.key());
+    if (key != null && key.isLock()) {
+      return result.found() == told.found();
+    }
     boolean numberFits =
         (term.kind() == Kind.TTL && key != null)
             ? key.lifetime().mayHaveLeft(told.number())

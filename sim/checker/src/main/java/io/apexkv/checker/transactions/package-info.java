@@ -7,7 +7,8 @@
  *   <li>{@link io.apexkv.checker.transactions.Submission}: what a client asked, and what it was
  *       told.
  *   <li>{@code KeyState}, {@code TransactionSpecification}: what a transaction does to keys.
- *   <li>{@code Lifetime}: when a key with a time to live may be gone, and when it must.
+ *   <li>{@code Lifetime}, {@code Expiries}: when a key, a lease or the ticket of a lock may be
+ *       gone, and when it must.
  *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.
  * </ul>
  */

@@ -27,6 +27,17 @@ public final class TransactionJournal {
 
   private static final Seen NOT_FOUND = new Seen(false, 0, 0, 0, "");
 
+  /** Failures that depend on the keys, and so have a place in the order. */
+  private static final List<String> ABORTS =
+      List.of(
+          "NOT_A_NUMBER",
+          "OVERFLOW",
+          "FENCED",
+          "LEASE_ENDED",
+          "LEASE_FULL",
+          "NOT_A_LOCK",
+          "LOCK_FULL");
+
   /** Null where one has certainly failed. */
   private final List<@Nullable Submission> submissions = new ArrayList<>();
 
@@ -83,7 +94,7 @@ public final class TransactionJournal {
   }
 
   private static boolean isAbort(String message) {
-    return message.startsWith("NOT_A_NUMBER:") || message.startsWith("OVERFLOW:");
+    return ABORTS.stream().anyMatch(word -> message.startsWith(word + ":"));
   }
 
   private Submission told(Submission asked, Seen result) {

@@ -275,6 +275,9 @@ public enum RarePath implements Mark {
       "a server started when all others that it was formatted with were gone",
       Needs.LEAVERS.and(Needs.DEATH),
       60),
+  WRITE_UNDER_LOCK("a write with the token of a lock's holder was applied", Needs.TRANSACTIONS),
+  WRITE_FENCED("a write was refused because its token did not hold the lock", Needs.TRANSACTIONS),
+  LEASE_ENDED("a client found that its lease had ended", Needs.TRANSACTIONS),
   TRANSACTION_THEN("all comparisons of a transaction held", Needs.TRANSACTIONS),
   TRANSACTION_ELSE("a comparison of a transaction did not hold", Needs.TRANSACTIONS),
   TRANSACTION_OUTGROWN(

@@ -28,6 +28,7 @@ public final class Mutants {
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,
+              LockMutants.ALL,
               TransactionMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)

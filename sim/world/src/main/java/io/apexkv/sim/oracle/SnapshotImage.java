@@ -29,6 +29,7 @@ final class SnapshotImage implements Oracle {
   private static final int ITEM_HEADER_BYTES = 22;
   private static final int ITEM_CHANGED_AT = 14;
   private static final int ITEM_EXPIRES = 0x2000;
+  private static final int ITEM_LEASED = 0x4000;
   private static final long ITEM_SEED = 0x4170_6578_4B56_0001L;
   private static final int SESSION_PURPOSE = 0x5E55;
 
@@ -171,6 +172,7 @@ final class SnapshotImage implements Oracle {
     while (at < to) {
       int bytes = ITEM_HEADER_BYTES + (payload.getShort(at) & 0x1FFF) + payload.getInt(at + 2);
       bytes += (payload.getShort(at) & ITEM_EXPIRES) == 0 ? 0 : Long.BYTES;
+      bytes += (payload.getShort(at) & ITEM_LEASED) == 0 ? 0 : Long.BYTES;
       digest += Bytes.hash64(payload, at, bytes, ITEM_SEED);
       at += bytes;
     }

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.Hoarder;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.LastClient;
+import io.apexkv.sim.client.LockClient;
 import io.apexkv.sim.client.PrivateKeys;
 import io.apexkv.sim.client.RawClient;
 import io.apexkv.sim.client.SessionClient;
@@ -80,6 +81,8 @@ public final class Run {
   private final List<SimClient> clients = new ArrayList<>();
   private final TransactionJournal transactions;
   private final List<TransactionClient> transactionClients = new ArrayList<>();
+  private final TransactionJournal locks;
+  private final List<LockClient> lockClients = new ArrayList<>();
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
   private boolean undecided;
@@ -93,6 +96,7 @@ public final class Run {
     this.off = new TreeSet<>(off);
     this.world = new World(plan, factory);
     this.transactions = new TransactionJournal(world);
+    this.locks = new TransactionJournal(world);
     DurableImage[] images = new DurableImage[world.size()];
     for (int id = 1; id <= world.size(); id++) {
       images[id - 1] = world.node(id).disk();
@@ -126,8 +130,10 @@ public final class Run {
       int endpoint = i % (last + 1); // so it is cut off together with another client
       transactionClients.add(
           new TransactionClient(world, transactions, oracles.sessions(), i, endpoint));
+      lockClients.add(new LockClient(world, locks, oracles.sessions(), i, endpoint));
     }
     clients.addAll(transactionClients);
+    clients.addAll(lockClients);
   }
 
   /** The world that it runs in, for those who listen. */
@@ -330,6 +336,7 @@ public final class Run {
     }
     lastClient.make(dels, AT_ONCE);
     transactionClients.forEach(TransactionClient::deleteAll);
+    lockClients.forEach(LockClient::deleteAll);
     rest(MAKE_ROOM_NANOS);
     if (isWritingOwed() && !off.contains(convergence.name())) {
       convergence.deletable(lastClient.unserved());
@@ -394,6 +401,7 @@ public final class Run {
     StrictlySerializable serializable = new StrictlySerializable();
     if (!off.contains(serializable.name()) && !oracles.mayHaveLostWrites()) {
       undecided |= !serializable.check(transactions.submissions());
+      undecided |= !serializable.check(locks.submissions());
     }
     if (!off.contains(convergence.name())) {
       Journal.Service owed = serviceOwed();
@@ -411,7 +419,7 @@ public final class Run {
 
   /** Not where there may be too few sessions for all who use them. */
   private boolean isWritingOwed() {
-    int users = plan.workload().sessionClients() + plan.workload().transactionClients();
+    int users = plan.workload().sessionClients() + transactionClients.size() + lockClients.size();
     for (Fault fault : plan.faults()) {
       users += fault.kind() == FaultKind.HOARD_SESSIONS ? MOST_HOARDED : 0;
     }
