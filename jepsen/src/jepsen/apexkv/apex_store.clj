@@ -1,8 +1,10 @@
 (ns jepsen.apexkv.apex-store
   "ApexKV as a store, by its Java client."
-  (:require [jepsen.apexkv.store :as store])
-  (:import (io.apexkv.client ApexClient FailedException UnknownOutcomeException)
-           (io.apexkv.client.core ClusterDescription ClusterDescription$GroupStatus ClusterDescription$Member ClusterDescription$Role)
+  (:require [jepsen.apexkv [store :as store]
+                           [txn :as txn]])
+  (:import (io.apexkv.client ApexClient FailedException Lock UnknownOutcomeException)
+           (io.apexkv.client.core ClusterDescription ClusterDescription$GroupStatus ClusterDescription$Member ClusterDescription$Role
+                                  OperationResult Transaction)
            (java.time Duration)))
 
 (defn open
@@ -26,6 +28,11 @@
   [^ApexClient client ^String k ^String text]
   (outcome (do (.put client k text) true)))
 
+(defn unlock
+  "Gives a lock up, and returns the outcome."
+  [^ApexClient client ^Lock lock]
+  (outcome (.transact client (.unlock (Transaction.) (.name lock) (.token lock)))))
+
 (defrecord ApexStore [^ApexClient client]
   store/Store
   (get-value [_ k]
@@ -35,6 +42,13 @@
     (put-text client k (store/encode v)))
   (cas-value [_ k old new]
     (outcome (.compareAndSet client ^String k ^String (store/encode old) ^String (store/encode new))))
+
+  txn/Transactor
+  (transact [_ steps]
+    (let [transaction (Transaction.)]
+      (doseq [[f ^String k ^String text] steps]
+        (if (= :get f) (.get transaction k) (.append transaction k text)))
+      (outcome (mapv #(.orElse (.text ^OperationResult %) nil) (.results (.transact client transaction))))))
 
   java.lang.AutoCloseable
   (close [_] (.close client)))

@@ -24,6 +24,13 @@
          :count      (count twice)
          :duplicates (into (sorted-map) (take 32 twice))}))))
 
+(defn of-clients
+  "A checker that gives the clients' operations to a function."
+  [verdict]
+  (reify checker/Checker
+    (check [_ _ history _]
+      (verdict (filterv #(integer? (:process %)) history)))))
+
 (defn understood
   "The store answered nothing that no client wrote."
   []

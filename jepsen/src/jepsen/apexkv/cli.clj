@@ -13,9 +13,11 @@
                            [options :as options]]
             [jepsen.apexkv.workload [counter :as counter]
                                     [list-append :as list-append]
+                                    [lock :as lock]
                                     [register :as register]
                                     [set :as set]
-                                    [unique-ids :as unique-ids]]
+                                    [unique-ids :as unique-ids]
+                                    [watch :as watch]]
             [jepsen.checker.timeline :as timeline]
             [jepsen.os.debian :as debian])
   (:gen-class))
@@ -26,7 +28,9 @@
    "set"         set/workload
    "counter"     counter/workload
    "unique-ids"  unique-ids/workload
-   "list-append" list-append/workload})
+   "list-append" list-append/workload
+   "lock"        lock/workload
+   "watch"       watch/workload})
 
 (defn- generator
   "Clients and faults at once; then the faults end, nodes get time to find each other, and clients read what is there."

@@ -10,7 +10,9 @@
     "set"         "elements added to sets by compare-and-set: none lost, none twice, no read stale?"
     "counter"     "counters incremented by compare-and-set: is every increment there exactly once?"
     "unique-ids"  "ids drawn from a counter: is none given out twice?"
-    "list-append" "appends to lists and reads of them: is the history strictly serializable?"))
+    "list-append" "appends to lists and reads of them: is the history strictly serializable?"
+    "lock"        "a counter that a lock protects: one holder at a time, and no write with an old token?"
+    "watch"       "writes under a watched prefix: does every change come, in order and once?"))
 
 (def faults
   "Kinds of faults, for --nemesis."
@@ -99,12 +101,14 @@
 
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
-  [{:keys [archive local nemesis nodes]} file?]
+  [{:keys [archive client-bug local nemesis nodes workload]} file?]
   (cond-> []
     (and archive (not (url? archive)) (not (file? archive)))
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
     (nil? archive)
     (conj "--archive is missing: ./apex dist makes one")
+    (and client-bug (#{"list-append" "lock" "watch"} workload))
+    (conj (str "--client-bug needs a workload that writes by compare-and-set, which " workload " does not"))
     (and local (:host-clock nemesis))
     (conj "--nemesis host-clock steps the clock of whole machines; hosts made by local/up share one")
     (and (:membership nemesis) (:absence nemesis))

@@ -11,7 +11,7 @@
   Whoever sent a call more than once adds a third: why the outcome of an earlier attempt is unknown. That one may have been applied,
   whatever was answered to the last.")
 
-(def ^:private reads #{:read})
+(def ^:private reads #{:read :poll})
 
 (def nothing
   "In place of a value: the store answered that nothing was done, such as a compare-and-set of another value."

@@ -1,24 +1,19 @@
 (ns jepsen.apexkv.txn
-  "Transactions of list-append, and what carries them out. Pure but for the store.
-
-  ApexKV has no transactions yet. What it has, compare-and-set, is a transaction over one key: read, append and write, if nobody else came
-  in between. So list-append runs with transactions of one key each, and Elle judges those. When the store has more, one more Transactor is
-  all that is to be written."
-  (:require [jepsen.apexkv.outcomes :as outcomes]
-            [jepsen.apexkv.store :as store]))
+  "Transactions of list-append. A list is one value, to which APPEND adds a space and a number. Pure but for the store."
+  (:require [clojure.string :as str]
+            [jepsen.apexkv.outcomes :as outcomes]))
 
 (defprotocol Transactor
-  (transact [transactor txn]
-    "Carries out [[:r k nil] [:append k v] ...] as one. The answer is the same with what was read in place of nil."))
+  (transact [transactor steps]
+    "Carries out [[:get key] [:append key text] ...] as one. The answer has a text or nil for each step."))
 
-(defn single-key
-  "What a transaction does with its first key. Values stay unique under each key, since none is added or moved to another one."
-  [txn]
-  (let [k (second (first txn))]
-    (filterv #(= k (second %)) txn)))
+(defn stored-key
+  "The key of a list. The part in braces keeps all lists in one group."
+  [k]
+  (str "{list}-" k))
 
 (defn key-of
-  "The key of an operation whose transaction has one."
+  "The first key of an operation."
   [{[[_ k _]] :value}]
   k)
 
@@ -27,26 +22,25 @@
   [txn]
   (mapv (fn [[_ k _]] [:r k nil]) txn))
 
-(defn apply-mops
-  "The list under a key after a transaction, and the transaction with its reads filled in."
-  [value txn]
-  (reduce (fn [[value done] [f k v :as mop]]
-            (case f
-              :r      [value (conj done [f k value])]
-              :append [(conj (or value []) v) (conj done mop)]))
-          [value []]
-          txn))
+(defn steps
+  "What the store is asked for [[:r k nil] [:append k v] ...]."
+  [txn]
+  (mapv (fn [[f k v]] (if (= :r f) [:get (stored-key k)] [:append (stored-key k) (str " " v)])) txn))
 
-(defrecord SingleKey [store prefix tries]
-  Transactor
-  (transact [_ txn]
-    (let [k                (str prefix (second (first txn)))
-          [kind [old _] :as outcome] (store/update-value store k #(first (apply-mops % txn)) tries)]
-      (if (= :ok kind)
-        [:ok (second (apply-mops old txn))]
-        outcome))))
+(defn- list-text? [text]
+  (or (nil? text) (re-matches #"( [0-9]{1,18})++" text)))
+
+(defn- answered
+  "The outcome whose answer is the transaction with what was read in place of nil."
+  [txn [kind texts :as outcome]]
+  (cond
+    (not= :ok kind)           outcome
+    (not-every? list-text? texts)  [:corrupt (first (remove list-text? texts))]
+    :else                     [:ok (mapv (fn [[f k :as mop] text]
+                                           (if (= :r f) [f k (when text (mapv parse-long (str/split (subs text 1) #" ")))] mop))
+                                         txn texts)]))
 
 (defn txn-op
   "A transaction and its completion, which is :info if its outcome is unknown, even if it only read."
   [transactor {:keys [value] :as op}]
-  (outcomes/completion op (transact transactor value) identity))
+  (outcomes/completion op (answered value (transact transactor (steps value))) identity))

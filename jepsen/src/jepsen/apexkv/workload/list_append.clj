@@ -1,6 +1,6 @@
 (ns jepsen.apexkv.workload.list-append
-  "Transactions of appends to lists and reads of them, of one key each (jepsen.apexkv.txn says why); Elle says whether there is an order of
-  all of them, in real time, that explains what was read."
+  "Transactions of up to four appends to lists and reads of them. Elle says whether there is an order of all of them, in real time, that
+  explains what was read."
   (:require [jepsen.generator :as gen]
             [jepsen.apexkv [client :as client]
                            [options :as options]
@@ -9,10 +9,9 @@
             [jepsen.tests.cycle.append :as append]))
 
 (defn- suited
-  "An operation with a transaction of one key, and one that only reads if its client does."
+  "An operation that only reads if its client does."
   [opts op]
-  (let [op (update op :value txn/single-key)]
-    (if (options/reader? opts op) (update op :value txn/reads-only) op)))
+  (if (options/reader? opts op) (update op :value txn/reads-only) op))
 
 (defn workload [{:keys [keys per-key-limit] :as opts}]
   (let [test (append/test {:key-count          keys
@@ -20,7 +19,7 @@
                            :max-writes-per-key per-key-limit
                            :consistency-models [:strict-serializable]})
         [touched run] (finals/touched txn/key-of
-                                      (fn [store _ op] (txn/txn-op (txn/->SingleKey store "list-" 100) op)))]
+                                      (fn [store _ op] (txn/txn-op store op)))]
     (-> test
         (update :generator (partial gen/map (partial suited opts)))
         (assoc :client          (client/client run)
