@@ -4,16 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -45,6 +48,19 @@ public abstract class AbstractApexClient implements ApexClient {
    * @throws IllegalStateException if the answer can't come while this thread waits
    */
   protected void requireMayWait() {}
+
+  /** Runs an action that does not wait, after some time. */
+  protected void later(Duration delay, Runnable action) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(action);
+  }
+
+  /** A future that completes after some time. */
+  final CompletableFuture<Void> after(Duration delay) {
+    CompletableFuture<Void> over = newFuture();
+    later(delay, () -> over.complete(null));
+    return over;
+  }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
@@ -191,6 +207,33 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   @Override
+  public Lease lease(String name, Duration timeToLive) {
+    return new Lease(this, name, timeToLive);
+  }
+
+  @Override
+  public Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience) {
+    return LockWait.acquire(this, name, timeToLive, patience);
+  }
+
+  @Override
+  public ApexClient fenced(String lock, long token) {
+    return new FencedClient(this, new Fence(lock, token), readFrom);
+  }
+
+  /**
+   * Ends a lease or a ticket, and waits for that if this thread may. Both also end by themselves.
+   */
+  final void release(Transaction transaction) {
+    CompletableFuture<TransactionResult> released = transactAsync(transaction);
+    try {
+      await(released, true);
+    } catch (ApexException | IllegalStateException _) {
+      // Nothing is left to do: it has ended before, is on its way, or will expire.
+    }
+  }
+
+  @Override
   public ClusterDescription describe() {
     return await(describeAsync(null), false);
   }
@@ -256,7 +299,7 @@ public abstract class AbstractApexClient implements ApexClient {
         outcome -> {
           switch (outcome) {
             case Outcome.Failed failed ->
-                future.completeExceptionally(new FailedException(failed.message()));
+                future.completeExceptionally(FailedException.of(failed.message()));
             case Outcome.Unknown unknown ->
                 future.completeExceptionally(new UnknownOutcomeException(unknown.message()));
             default -> future.complete(result.apply(outcome));
@@ -299,6 +342,7 @@ public abstract class AbstractApexClient implements ApexClient {
   /** The same with the caller's stack, which is what helps to find it. */
   private static RuntimeException rethrown(@Nullable Throwable cause) {
     return switch (cause) {
+      case FencedException e -> new FencedException(String.valueOf(e.getMessage()), e);
       case FailedException e -> new FailedException(String.valueOf(e.getMessage()), e);
       case UnknownOutcomeException e ->
           new UnknownOutcomeException(String.valueOf(e.getMessage()), e);

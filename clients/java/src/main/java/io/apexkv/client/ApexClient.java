@@ -242,6 +242,43 @@ public interface ApexClient extends AutoCloseable {
     return timeToLive(key.getBytes(UTF_8));
   }
 
+  /**
+   * Begins a lease, and renews it until it is closed. Its name is a key. If that key exists it is
+   * replaced, and an earlier lease with this name cannot be renewed any more.
+   *
+   * @param timeToLive how long its keys outlive the last renewal: 100 ms to a day
+   */
+  Lease lease(String name, Duration timeToLive);
+
+  /** Waits for a lock with a time to live of 10 seconds; see {@link #tryLock}. */
+  default Lock lock(String name) {
+    return lock(name, Lock.USUAL_TIME_TO_LIVE);
+  }
+
+  /** Waits for a lock as long as it takes; see {@link #tryLock}. */
+  default Lock lock(String name, Duration timeToLive) {
+    return tryLock(name, timeToLive, FOREVER).orElseThrow();
+  }
+
+  /**
+   * Waits for a lock. Clients get it in the order of their requests. Its name is a key that nothing
+   * else uses.
+   *
+   * @param timeToLive how long the lock outlives the last renewal: 100 ms to a day
+   * @param patience how long to wait for earlier clients; zero: not at all
+   * @return empty if they took longer
+   * @throws ApexException if the cluster does not take the request, if 256 clients want the lock
+   *     already, or if the thread is interrupted. The caller then does not hold the lock.
+   */
+  Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience);
+
+  /**
+   * This client with a fencing token on all its writes and transactions. They fail with {@link
+   * FencedException} unless the token holds the lock when they are applied. The lock and their keys
+   * must be in one group. Closing the result does nothing.
+   */
+  ApexClient fenced(String lock, long token);
+
   /** What some node knows of the cluster. */
   ClusterDescription describe();
 

@@ -1,7 +1,7 @@
 package io.apexkv.client;
 
 /** The request was certainly not applied and never will be. */
-public final class FailedException extends ApexException {
+public sealed class FailedException extends ApexException permits FencedException {
 
   FailedException(String message) {
     super(message);
@@ -9,5 +9,11 @@ public final class FailedException extends ApexException {
 
   FailedException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** The exception for the message of a request that has failed. */
+  static FailedException of(String message) {
+    boolean isFenced = message.startsWith("FENCED:") || message.startsWith("LEASE_ENDED:");
+    return isFenced ? new FencedException(message) : new FailedException(message);
   }
 }

@@ -8,6 +8,7 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -44,6 +45,11 @@ final class SimulatedClient extends AbstractApexClient {
   @Override
   protected <T> CompletableFuture<T> newFuture() {
     return new SimulatedFuture<>(cluster);
+  }
+
+  @Override
+  protected void later(Duration delay, Runnable action) {
+    cluster.later(delay, action);
   }
 
   @Override

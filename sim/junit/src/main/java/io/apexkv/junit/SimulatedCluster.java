@@ -4,6 +4,7 @@ import io.apexkv.checker.history.History;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.event.Event;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.page.RunRecorder;
@@ -230,6 +231,20 @@ public final class SimulatedCluster implements AutoCloseable {
   /** A client is about to ask something. */
   void asked() {
     trouble.mayStrike();
+  }
+
+  /** Runs an action when so much simulated time has passed. */
+  synchronized void later(Duration delay, Runnable action) {
+    world
+        .queue()
+        .after(
+            delay.toNanos(),
+            new Event() {
+              @Override
+              protected void happen() {
+                action.run();
+              }
+            });
   }
 
   long nowNanos() {

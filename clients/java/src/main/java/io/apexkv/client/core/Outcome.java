@@ -66,7 +66,7 @@ public sealed interface Outcome
    * Certainly not applied, now and ever.
    *
    * @param message {@code WORD: sentence}; the word is an {@link io.apexkv.kernel.wire.ErrorWord}
-   *     or TIMEOUT, CLOSED, NOT_A_NUMBER, OVERFLOW
+   *     or TIMEOUT, CLOSED, or the status of a transaction that changed nothing, such as FENCED
    */
   record Failed(String message) implements Outcome {}
 

@@ -182,6 +182,82 @@ public final class Transaction {
     return timeToLive(key.getBytes(UTF_8));
   }
 
+  /**
+   * A guard: the whole transaction fails, unless this token holds the lock when it is applied. The
+   * lock must be in the group of the other keys.
+   */
+  public Transaction whileHolding(String lock, long token) {
+    return add(ClauseKind.FENCE, lock.getBytes(UTF_8), token, EMPTY);
+  }
+
+  /**
+   * A guard: the whole transaction fails, unless the lease lives. There is at most one.
+   *
+   * @param id that {@link #grant} has told; 0 for any lease that has this name now
+   */
+  public Transaction inLease(String name, long id) {
+    return add(ClauseKind.LEASE, name.getBytes(UTF_8), id, EMPTY);
+  }
+
+  /** Sets a key that belongs to the lease of {@link #inLease}, and so ends with it. */
+  public Transaction putLeased(byte[] key, byte[] value) {
+    return add(ClauseKind.PUT_LEASED, key, 0, value);
+  }
+
+  /** See {@link #putLeased(byte[], byte[])}. */
+  public Transaction putLeased(String key, String value) {
+    return putLeased(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /**
+   * Begins a lease, whose first key is its name. The version of the result is its id. Like {@link
+   * #renew} and {@link #revoke}, it must be the only operation.
+   */
+  public Transaction grant(String name, Duration timeToLive) {
+    return add(ClauseKind.GRANT, name.getBytes(UTF_8), millis(timeToLive), EMPTY);
+  }
+
+  /** Lets a lease live for this time from now. The result tells whether it was found. */
+  public Transaction renew(String name, Duration timeToLive) {
+    return add(ClauseKind.RENEW, name.getBytes(UTF_8), millis(timeToLive), EMPTY);
+  }
+
+  /** Removes all keys of a lease. The result tells whether it was found. */
+  public Transaction revoke(String name) {
+    return add(ClauseKind.REVOKE, name.getBytes(UTF_8), 0, EMPTY);
+  }
+
+  /**
+   * Joins the queue of a lock with a ticket, and does not wait. The version of the result is the
+   * ticket's token. Its number is 0 if the ticket holds the lock. Otherwise it tells after how many
+   * milliseconds all earlier tickets expire, unless they are renewed.
+   */
+  public Transaction lock(String name, Duration timeToLive) {
+    return add(ClauseKind.LOCK, name.getBytes(UTF_8), millis(timeToLive), EMPTY);
+  }
+
+  /** Lets a ticket live for its whole time again. The result is that of {@link #lock}, if found. */
+  public Transaction renewLock(String name, long token) {
+    return add(ClauseKind.RENEW_LOCK, name.getBytes(UTF_8), token, EMPTY);
+  }
+
+  /** Removes a ticket, whether it holds or waits. The result tells whether it was found. */
+  public Transaction unlock(String name, long token) {
+    return add(ClauseKind.UNLOCK, name.getBytes(UTF_8), token, EMPTY);
+  }
+
+  /** A copy that begins with the guard {@link #whileHolding}. */
+  public Transaction fenced(String lock, long token) {
+    Transaction fenced = new Transaction().whileHolding(lock, token);
+    for (Clause clause : clauses) {
+      if (clause.section() == Clauses.ELSE && fenced.section != Clauses.ELSE) {
+        fenced.otherwise();
+      }
+      fenced.add(clause.kind(), clause.key(), clause.number(), clause.value());
+    }
+    return fenced;
+  }
+
   /** Rounded up, so that no key expires sooner than it was asked to. */
   private static long millis(Duration timeToLive) {
     if (!timeToLive.isPositive()

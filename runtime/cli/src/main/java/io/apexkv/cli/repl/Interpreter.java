@@ -100,7 +100,10 @@ final class Interpreter {
 
   private Result transact(Statement.Transact statement) {
     long began = System.nanoTime();
-    Outcome outcome = target.ask(statement.request());
+    Outcome outcome =
+        statement.verb() == Verb.LOCK
+            ? LockTurn.await(statement, target)
+            : target.ask(statement.request());
     long took = System.nanoTime() - began;
     OutcomeText text = TransactionText.of(statement, outcome, screen.terminal());
     if (form == Form.JSON) {

@@ -8,6 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** What one line asks for. */
@@ -37,7 +38,12 @@ sealed interface Statement {
    * @param clauses what the request was made of
    */
   record Transact(Verb verb, List<Transaction.Clause> clauses, ClientRequest request)
-      implements Statement {}
+      implements Statement {
+
+    static Transact of(Verb verb, Transaction transaction) {
+      return new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
+    }
+  }
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -130,16 +136,42 @@ sealed interface Statement {
         byte[] held = expected.isBare(ABSENT) ? null : expected.bytes();
         yield new Operation(verb, key, ClientRequest.compareAndSet(key, held, rest(verb, words)));
       }
-      case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> {
-        Transaction transaction = new TransactionWords(verb, words).read();
-        yield new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
-      }
+      case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> transact(verb, words);
+      case LEASE, PUTIN, RENEW, REVOKE, LOCK, RELOCK, UNLOCK -> transact(verb, words);
+      case FENCED -> fenced(next(verb, words).text(), token(next(verb, words)), parse(words));
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();
       case HELP -> help(words.next());
       case EXIT -> new Exit();
     };
+  }
+
+  private static Transact transact(Verb verb, CommandWords words) throws BadLine {
+    return Transact.of(verb, new TransactionWords(verb, words).read());
+  }
+
+  private static Statement fenced(String lock, long token, Statement write) throws BadLine {
+    return switch (write) {
+      case Operation each when each.isWrite() -> fenced(lock, token, each.verb(), each.request());
+      case Transact each when each.verb() != Verb.LOCK ->
+          fenced(lock, token, each.verb(), each.request());
+      default ->
+          throw new BadLine("expected a write after the token, as in: " + Verb.FENCED.example);
+    };
+  }
+
+  private static Transact fenced(String lock, long token, Verb verb, ClientRequest write) {
+    return Transact.of(verb, Objects.requireNonNull(write.meaning()).fenced(lock, token));
+  }
+
+  /** The token that a word says. */
+  static long token(Word word) throws BadLine {
+    try {
+      return Long.parseLong(word.text());
+    } catch (NumberFormatException notANumber) {
+      throw new BadLine("a token is a number, as LOCK prints it, but got '" + word.text() + "'.");
+    }
   }
 
   /** What may follow the key of a read. */

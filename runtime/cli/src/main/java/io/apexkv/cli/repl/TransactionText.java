@@ -35,6 +35,9 @@ final class TransactionText {
           ? new OutcomeText("OK", text.toString(), Style.PLAIN, Result.FINE)
           : new OutcomeText("ELSE", text.toString(), Style.PLAIN, Result.NO);
     }
+    if (!result.succeeded() && statement.verb() == Verb.CAS) {
+      return OutcomeText.of(new Outcome.CasFailed(), true, terminal);
+    }
     if (!result.succeeded()) {
       String text = "(not deleted: the key does not have the expected value)";
       return new OutcomeText("ELSE", text, Style.DIM, Result.NO);
@@ -58,6 +61,9 @@ final class TransactionText {
     }
     if (!result.found()) {
       return "(not found)";
+    }
+    if (kind == ClauseKind.GRANT || kind == ClauseKind.LOCK) {
+      return Long.toString(result.version());
     }
     if (kind == ClauseKind.TTL) {
       return result.number() < 0 ? "(no expiry)" : BigDecimal.valueOf(result.number(), 3) + " s";

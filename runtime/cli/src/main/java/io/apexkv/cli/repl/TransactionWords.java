@@ -42,6 +42,16 @@ final class TransactionWords {
       }
       case APPEND -> transaction.append(next().bytes(), Statement.rest(verb, words));
       case PUTEX -> putExpiring(true);
+      case LEASE -> transaction.grant(next().text(), timeToLive(next()));
+      case PUTIN ->
+          transaction
+              .inLease(next().text(), 0)
+              .putLeased(next().bytes(), Statement.rest(verb, words));
+      case RENEW -> transaction.renew(next().text(), timeToLive(next()));
+      case REVOKE -> transaction.revoke(next().text());
+      case LOCK -> transaction.lock(next().text(), timeToLive(next()));
+      case RELOCK -> transaction.renewLock(next().text(), Statement.token(next()));
+      case UNLOCK -> transaction.unlock(next().text(), Statement.token(next()));
       default -> operation(verb.name());
     }
     Word more = peek();

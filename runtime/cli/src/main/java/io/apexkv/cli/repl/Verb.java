@@ -75,6 +75,41 @@ enum Verb {
       "PEXPIRE"),
   PERSIST("PERSIST key", "lets a key never expire", "PERSIST token", 1, ""),
   TTL("TTL key", "prints how long a key still lives, or (no expiry)", "TTL token", 1, "PTTL"),
+  LEASE(
+      "LEASE name time",
+      "begins a lease, and prints its id. Its keys end together when the time is over",
+      "LEASE {w7} 30s",
+      2,
+      "GRANT"),
+  PUTIN(
+      "PUTIN lease key value",
+      "sets a key that ends with a lease",
+      "PUTIN {w7} {w7}:address 10.0.0.7",
+      3,
+      "ATTACH"),
+  RENEW(
+      "RENEW lease time",
+      "lets a lease live for a time from now",
+      "RENEW {w7} 30s",
+      2,
+      "KEEPALIVE"),
+  REVOKE("REVOKE lease", "deletes all keys of a lease", "REVOKE {w7}", 1, ""),
+  LOCK(
+      "LOCK name time",
+      "waits for a lock, and prints its token. The lock ends when the time is over",
+      "LOCK {report} 30s",
+      2,
+      "ACQUIRE"),
+  RELOCK(
+      "RELOCK name token", "lets a lock live for its whole time again", "RELOCK {report} 7", 2, ""),
+  UNLOCK(
+      "UNLOCK name token", "gives a lock to the next in line", "UNLOCK {report} 7", 2, "RELEASE"),
+  FENCED(
+      "FENCED name token ...",
+      "makes any write, but only while the token holds the lock",
+      "FENCED {report} 7 PUT {report}:text done",
+      3,
+      "FENCE"),
   TXN(
       "TXN IF..THEN..ELSE..",
       "does all in one step. Compare with key = value, key VERSION 7, key ABSENT or key PRESENT;"

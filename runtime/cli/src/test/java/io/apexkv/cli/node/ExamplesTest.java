@@ -76,6 +76,33 @@ class ExamplesTest {
     assertTrue(cli("EXPIRE k 0").err().contains("a time to live is 1 ms to 100 years"));
   }
 
+  @Test
+  void locks() throws Exception {
+    assertPageIsTrue("locks.md", "Report.java");
+    String token = cli("LOCK l 2s").out().strip();
+    assertEquals("OK\n", cli("FENCED l " + token + " PUT k a b").out());
+    assertTrue(cli("FENCED l " + token + " CAS k a c").out().startsWith("(not swapped"));
+    assertEquals("OK\n", cli("RELOCK l " + token).out());
+    String next = cli("LOCK l 30s").out().strip(); // when the first has expired
+    assertTrue(Long.parseLong(next) > Long.parseLong(token));
+    assertTrue(
+        cli("FENCED l " + token + " INCR n").out().startsWith("FAILED, not applied. FENCED"));
+    assertEquals("(not found)\n", cli("UNLOCK l " + token).out());
+    assertEquals("OK\n", cli("UNLOCK l " + next).out());
+    assertTrue(cli("LOCK k 1s").out().contains("NOT_A_LOCK"));
+    assertTrue(cli("FENCED l 1 GET k").err().contains("expected a write after the token"));
+  }
+
+  @Test
+  void leases() throws Exception {
+    assertPageIsTrue("leases.md", "Worker.java");
+    assertTrue(cli("LEASE w 30s").out().matches("[0-9]+\n"));
+    assertEquals("OK\nOK\n", cli("PUTIN w k a b").out() + cli("RENEW w 1h").out());
+    assertTrue(cli("TTL k").out().startsWith("35"));
+    assertEquals("OK\n(not found)\n", cli("REVOKE w").out() + cli("GET k").out());
+    assertTrue(cli("PUTIN w k a").out().contains("LEASE_ENDED"));
+  }
+
   private ApexRun cli(String command) {
     return ApexRun.of(List.of(("cli " + address + " " + command).split(" ", -1)));
   }

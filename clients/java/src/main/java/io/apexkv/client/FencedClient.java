@@ -1,0 +1,63 @@
+package io.apexkv.client;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Fence;
+import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.WatchCore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
+
+/** A client all of whose writes carry a fencing token. */
+final class FencedClient extends AbstractApexClient {
+
+  private final AbstractApexClient client;
+  private final Fence fence;
+
+  FencedClient(AbstractApexClient client, Fence fence, ReadFrom readFrom) {
+    super(readFrom);
+    this.client = client;
+    this.fence = fence;
+  }
+
+  @Override
+  public ApexClient reading(ReadFrom from) {
+    return new FencedClient(client, fence, from);
+  }
+
+  @Override
+  public void submit(ClientRequest request, Completion completion) {
+    if (request.isTransaction()) {
+      client.submit(fence.guard(request), completion);
+    } else if (request.isWrite()) {
+      client.submit(fence.guard(request), outcome -> completion.completed(Fence.plain(outcome)));
+    } else {
+      client.submit(request, completion);
+    }
+  }
+
+  @Override
+  protected <T> CompletableFuture<T> newFuture() {
+    return client.newFuture();
+  }
+
+  @Override
+  protected void requireMayWait() {
+    client.requireMayWait();
+  }
+
+  @Override
+  protected void later(Duration delay, Runnable action) {
+    client.later(delay, action);
+  }
+
+  @Override
+  protected void withWatches(ObjLongConsumer<WatchCore> input) {
+    client.withWatches(input);
+  }
+
+  /** Does nothing: the connections belong to the client that this one was made from. */
+  @Override
+  public void close() {}
+}

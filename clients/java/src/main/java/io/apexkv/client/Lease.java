@@ -1,0 +1,85 @@
+package io.apexkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.client.core.Transaction;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keys that disappear together when their owner stops. The client renews the lease until it is
+ * closed. If the process ends or is cut off, the keys expire after the lease's time to live.
+ *
+ * <pre>{@code
+ * try (Lease lease = client.lease("{workers}:7", Duration.ofSeconds(10))) {
+ *   lease.put("{workers}:7:address", "10.0.0.7:8080");
+ *   serve();
+ * }
+ * }</pre>
+ *
+ * <p>A lease has at most 1,024 keys, its name included, and all must be in one group. Any number of
+ * threads may use it.
+ */
+public final class Lease implements AutoCloseable {
+
+  private final AbstractApexClient client;
+  private final String name;
+  private final long id;
+  private final Renewals renewals;
+
+  Lease(AbstractApexClient client, String name, Duration timeToLive) {
+    this.client = client;
+    this.name = name;
+    renewals = new Renewals(client, timeToLive);
+    id = client.transact(new Transaction().grant(name, timeToLive)).get(0).version();
+    renewals.begin(transaction().renew(name, timeToLive), result -> {});
+    if (renewals.lost().isDone()) {
+      throw new FencedException(
+          "LEASE_ENDED: the cluster took longer to answer than the lease lives; try again");
+    }
+  }
+
+  /** Its first key, whose value is empty. */
+  public String name() {
+    return name;
+  }
+
+  /** Tells it from earlier and later leases with the same name. Later ones have higher ids. */
+  public long id() {
+    return id;
+  }
+
+  /**
+   * Sets a key that ends with this lease. A plain PUT, EXPIRE or PERSIST takes it out again.
+   *
+   * @throws FencedException if the lease has ended
+   */
+  public void put(byte[] key, byte[] value) {
+    client.transact(transaction().putLeased(key, value));
+  }
+
+  /** See {@link #put(byte[], byte[])}. */
+  public void put(String key, String value) {
+    put(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Begins a transaction that runs only while this lease lives, and may use {@code putLeased}. */
+  public Transaction transaction() {
+    return new Transaction().inLease(name, id);
+  }
+
+  /**
+   * Completes when the lease has ended without {@link #close}, or may have because no renewal was
+   * confirmed in time. It is then not renewed any more. Callbacks must not wait.
+   */
+  public CompletableFuture<Void> lost() {
+    return renewals.lost();
+  }
+
+  /** Removes all its keys at once. If the cluster does not answer, they expire in their time. */
+  @Override
+  public void close() {
+    renewals.stop();
+    client.release(transaction().revoke(name));
+  }
+}

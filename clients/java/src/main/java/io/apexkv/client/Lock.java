@@ -1,0 +1,79 @@
+package io.apexkv.client;
+
+import io.apexkv.client.core.OperationResult;
+import io.apexkv.client.core.Transaction;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A lock that this client holds. The client renews it until it is closed.
+ *
+ * <pre>{@code
+ * try (Lock lock = client.lock("{report}:lock")) {
+ *   lock.fenced().put("{report}:text", write());
+ * }
+ * }</pre>
+ *
+ * <p>A process can stand still for longer than the lock's time to live, and then another one gets
+ * the lock. No check in the process can prevent that. So write through {@link #fenced}: the server
+ * refuses these writes when the lock is lost. Give the {@link #token} to other systems, and let
+ * them refuse a lower one than they have seen.
+ *
+ * <p>It belongs to no thread, and is not reentrant. Any number of threads may use it.
+ */
+public final class Lock implements AutoCloseable {
+
+  /** The time to live of a lock, unless another one is given. */
+  public static final Duration USUAL_TIME_TO_LIVE = Duration.ofSeconds(10);
+
+  private final AbstractApexClient client;
+  private final String name;
+  private final long token;
+  private final Renewals renewals;
+
+  /** Takes a ticket; the listener hears its place in the queue now and after each renewal. */
+  Lock(
+      AbstractApexClient client,
+      String name,
+      Duration timeToLive,
+      Consumer<OperationResult> listener) {
+    this.client = client;
+    this.name = name;
+    renewals = new Renewals(client, timeToLive);
+    OperationResult ticket = client.transact(new Transaction().lock(name, timeToLive)).get(0);
+    token = ticket.version();
+    renewals.begin(new Transaction().renewLock(name, token), listener);
+    listener.accept(ticket);
+  }
+
+  /** The key in which the server keeps the lock's queue. */
+  public String name() {
+    return name;
+  }
+
+  /** The fencing token: it is higher than that of each earlier holder of this lock. */
+  public long token() {
+    return token;
+  }
+
+  /** A client whose writes are applied only while this lock is held. */
+  public ApexClient fenced() {
+    return client.fenced(name, token);
+  }
+
+  /**
+   * Completes when the lock is gone without {@link #close}, or may be because no renewal was
+   * confirmed in time. It is then not renewed any more. Callbacks must not wait.
+   */
+  public CompletableFuture<Void> lost() {
+    return renewals.lost();
+  }
+
+  /** Gives the lock to the next in line. If the cluster does not answer, it expires in its time. */
+  @Override
+  public void close() {
+    renewals.stop();
+    client.release(new Transaction().unlock(name, token));
+  }
+}

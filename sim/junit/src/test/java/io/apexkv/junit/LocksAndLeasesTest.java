@@ -1,0 +1,109 @@
+package io.apexkv.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FencedException;
+import io.apexkv.client.Lease;
+import io.apexkv.client.Lock;
+import io.apexkv.client.core.Transaction;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The Java client's locks and leases, in simulated time. */
+class LocksAndLeasesTest {
+
+  private static final Duration LIVES = Duration.ofSeconds(6);
+
+  private static long millisSince(long startNanos, SimulatedCluster cluster) {
+    return (cluster.nowNanos() - startNanos) / 1_000_000;
+  }
+
+  @ApexTest(seeds = 3)
+  void aLockOutlivesItsTimeAndALeader(ApexClient client, SimulatedCluster cluster) {
+    ApexClient other = cluster.newClient();
+    try (Lock lock = client.lock("l", LIVES)) {
+      cluster.killLeader();
+      assertEquals(Optional.empty(), other.tryLock("l", LIVES, Duration.ZERO));
+      assertEquals(Optional.empty(), other.tryLock("l", LIVES, LIVES.multipliedBy(3)));
+      assertFalse(lock.lost().isDone());
+      lock.fenced().put("k", "1");
+    }
+    assertTrue(other.tryLock("l", LIVES, Duration.ZERO).isPresent(), "no ticket was left behind");
+  }
+
+  @ApexTest(seeds = 3)
+  void theNextInLineHearsAtOnceOfAnUnlock(ApexClient client, SimulatedCluster cluster) {
+    long token = client.transact(new Transaction().lock("l", LIVES)).get(0).version();
+    cluster.later(
+        Duration.ofMillis(500),
+        () -> {
+          var _ = client.transactAsync(new Transaction().unlock("l", token));
+        });
+    long startNanos = cluster.nowNanos();
+    assertTrue(cluster.newClient().lock("l", LIVES).token() > token);
+    assertEquals(550, millisSince(startNanos, cluster), 50);
+  }
+
+  @ApexTest(seeds = 3)
+  void theNextInLineTakesOverWhenTheHolderIsGone(ApexClient client, SimulatedCluster cluster) {
+    ApexClient dying = cluster.newClient();
+    Lock old = dying.lock("l", LIVES);
+    long startNanos = cluster.nowNanos();
+    dying.close();
+    Lock lock = client.lock("l", Duration.ofSeconds(15));
+    assertEquals(6000, millisSince(startNanos, cluster), 600);
+    assertTrue(old.lost().isDone(), "it knew before");
+    ApexClient late = client.fenced("l", old.token());
+    assertThrows(FencedException.class, () -> late.put("k", "old"));
+    assertThrows(FencedException.class, () -> late.delete("k"));
+    assertThrows(FencedException.class, () -> late.compareAndSet("k", null, "old"));
+    assertThrows(FencedException.class, () -> late.increment("k", 1));
+    assertEquals(Optional.empty(), late.get("k"), "reads need no token");
+    assertFalse(lock.lost().isDone());
+  }
+
+  @ApexTest(seed = 1)
+  void fencedWritesAnswerLikePlainOnes(ApexClient client) {
+    ApexClient fenced = client.lock("l").fenced();
+    assertFalse(fenced.delete("k"));
+    assertTrue(fenced.compareAndSet("k", null, "1"));
+    assertFalse(fenced.compareAndSet("k", "2", "3"));
+    Transaction either = new Transaction().ifAbsent("k").put("k", "4").otherwise().get("k");
+    assertEquals(Optional.of("1"), fenced.transact(either).get(0).text());
+    assertTrue(fenced.delete("k"));
+  }
+
+  @ApexTest(seeds = 3)
+  void aLeaseLivesUntilItsClientIsCutOff(ApexClient client, SimulatedCluster cluster) {
+    Lease lease = client.lease("w", LIVES);
+    lease.put("k", "1");
+    cluster.advance(LIVES.multipliedBy(3));
+    assertEquals(Optional.of("1"), client.get("k"));
+    cluster.partitionClients(1, 2, 3);
+    cluster.advance(LIVES.multipliedBy(9).dividedBy(10));
+    assertTrue(lease.lost().isDone());
+    cluster.advance(LIVES);
+    cluster.heal();
+    assertEquals(Optional.empty(), client.get("k"));
+    assertThrows(FencedException.class, () -> lease.put("k", "2"));
+    lease.close();
+  }
+
+  @ApexTest(seed = 1)
+  void aLeaseThatIsReplacedIsLostAtItsNextRenewal(ApexClient client, SimulatedCluster cluster) {
+    Lease first = client.lease("w", LIVES);
+    Lease second = client.lease("w", LIVES);
+    cluster.advance(LIVES.dividedBy(2));
+    assertTrue(first.lost().isDone());
+    first.close();
+    second.put("k", "1");
+    second.close();
+    assertEquals(Optional.empty(), client.get("k"));
+    cluster.advance(LIVES);
+    assertFalse(second.lost().isDone(), "it was closed");
+  }
+}
