@@ -89,7 +89,7 @@ final class Reports {
         out.println(
             "  again:  "
                 + ShellLine.apex("sim", "--seeds", seed + ".." + seed)
-                + membershipOption(result.plan()));
+                + planOptions(result.plan()));
       } else {
         String replay = ShellLine.apex("sim") + " " + plan + CheckOptions.options(off);
         out.println("  replay: " + replay);
@@ -258,13 +258,14 @@ final class Reports {
 
   /** The options that run the plan of a seed. */
   static String seedOptions(Plan plan) {
-    return "--seed " + plan.seed() + membershipOption(plan);
+    return "--seed " + plan.seed() + planOptions(plan);
   }
 
-  /** Empty, unless the seed changes its cluster only with this option. */
-  static String membershipOption(Plan plan) {
-    return plan.changesCluster() && !Planner.plan(plan.seed()).changesCluster()
-        ? " --membership"
-        : "";
+  /** The options without which its seed has another plan. */
+  static String planOptions(Plan plan) {
+    Plan usual = Planner.plan(plan.seed());
+    boolean hasFeatures = plan.workload().transactionClients() > usual.workload().transactionClients();
+    return (plan.changesCluster() && !usual.changesCluster() ? " --membership" : "")
+        + (hasFeatures ? " --features" : "");
   }
 }

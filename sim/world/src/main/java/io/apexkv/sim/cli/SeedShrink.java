@@ -64,7 +64,7 @@ final class SeedShrink {
             : " passes, but a second run gives another result: it fails the check determinism. Such"
                 + " failures are not shrunk. To see where the runs differ: "
                 + ShellLine.apex("sim", "--seeds", seed + ".." + seed)
-                + Reports.membershipOption(result.plan());
+                + Reports.planOptions(result.plan());
     line.getOut().println("seed " + seed + answer);
     line.getOut().flush();
     return repeats;

@@ -60,6 +60,7 @@ public final class SimCommand implements Callable<Integer> {
   private static final String SEEDS = "--seeds";
   private static final String SEED = "--seed";
   private static final String MEMBERSHIP = "--membership";
+  private static final String FEATURES = "--features";
   private static final String JSON = "--json";
   private static final String JOBS = "--jobs";
 
@@ -85,6 +86,13 @@ public final class SimCommand implements Callable<Integer> {
       description =
           "Lets servers join, leave and die for good in every seed. Default: in every fifth seed.")
   private boolean membership;
+
+  @Option(
+      names = FEATURES,
+      description =
+          "Adds clients of transactions, expiry, scans, watches, leases and locks to every seed."
+              + " Default: to every sixth seed.")
+  private boolean features;
 
   @Mixin private ShrinkOptions shrink = new ShrinkOptions();
 
@@ -129,6 +137,7 @@ public final class SimCommand implements Callable<Integer> {
     WrongUse.alone(line, SEEDS, ShrinkOptions.SHRINK, PageFile.OPTION, PageOptions.MUTANT);
     WrongUse.alone(line, SEED, JOBS);
     WrongUse.alone(line, MEMBERSHIP, PageOptions.MUTANT);
+    WrongUse.alone(line, FEATURES, PageOptions.MUTANT);
     WrongUse.alone(line, JSON, ShrinkOptions.SHRINK, PageOptions.MUTANT);
     if (shrink.isWanted() && page.isMutantWanted()) {
       throw WrongUse.found(
@@ -189,7 +198,8 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private Plan plan(long number) {
-    return membership ? Planner.withMembership(number) : Planner.plan(number);
+    Plan plan = membership ? Planner.withMembership(number) : Planner.plan(number);
+    return features ? Planner.withFeatures(plan) : plan;
   }
 
   /** A verdict that is unknown is none. */

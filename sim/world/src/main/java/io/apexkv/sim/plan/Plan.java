@@ -128,11 +128,15 @@ public record Plan(
 
   /** The same plan without clients of transactions. */
   public Plan withoutTransactions() {
+    return withTransactionClients(0);
+  }
+
+  Plan withTransactionClients(int count) {
     return new Plan(
         seed,
         cluster,
         shapes,
-        workload.withTransactionClients(0),
+        workload.withTransactionClients(count),
         enabled,
         faults,
         safetyNanos,

@@ -51,6 +51,15 @@ public final class Planner {
     return plan(seed, true);
   }
 
+  /** A seed's plan with clients of transactions, and so with those of all other features. */
+  public static Plan withFeatures(Plan plan) {
+    return plan.withTransactionClients(transactionClients(new Luck(plan.seed())));
+  }
+
+  private static int transactionClients(Luck luck) {
+    return 2 + (int) section(luck, 30).below(2);
+  }
+
   /** The plan of a seed with or without changes of its cluster. */
   static Plan plan(long seed, boolean changes) {
     Luck luck = new Luck(seed);
@@ -85,7 +94,7 @@ public final class Planner {
       workload = ChosenKeys.workload(section(luck, 14), workload);
     }
     if (Math.floorMod(seed, 6) == 5) {
-      workload = workload.withTransactionClients(2 + (int) section(luck, 30).below(2));
+      workload = workload.withTransactionClients(transactionClients(luck));
     }
     Prng messages = section(luck, 15);
     if (messages.chance(1, 8)) {
