@@ -28,7 +28,7 @@ public final class LockClient implements SimClient {
   private static final String COUNTER = "l{lock}n";
   private static final List<String> LEASES = List.of("l{lease}1", "l{lease}2");
   private static final List<String> LEASED = List.of("l{lease}a", "l{lease}b", "l{lease}c");
-  private static final long MEAN_THINK_NANOS = 10_000_000;
+  private static final long MEAN_THINK_NANOS = 30_000_000;
   private static final int LOSES_ONE_IN = 40;
 
   private final World world;
@@ -180,7 +180,7 @@ public final class LockClient implements SimClient {
 
   /** Mostly a few requests long; some outlive an election. */
   private Duration timeToLive() {
-    return Duration.ofMillis(10 + prng.below(prng.chance(1, 16) ? 800 : 120));
+    return Duration.ofMillis(20 + prng.below(prng.chance(1, 16) ? 1500 : 300));
   }
 
   private String oneOf(List<String> keys) {
