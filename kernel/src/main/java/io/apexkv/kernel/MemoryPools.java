@@ -94,8 +94,8 @@ public final class MemoryPools {
   /** Chunks of memory that a node needs at least: with them it holds a chunk of values. */
   public static int leastChunks(int groups, int members, Limits limits, int chunkBytes) {
     int others = members - 1;
-    // Each group has a table of keys and one of sessions.
-    int tables = Math.ceilDiv(2 * groups * Slabs.PAGE_BYTES, chunkBytes);
+    // Each group has a table of keys and one of sessions, and a page of ordered keys.
+    int tables = Math.ceilDiv(groups * (2 * Slabs.PAGE_BYTES + Slabs.KEY_PAGE_BYTES), chunkBytes);
     int values = LEAST_VALUES + tables + sharedChunks(others, limits, chunkBytes);
     return LOG_BUFFERS + LEAST_TAIL + messageChunks(others) + LEAST_KEPT + values;
   }

@@ -7,6 +7,9 @@ import io.apexkv.kernel.base.TimerQueue;
 /** What a leader has of its own term: how it begins, and what it has committed. */
 final class Leadership {
 
+  /** What a new key takes in the order of keys. The bytes of a short entry do not cover that. */
+  private static final int ORDER_BYTES = 28;
+
   private final DurabilityMode durability;
   private final long electionTimeoutNanos;
   private final Replicas replicas;
@@ -114,9 +117,13 @@ final class Leadership {
   /**
    * Bytes of the entries that will be applied here, as far as can be known, without this leader
    * having appended them: all that a follower has not applied, and of a leader those of earlier
-   * terms. {@link Long#MAX_VALUE} if nobody knows.
+   * terms. Each counts {@link #ORDER_BYTES} more. {@link Long#MAX_VALUE} if nobody knows.
    */
   long unpromisedBytes() {
-    return log.unappliedBytes(standing.isLeader() ? firstIndexOfTerm - 1 : log.lastIndex());
+    long lastIndex = standing.isLeader() ? firstIndexOfTerm - 1 : log.lastIndex();
+    long bytes = log.unappliedBytes(lastIndex);
+    return bytes == 0 || bytes == Long.MAX_VALUE
+        ? bytes
+        : bytes + (lastIndex - log.appliedIndex()) * ORDER_BYTES;
   }
 }

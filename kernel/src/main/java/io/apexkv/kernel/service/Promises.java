@@ -45,7 +45,7 @@ final class Promises {
       int keyLength = Room.keyLength(room);
       return keyLength == 0 || engine.reserve(keyLength, Room.valueLength(room));
     }
-    if (!engine.prepare()) {
+    if (!engine.prepare() || !engine.reserveKeys(transaction.slots())) {
       return false;
     }
     for (int i = 0; i < transaction.slots(); i++) {
@@ -76,6 +76,7 @@ final class Promises {
   /** The oldest entry that has a promise is applied next, or never by this leader. */
   void release(long room) {
     if (Room.hasSlots(room)) {
+      engine.releaseKeys((int) slots.first());
       for (long left = slots.removeFirst(); left > 0; left--) {
         slabs.withdraw((int) slots.removeFirst());
       }
@@ -93,7 +94,9 @@ final class Promises {
     }
   }
 
+  /** Withdraws the transaction's keys, and so many of its slots. */
   private void withdrawSlots(int count) {
+    engine.releaseKeys(transaction.slots());
     for (int i = 0; i < count; i++) {
       slabs.withdraw(transaction.slotBytes(i));
     }

@@ -40,8 +40,8 @@ final class TransactionEntry {
   /** So many more APPENDs of the same length may come first. */
   private static final int SLACK_APPENDS = 16;
 
-  /** What a key takes besides its item: its place in the table, and padding. */
-  private static final int KEY_BYTES = 32;
+  /** What a key takes besides its item: its places in the table and in the tree, and padding. */
+  private static final int KEY_BYTES = 60;
 
   private static final int LAST_FIELDS_BYTES = 8;
 

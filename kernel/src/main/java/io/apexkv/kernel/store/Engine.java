@@ -105,6 +105,16 @@ public interface Engine {
   boolean prepare();
 
   /**
+   * Promises so many later keys their place in the order of keys. {@link #reserve} includes this.
+   *
+   * @return false, and nothing is promised, if there is too little room
+   */
+  boolean reserveKeys(int count);
+
+  /** Gives promises of {@link #reserveKeys} back. */
+  void releaseKeys(int count);
+
+  /**
    * Whether so many keys can be added now, if their items have slots.
    *
    * @param hashes of the keys, from 0 to {@code count}
@@ -138,6 +148,25 @@ public interface Engine {
    * have the same order.
    */
   boolean nextToExpire(ValueRef value);
+
+  /**
+   * Points {@code value} at the item with the lowest key that is at least this one; false if there
+   * is none. Keys are ordered as {@link io.apexkv.kernel.base.Bytes#compare} orders them.
+   */
+  boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value);
+
+  /**
+   * Points {@code value} at the item with the highest key below this one; false if there is none.
+   * An empty key stands for the end of all keys.
+   */
+  boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value);
+
+  /**
+   * Moves {@code value} on from the item that {@link #firstFrom}, {@link #lastBefore} or this
+   * method found last, to the next higher or lower key; false if there is none. The engine must not
+   * have changed since.
+   */
+  boolean step(boolean backwards, ValueRef value);
 
   /**
    * Begins a sweep: from now on {@code sink} is given each item once, as it is at this moment. It

@@ -117,6 +117,31 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public boolean reserveKeys(int count) {
+    return engine.reserveKeys(count);
+  }
+
+  @Override
+  public void releaseKeys(int count) {
+    engine.releaseKeys(count);
+  }
+
+  @Override
+  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.firstFrom(key, keyOffset, keyLength, value);
+  }
+
+  @Override
+  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.lastBefore(key, keyOffset, keyLength, value);
+  }
+
+  @Override
+  public boolean step(boolean backwards, ValueRef value) {
+    return engine.step(backwards, value);
+  }
+
+  @Override
   public void endSweep() {
     engine.endSweep();
   }

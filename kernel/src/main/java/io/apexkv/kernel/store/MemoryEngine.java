@@ -5,11 +5,12 @@ import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 
 /**
- * An engine that keeps everything in memory: a {@link HashTable} of items in {@link Slabs}.
+ * An engine that keeps everything in memory: a {@link HashTable} of items in {@link Slabs}, and
+ * their {@link OrderedKeys}.
  *
  * <p>Every key is always within reach, so {@link #prefetch} never gives a ticket. A get costs one
  * probe run and one look at the item. Nothing is allocated on the heap but when the table grows
- * beyond its largest size so far. An empty engine holds at most one page of 16 KiB.
+ * beyond its largest size so far. An empty engine holds at most a page of 16 KiB and one of 4 KiB.
  *
  * <p>Where items lie depends on the history of operations, on the hash and on the size of a chunk;
  * what they are does not.
@@ -20,6 +21,8 @@ public final class MemoryEngine implements Engine {
   private final HashTable table;
   private final Sweep sweep;
   private final ExpiryOrder expiring;
+  private final KeyPageStock keyPages;
+  private final OrderedKeys order;
   private final int maxValueBytes;
   private final KeyHash hash;
 
@@ -65,6 +68,8 @@ public final class MemoryEngine implements Engine {
     this.table = new HashTable(slabs);
     this.sweep = new Sweep(table);
     this.expiring = new ExpiryOrder(slabs, secret);
+    this.keyPages = new KeyPageStock(slabs);
+    this.order = new OrderedKeys(table, keyPages);
     this.maxValueBytes = maxValueBytes;
     this.hash = hash;
   }
@@ -81,7 +86,7 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public long hash(ByteBuffer key, int keyOffset, int keyLength) {
-    return hash.of(key, keyOffset, keyLength);
+    return hash.of(key, keyOffset, keyLength) | KeyNames.HASH_BIT;
   }
 
   @Override
@@ -148,8 +153,11 @@ public final class MemoryEngine implements Engine {
     size += location < 0 ? 1 : 0;
     Items.writeValue(
         slabs.buffer(address), Blocks.offset(address), index, value, valueOffset, valueLength);
-    if (location >= 0 && address != oldAddress) {
+    if (location < 0) {
+      order.add(keyHash, address);
+    } else if (address != oldAddress) {
       table.setAddressAt(location, sweep.entry(address));
+      order.moved(address);
       slabs.free(oldAddress);
     }
     return PutStatus.OK;
@@ -169,7 +177,24 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean reserve(int keyLength, int valueLength) {
     checkLengths(keyLength, valueLength);
-    return prepare() && slabs.promise(Items.bytes(keyLength, valueLength));
+    if (!prepare() || !reserveKeys(1)) {
+      return false;
+    }
+    boolean isPromised = slabs.promise(Items.bytes(keyLength, valueLength));
+    if (!isPromised) {
+      releaseKeys(1);
+    }
+    return isPromised;
+  }
+
+  @Override
+  public boolean reserveKeys(int count) {
+    return keyPages.promise(count);
+  }
+
+  @Override
+  public void releaseKeys(int count) {
+    keyPages.withdraw(count);
   }
 
   @Override
@@ -180,7 +205,8 @@ public final class MemoryEngine implements Engine {
 
   @Override
   public boolean hasRoomForKeys(long[] hashes, int count) {
-    return count == 0 || (table.prepare() && slabs.hasPages(pagesFor(hashes, count)));
+    return count == 0
+        || (table.prepare() && keyPages.makeRoom(count) && slabs.hasPages(pagesFor(hashes, count)));
   }
 
   /**
@@ -211,8 +237,10 @@ public final class MemoryEngine implements Engine {
     Bytes.copy(buffer, item, slabs.buffer(slot), Blocks.offset(slot), itemBytes);
     storedBytes += itemBytes;
     if (location < 0) {
+      order.beforeAdd(keyHash);
       boolean isInserted = table.insert(keyHash, sweep.entry(slot));
       Check.that(isInserted, "an item is stored only if its table has room");
+      order.add(keyHash, slot);
       size++;
     } else {
       sweep.beforeChange(location);
@@ -220,6 +248,7 @@ public final class MemoryEngine implements Engine {
       storedBytes -= itemBytes(oldAddress);
       expiring.remove(oldAddress);
       table.setAddressAt(location, sweep.entry(slot));
+      order.moved(slot);
       slabs.free(oldAddress);
     }
     expiring.add(slot);
@@ -240,6 +269,21 @@ public final class MemoryEngine implements Engine {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
   }
 
+  @Override
+  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return pointAt(order.firstFrom(key, keyOffset, keyLength), value);
+  }
+
+  @Override
+  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return pointAt(order.lastBefore(key, keyOffset, keyLength), value);
+  }
+
+  @Override
+  public boolean step(boolean backwards, ValueRef value) {
+    return pointAt(order.step(backwards ? -1 : 1), value);
+  }
+
   private boolean pointAt(long address, ValueRef value) {
     if (address != Blocks.NONE) {
       value.set(slabs.buffer(address), Blocks.offset(address));
@@ -258,13 +302,14 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean hasRoom(int keyLength, int valueLength) {
     checkLengths(keyLength, valueLength);
-    return slabs.hasRoom(Items.bytes(keyLength, valueLength));
+    return keyPages.makeRoom(1) && slabs.hasRoom(Items.bytes(keyLength, valueLength));
   }
 
   @Override
   public void release(int keyLength, int valueLength) {
     checkLengths(keyLength, valueLength);
     slabs.withdraw(Items.bytes(keyLength, valueLength));
+    releaseKeys(1);
   }
 
   @Override
@@ -290,12 +335,13 @@ public final class MemoryEngine implements Engine {
   @Override
   public PutStatus load(ByteBuffer buffer, int offset, int length) {
     int keyOffset = offset + Items.HEADER_BYTES;
-    long keyHash = hash.of(buffer, keyOffset, Items.keyLength(buffer, offset));
+    long keyHash = hash(buffer, keyOffset, Items.keyLength(buffer, offset));
     long address = insert(keyHash, Items.slotBytes(buffer, offset));
     if (address == Blocks.NONE) {
       return PutStatus.NO_MEMORY;
     }
     Bytes.copy(buffer, offset, slabs.buffer(address), Blocks.offset(address), length);
+    order.add(keyHash, address);
     expiring.add(address);
     storedBytes += length;
     size++;
@@ -318,6 +364,7 @@ public final class MemoryEngine implements Engine {
     boolean isEmpty = size == 0 && sweep.walk(Integer.MAX_VALUE);
     if (isEmpty) {
       table.freeLastPage();
+      keyPages.free();
     }
     return isEmpty;
   }
@@ -356,9 +403,13 @@ public final class MemoryEngine implements Engine {
 
   /**
    * Makes a slot for a new item and enters it in the table; {@link Blocks#NONE} if there is no
-   * room.
+   * room. The order gets it when its key is written.
    */
   private long insert(long keyHash, int itemBytes) {
+    if (!keyPages.makeRoom(1)) {
+      return Blocks.NONE;
+    }
+    order.beforeAdd(keyHash);
     long address = slabs.allocate(itemBytes);
     if (address != Blocks.NONE && !table.insert(keyHash, sweep.entry(address))) {
       slabs.free(address);
@@ -372,6 +423,7 @@ public final class MemoryEngine implements Engine {
     storedBytes -= itemBytes(address);
     size--;
     expiring.remove(address);
+    order.remove(address);
     table.remove(location);
     slabs.free(address);
   }
@@ -387,5 +439,15 @@ public final class MemoryEngine implements Engine {
   /** For tests of the table's invariants. */
   HashTable table() {
     return table;
+  }
+
+  /** For tests of the tree's invariants. */
+  OrderedKeys order() {
+    return order;
+  }
+
+  /** For tests of the tree's memory. */
+  KeyPageStock keyPages() {
+    return keyPages;
   }
 }

@@ -29,6 +29,9 @@ public final class Slabs {
   /** Bytes of a table's page; every table that holds anything has one at least. */
   public static final int PAGE_BYTES = Blocks.BLOCK_BYTES;
 
+  /** Bytes of a page of the ordered keys; every engine that holds anything has one at least. */
+  public static final int KEY_PAGE_BYTES = 4096;
+
   /** Offset in a slab's list of free slots: there are no more. */
   private static final int NO_SLOT = -1;
 
@@ -302,6 +305,26 @@ public final class Slabs {
   /** Allocates a page of {@link Blocks#BLOCK_BYTES}, or answers {@link Blocks#NONE}. */
   long allocatePage() {
     return blocks.allocate(0);
+  }
+
+  /** Whether a page for ordered keys may be allocated that no committed entry needs yet. */
+  boolean hasKeyPageToSpare() {
+    boolean isPromised = promise(KEY_PAGE_BYTES);
+    if (isPromised) {
+      withdraw(KEY_PAGE_BYTES);
+    }
+    return isPromised;
+  }
+
+  /**
+   * Allocates a slot of {@link #KEY_PAGE_BYTES}, or answers {@link Blocks#NONE}. It takes a larger
+   * slot only if it finds no other, because it may keep that for as long as its group lives.
+   */
+  long allocateKeyPage() {
+    int sizeClass = SizeClasses.classOf(KEY_PAGE_BYTES);
+    return freeSlots[sizeClass] > 0 || addSlab(sizeClass)
+        ? takeSlot(partialHead[sizeClass], sizeClass)
+        : allocate(KEY_PAGE_BYTES);
   }
 
   /** Gives a page back. */

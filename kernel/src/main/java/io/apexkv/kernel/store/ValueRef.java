@@ -61,6 +61,11 @@ public final class ValueRef {
     return item;
   }
 
+  /** Points where another one points. */
+  public void set(ValueRef other) {
+    set(other.buffer, other.item);
+  }
+
   /** Points at the value of an item, as {@link Items} describes it. */
   public void set(ByteBuffer newBuffer, int newItem) {
     buffer = newBuffer;

@@ -12,6 +12,9 @@
  *   <li>{@code HashTable}: from the hash of a key to the address of its <em>item</em> (key and
  *       value, {@code Items}). Extendible hashing: a <em>directory</em> of pages that are split and
  *       merged one at a time. {@code TablePage}: a page, Robin Hood hashing with backward shift.
+ *   <li>{@code OrderedKeys}: the items in the order of their keys, a B+ tree. {@code KeyPages}: its
+ *       pages. {@code KeyNames}: how it refers to items. {@code KeySpread}: how it changes its
+ *       shape. {@code KeyPageStock}: its memory.
  *   <li>{@code ExpiryOrder}: the items that have an expiry time, in the order of these times.
  *   <li>{@code Sweep}: gives all items to an {@link io.apexkv.kernel.store.ItemSink} as they are at
  *       one moment, while the engine goes on: what snapshots are made of.

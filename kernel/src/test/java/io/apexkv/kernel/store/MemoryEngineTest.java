@@ -130,7 +130,9 @@ class MemoryEngineTest {
       }
       assertEquals(0, engine.bytes());
       assertEquals(0, engine.size());
-      assertTrue(memory.taken() <= 2, "one chunk for the page, one empty: " + memory.taken());
+      assertEquals(1, engine.keyPages().heldPages());
+      assertTrue(
+          memory.taken() <= 3, "a chunk for each of two pages, one empty: " + memory.taken());
     }
   }
 
@@ -155,10 +157,12 @@ class MemoryEngineTest {
 
   @Test
   void aPutWithoutRoomInTheTableGivesItsSlotBack() {
-    Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 1));
+    Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 2));
     MemoryEngine engine = new MemoryEngine(slabs, 1000, 0);
-    // Three of four blocks are left, for the page and for two slabs of 512 slots.
-    assertNotEquals(Blocks.NONE, slabs.allocatePage());
+    // Five of eight blocks are left: the page, two slabs of 512 slots, and two of ordered keys.
+    for (int block = 0; block < 3; block++) {
+      assertNotEquals(Blocks.NONE, slabs.allocatePage());
+    }
     for (int key = 0; key < TablePage.FULL; key++) {
       assertEquals(PutStatus.OK, put(engine, keyOf(key), new byte[2]));
     }

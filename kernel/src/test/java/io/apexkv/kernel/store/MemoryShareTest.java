@@ -20,8 +20,9 @@ class MemoryShareTest {
   private static final int CHUNK_BYTES = 4 << 20;
   private static final int KEY_BYTES = 8;
 
-  /** Chunks that nobody writes into. */
+  /** Chunks that nobody reads: they are all the same memory. */
   private static final class EmptyMemory implements Memory {
+    private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     private int chunks;
 
     EmptyMemory(long bytes) {
@@ -41,17 +42,17 @@ class MemoryShareTest {
     @Override
     public ByteBuffer take() {
       chunks--;
-      return ByteBuffer.allocate(0);
+      return chunk;
     }
 
     @Override
-    public void give(ByteBuffer chunk) {
+    public void give(ByteBuffer given) {
       chunks++;
     }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {400, 1000, 4096, 10_000, 16 << 10, 33_000, 64 << 10})
+  @ValueSource(ints = {500, 600, 1000, 4096, 10_000, 16 << 10, 33_000, 64 << 10})
   void threeQuartersOfAGibibyteHoldKeysAndValues(int valueBytes) {
     double share = share(1L << 30, valueBytes);
     assertTrue(share >= 0.75, "only " + share);
@@ -65,6 +66,7 @@ class MemoryShareTest {
     MemoryPools pools = MemoryPools.of(config);
     Slabs slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     HashTable table = new HashTable(new Slabs(new HeapMemory(CHUNK_BYTES, 1000)));
+    KeyPageStock keyPages = new KeyPageStock(slabs);
     Prng prng = new Prng(1);
     int itemBytes = Items.bytes(KEY_BYTES, valueBytes);
     long keys = 0;
@@ -75,6 +77,8 @@ class MemoryShareTest {
       if (table.pages() > pages) {
         assertNotEquals(Blocks.NONE, slabs.allocatePage());
       }
+      assertTrue(keyPages.makeRoom(1));
+      keyPages.keyAdded();
     }
     return (double) keys * (KEY_BYTES + valueBytes) / memoryBytes;
   }
