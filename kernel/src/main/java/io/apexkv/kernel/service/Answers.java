@@ -57,7 +57,7 @@ final class Answers {
     int payload = history + 4 + length;
     int bytes = PAYLOAD + payload;
     if (to.forwarded() && !forwarded.hasRoom(to.peer(), bytes)) {
-      error(to, "BUSY: too many answers wait to be sent to node " + to.peer() + "; read again");
+      refuseRead(to);
     } else if (begin(to, bytes)) {
       int answer = wantsHistory ? ClientAnswer.ITEM : ClientAnswer.VALUE;
       int at = offset() + PAYLOAD;
@@ -70,6 +70,20 @@ final class Answers {
       Bytes.copy(value.buffer(), value.offset(), buffer(), at + history + 4, length);
       end(to, bytes);
     }
+  }
+
+  /** Sends the answer to a read, whose payload was encoded after {@link #begin}. */
+  void endRead(Request to, int answer, int payloadBytes) {
+    if (to.forwarded() && !forwarded.hasRoom(to.peer(), PAYLOAD + payloadBytes)) {
+      refuseRead(to);
+    } else {
+      ClientFrame.header(buffer(), offset(), answer, 0, node, payloadBytes, to.sequence);
+      end(to, PAYLOAD + payloadBytes);
+    }
+  }
+
+  private void refuseRead(Request to) {
+    error(to, "BUSY: too many answers wait to be sent to node " + to.peer() + "; read again");
   }
 
   /** The RESULTS of a transaction that ran before. */

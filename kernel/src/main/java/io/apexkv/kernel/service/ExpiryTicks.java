@@ -88,6 +88,9 @@ final class ExpiryTicks {
       // A replica may read any key. A backup needs no tick, and must work on a full disk.
       return ReplicaReads.isQuestion(read) ? nowMillis : 0;
     }
+    if (read.command == ClientCommand.SCAN) {
+      return nowMillis; // any key may be on its page
+    }
     if (engine.prefetch(key, offset, length) != Engine.READY) {
       return nowMillis;
     }

@@ -16,7 +16,7 @@ import java.util.ArrayDeque;
  *                              not lead any more never leads again in that term
  *   another write              no: it may have been applied
  *   a read                     yes, unless its connection has sent such a write to the same key
- *                              behind it: the read must not see that
+ *                              behind it: the read must not see that. For a SCAN, every key counts
  * </pre>
  */
 final class ForwardLine {
@@ -104,9 +104,10 @@ final class ForwardLine {
     LongLongMap written = new LongLongMap(0);
     for (int left = sent.size(); left > 0; left--) {
       ForwardedRequest last = sent.removeLast();
-      long place = place(last.request);
+      long place = place(last.request.origin, last.request.keyHash);
       if (last.mayBeApplied()) {
         written.put(place, 1);
+        written.put(place(last.request.origin, Request.ALL_KEYS), 1);
       }
       if (!all && !(last.read && last.refused)) {
         sent.addFirst(last); // it stays: in the end all of these stand as they stood
@@ -131,7 +132,7 @@ final class ForwardLine {
   }
 
   /** A connection and a key. If two are equal by chance, a read fails that need not. */
-  private static long place(Request request) {
-    return 31 * request.origin + request.keyHash;
+  private static long place(long origin, long keyHash) {
+    return 31 * origin + keyHash;
   }
 }

@@ -453,6 +453,10 @@ final class GroupService implements Applier.Results {
       context.reads.remove(slot);
       return ClientFrame.HEADER_BYTES;
     }
+    if (answering.command == ClientCommand.SCAN) {
+      long logTimeMillis = sessions.logTimeMillis();
+      return context.scans.answer(answering, slot, engine, applier.applied(), logTimeMillis);
+    }
     context.metrics.got(context.nowNanos - answering.startedNanos);
     long hash = context.reads.hash(slot);
     if (engine.get(hash, context.reads.key(slot), 0, context.reads.keyLength(slot), value)

@@ -68,7 +68,10 @@ final class PendingReads {
   ByteBuffer frame(int slot) {
     int keyLength = keyLength(slot);
     Request request = request(slot);
-    int lengthBytes = request.command == ClientCommand.READ_INDEX ? 0 : 4; // a group is no string
+    // READ_INDEX and SCAN have their whole payload in the place of a key.
+    boolean isPayload =
+        request.command == ClientCommand.READ_INDEX || request.command == ClientCommand.SCAN;
+    int lengthBytes = isPayload ? 0 : 4;
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + lengthBytes + keyLength);
     ClientFrame.header(frame, 0, request.command, 0, 0, lengthBytes + keyLength, request.sequence);
     if (lengthBytes > 0) {

@@ -6,6 +6,9 @@ package io.apexkv.kernel.service;
  */
 final class Request {
 
+  /** The {@link #keyHash} of a read that may see any key of its group. */
+  static final long ALL_KEYS = Long.MIN_VALUE;
+
   /** The connection's id (above 0), or minus the node id of the peer that forwarded it. */
   long origin;
 

@@ -134,6 +134,7 @@ final class Requests {
           ClientCommand.CAS ->
           plain(command, frame, offset, length);
       case ClientCommand.TXN -> transaction(frame, offset, length);
+      case ClientCommand.SCAN -> scan(frame, offset, length);
       case ClientCommand.COMMAND -> command(frame, offset, length);
       case ClientCommand.OPEN_SESSION -> openSession(connection, frame, offset, length);
       case ClientCommand.CLOSE_SESSION -> closeSession(frame, offset, length);
@@ -368,10 +369,21 @@ final class Requests {
       refuse("MALFORMED: READ_INDEX has a payload of 8 bytes: group");
       return;
     }
+    readGroup(frame, offset, length);
+  }
+
+  private void scan(ByteBuffer frame, int offset, int length) {
+    if (!isRefused(context.scans.problem(frame, offset + PAYLOAD, length - PAYLOAD))) {
+      request.keyHash = Request.ALL_KEYS;
+      readGroup(frame, offset, length);
+    }
+  }
+
+  private void readGroup(ByteBuffer frame, int offset, int length) {
     GroupService named = groupNamed(frame, offset);
     GroupService group = named == null ? null : lead(named.number(), true, frame, offset, length);
     if (group != null) {
-      group.read(request, frame, offset + PAYLOAD, 8);
+      group.read(request, frame, offset + PAYLOAD, length - PAYLOAD);
     }
   }
 

@@ -20,6 +20,7 @@ final class ServiceContext {
   final Metrics metrics = new Metrics();
   final Draft draft = new Draft();
   final TransactionEntry transactionEntry;
+  final Scans scans;
   final TraceQueue traces;
   final Service.LogView log;
   final Snapshots snapshots;
@@ -56,6 +57,7 @@ final class ServiceContext {
     this.config = config;
     placement = config.placement();
     transactionEntry = new TransactionEntry(config.limits());
+    scans = new Scans(answers, reads, config.limits());
     this.answers = answers;
     this.admission = admission;
     this.traces = traces;

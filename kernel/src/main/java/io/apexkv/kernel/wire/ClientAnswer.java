@@ -20,6 +20,9 @@ public final class ClientAnswer {
   /** What a transaction did: see {@link ResultCodes}. */
   public static final int RESULTS = 0x19;
 
+  /** Some keys of a SCAN, and where it goes on. */
+  public static final int PAGE = 0x1A;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

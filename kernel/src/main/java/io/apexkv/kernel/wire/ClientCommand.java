@@ -49,5 +49,8 @@ public final class ClientCommand {
   /** A transaction: see {@link Clauses}. */
   public static final int TXN = 0x40;
 
+  /** A linearizable read of a group's keys in their order: see {@link ScanRange}. */
+  public static final int SCAN = 0x41;
+
   private ClientCommand() {}
 }
