@@ -4,17 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.MergedScan;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The common part of all clients. Subclasses send the requests: over sockets, or to a simulated
@@ -188,6 +197,28 @@ public abstract class AbstractApexClient implements ApexClient {
   @Override
   public CompletableFuture<TransactionResult> transactAsync(Transaction transaction) {
     return ask(ClientRequest.transact(transaction), TransactionResult.class::cast);
+  }
+
+  @Override
+  public Stream<KeyValue> scan(Scan scan) {
+    MergedScan merged = new MergedScan(scan, groups(scan), this::askForPage);
+    int traits = Spliterator.ORDERED | Spliterator.NONNULL;
+    return StreamSupport.stream(Spliterators.spliteratorUnknownSize(merged, traits), false);
+  }
+
+  private Supplier<Page> askForPage(long group, Scan scan) {
+    CompletableFuture<Page> page = scanPageAsync(group, scan);
+    return () -> await(page, false);
+  }
+
+  @Override
+  public Page scanPage(long group, Scan scan) {
+    return await(scanPageAsync(group, scan), false);
+  }
+
+  @Override
+  public CompletableFuture<Page> scanPageAsync(long group, Scan scan) {
+    return ask(ClientRequest.scan(group, scan), Page.class::cast);
   }
 
   @Override

@@ -5,16 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.OperationResult;
+import io.apexkv.client.core.Page;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A client of an ApexKV cluster. Any number of threads may share one; requests are pipelined.
@@ -241,6 +246,46 @@ public interface ApexClient extends AutoCloseable {
   default Optional<Duration> timeToLive(String key) {
     return timeToLive(key.getBytes(UTF_8));
   }
+
+  /**
+   * The keys of a scan in all groups, in one order. The stream reads pages as it needs them, and
+   * needs no closing. Each page is linearizable, but the stream is no snapshot: it has each key at
+   * most once, and every key that exists for the whole time.
+   *
+   * @throws FailedException here or from the stream, if the cluster does not answer in time
+   */
+  Stream<KeyValue> scan(Scan scan);
+
+  /** The keys that begin with a prefix, with their values; see {@link #scan(Scan)}. */
+  default Stream<KeyValue> scan(String prefix) {
+    return scan(Scan.prefix(prefix));
+  }
+
+  /** The keys of a scan without their values; see {@link #scan(Scan)}. */
+  default Stream<byte[]> keys(Scan scan) {
+    return scan(scan.keysOnly()).map(KeyValue::key);
+  }
+
+  /** The keys that begin with a prefix; see {@link #scan(Scan)}. */
+  default Stream<String> keys(String prefix) {
+    return scan(Scan.prefix(prefix).keysOnly()).map(KeyValue::keyText);
+  }
+
+  /** The groups that may have keys of a scan, for {@link #scanPage}. */
+  default List<Long> groups(Scan scan) {
+    return scan.groups(describe().placement());
+  }
+
+  /**
+   * The first keys of a scan in one group, as they all were at one moment. {@link Scan#after} tells
+   * how to go on.
+   *
+   * @throws FailedException also if there is no such group
+   */
+  Page scanPage(long group, Scan scan);
+
+  /** See {@link #scanPage}. */
+  CompletableFuture<Page> scanPageAsync(long group, Scan scan);
 
   /** What some node knows of the cluster. */
   ClusterDescription describe();

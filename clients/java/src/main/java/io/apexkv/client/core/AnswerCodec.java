@@ -36,6 +36,8 @@ final class AnswerCodec {
           command == ClientCommand.CAS && length == 0 ? CAS_FAILED : null;
       case ClientAnswer.RESULTS ->
           command == ClientCommand.TXN ? ResultsCodec.decode(buffer, offset, length) : null;
+      case ClientAnswer.PAGE ->
+          command == ClientCommand.SCAN ? PageCodec.decode(buffer, offset, length) : null;
       case ClientAnswer.PONG -> command == ClientCommand.PING && length == 0 ? PONG : null;
       case ClientAnswer.METRICS_RESPONSE ->
           command == ClientCommand.METRICS && length == 32 ? metrics(buffer, offset) : null;

@@ -158,6 +158,20 @@ public final class ClientRequest {
     return request;
   }
 
+  /**
+   * Reads the first keys of a scan in one group. Ends with a {@link Page}.
+   *
+   * @param group 1 or more; see {@link Scan#groups}
+   */
+  public static ClientRequest scan(long group, Scan scan) {
+    if (group < 1) {
+      throw new IllegalArgumentException("a group is 1 or more, this one is " + group);
+    }
+    ByteBuffer frame = ByteBuffer.allocate(PARTS + scan.payloadBytes());
+    scan.encode(group, frame.slice(PARTS, scan.payloadBytes()));
+    return new ClientRequest(ClientCommand.SCAN, null, frame, 0);
+  }
+
   /** Asks a node what it knows of the cluster; any node if the address is null. */
   public static ClientRequest describe(@Nullable String address) {
     return toNode(ClientCommand.DESCRIBE, address);
@@ -269,17 +283,22 @@ public final class ClientRequest {
    * those who write histories, before it is submitted.
    */
   public @Nullable Transaction meaning() {
-    return isOperation() ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
+    return keyLength > 0 ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
   }
 
-  /** Whether it is on a key, so that the key's group decides where it goes. */
+  /** Whether it is on keys, so that their group decides where it goes. */
   boolean isOperation() {
-    return keyLength > 0;
+    return keyLength > 0 || namesGroup();
+  }
+
+  /** Whether it is for the group that it names, so that no other one can take it. */
+  boolean namesGroup() {
+    return code == ClientCommand.SCAN;
   }
 
   /** The group that has its key. */
   long groupIn(Placement placement) {
-    return placement.groupOf(frame, PARTS + 4, keyLength);
+    return namesGroup() ? frame.getLong(PARTS) : placement.groupOf(frame, PARTS + 4, keyLength);
   }
 
   /** Bytes held while it is pending. */

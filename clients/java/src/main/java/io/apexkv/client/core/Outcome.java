@@ -14,6 +14,7 @@ public sealed interface Outcome
         Outcome.NotFound,
         Outcome.CasFailed,
         TransactionResult,
+        Page,
         Outcome.Pong,
         Outcome.Measured,
         Outcome.Described,

@@ -105,7 +105,8 @@ final class Refusals {
 
   /** A description tells that the call's group has not got its key any more, or is gone. */
   void misplaced(Call call, long nowNanos) {
-    misplaced(call, "WRONG_GROUP: group " + call.group + " has not got the key now", nowNanos);
+    String problem = call.request.namesGroup() ? " does not exist" : " has not got the key now";
+    misplaced(call, "WRONG_GROUP: group " + call.group + problem, nowNanos);
   }
 
   /**
@@ -122,7 +123,7 @@ final class Refusals {
           write = writes.pollQueued(call.group)) {
         misplaced(write, message, nowNanos);
       }
-    } else if (!call.request.isOperation() || call.mayBeApplied()) {
+    } else if (!call.request.isOperation() || call.request.namesGroup() || call.mayBeApplied()) {
       conclude(call, message);
     } else {
       writes.withdraw(call, nowNanos);

@@ -73,6 +73,7 @@ final class Interpreter {
           case Statement.Exit() -> Result.FINE;
           case Statement.Operation operation -> operation(operation);
           case Statement.Transact transact -> transact(transact);
+          case Statement.Listing listing -> new ScanRun(target, screen, form, listing).run();
           case Statement.Ping() -> ping();
           case Statement.Metrics() -> metrics();
           case Statement.Status() -> status();

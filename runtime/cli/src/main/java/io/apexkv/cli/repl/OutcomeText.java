@@ -4,6 +4,7 @@ import io.apexkv.cli.text.JsonLine;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
 import io.apexkv.client.core.TransactionResult;
 import tools.jackson.core.JsonGenerator;
 
@@ -25,6 +26,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
     return switch (outcome) {
       case Outcome.Done() -> fine("OK");
       case TransactionResult result -> fine(result.succeeded() ? "THEN" : "ELSE");
+      case Page page -> fine(page.items().toString());
       case Outcome.Pong() -> fine("PONG");
       case Outcome.Measured measured -> fine(measured.metrics().toString());
       case Outcome.Described described -> fine(described.description().toString());

@@ -3,6 +3,7 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
@@ -38,6 +39,9 @@ sealed interface Statement {
    */
   record Transact(Verb verb, List<Transaction.Clause> clauses, ClientRequest request)
       implements Statement {}
+
+  /** SCAN or KEYS. */
+  record Listing(Verb verb, Scan scan) implements Statement {}
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -134,6 +138,7 @@ sealed interface Statement {
         Transaction transaction = new TransactionWords(verb, words).read();
         yield new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
       }
+      case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();

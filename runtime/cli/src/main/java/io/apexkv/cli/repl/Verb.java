@@ -83,6 +83,19 @@ enum Verb {
       "TXN IF {a}owner ABSENT THEN PUT {a}owner me AND INCR {a}owners ELSE GET {a}owner",
       1,
       "MULTI EXEC BEGIN TRANSACTION"),
+  SCAN(
+      "SCAN [prefix]",
+      "prints keys and their values in key order; --from key: begins with it; --to key: ends before"
+          + " it; --limit 10; --backwards",
+      "SCAN user: --limit 10",
+      0,
+      "RANGE GETRANGE"),
+  KEYS(
+      "KEYS [prefix]",
+      "prints keys without values, with the options of SCAN",
+      "KEYS user: --backwards",
+      0,
+      "LS LIST"),
   PING("PING", "checks that a node answers", "PING", 0, "ECHO"),
   METRICS("METRICS", "shows requests and latencies of each node", "METRICS", 0, "STATS"),
   STATUS(

@@ -76,6 +76,21 @@ class ExamplesTest {
     assertTrue(cli("EXPIRE k 0").err().contains("a time to live is 1 ms to 100 years"));
   }
 
+  @Test
+  void scans() throws Exception {
+    assertPageIsTrue("scan.md", "Orders.java");
+    cli("PUT x:1 a\nb");
+    assertEquals("x:1 = \"a\\nb\"\n", cli("SCAN x:").out());
+    assertEquals("user:ada\n", cli("KEYS --from user: --to user:b").out());
+    assertTrue(cli("--json SCAN x:").out().startsWith("{\"key\":\"x:1\",\"value\":\"a\\nb\","));
+    assertEquals("", cli("KEYS nothing").out());
+    assertEquals(0, cli("KEYS nothing").exitCode());
+    assertTrue(cli("KEYS user:*").err().contains("a prefix is no pattern"));
+    assertTrue(cli("SCAN a b").err().contains("expected --from key, --to key, --limit number"));
+    assertTrue(cli("SCAN --limit 0").err().contains("a limit is 1 or more"));
+    assertTrue(cli("SCAN --to").err().contains("something is missing after SCAN"));
+  }
+
   private ApexRun cli(String command) {
     return ApexRun.of(List.of(("cli " + address + " " + command).split(" ", -1)));
   }

@@ -2,6 +2,7 @@ package io.apexkv.sim.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -90,6 +91,7 @@ public final class Caller {
       case Outcome.Failed failed -> Reply.of(Reply.Word.FAILED, failed.message());
       case Outcome.Unknown unknown -> Reply.of(Reply.Word.UNKNOWN, unknown.message());
       case TransactionResult result -> throw unasked(result);
+      case Page page -> throw unasked(page);
       case Outcome.Pong pong -> throw unasked(pong);
       case Outcome.Item item -> throw unasked(item);
       case Outcome.Measured measured -> throw unasked(measured);

@@ -2,6 +2,7 @@ package io.apexkv.sim.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
@@ -127,6 +128,7 @@ public final class SessionClient implements SimClient {
       case Outcome.Unknown unknown -> journal.unknown(operation);
       case TransactionResult result ->
           throw new Violation("client-protocol", "nobody asked for " + result);
+      case Page page -> throw new Violation("client-protocol", "nobody asked for " + page);
       case Outcome.Pong pong -> throw new Violation("client-protocol", "nobody asked for " + pong);
       case Outcome.Item item -> throw new Violation("client-protocol", "nobody asked for " + item);
       case Outcome.Measured measured ->

@@ -1,0 +1,106 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.ValueText;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.MergedScan;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
+import java.util.Iterator;
+import java.util.List;
+
+/** Runs SCAN or KEYS, and prints a line for each key as its page comes. */
+final class ScanRun {
+
+  /** After so many lines it looks whether anybody still reads them. */
+  private static final int LINES_BETWEEN_CHECKS = 512;
+
+  /** A request had no answer, so the scan ends early. */
+  private static final class Unanswered extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private final transient Outcome outcome;
+
+    Unanswered(Outcome outcome) {
+      this.outcome = outcome;
+    }
+  }
+
+  private final Interpreter.Target target;
+  private final Screen screen;
+  private final Interpreter.Form form;
+  private final Statement.Listing listing;
+
+  ScanRun(
+      Interpreter.Target target, Screen screen, Interpreter.Form form, Statement.Listing listing) {
+    this.target = target;
+    this.screen = screen;
+    this.form = form;
+    this.listing = listing;
+  }
+
+  /** To find no key is fine. */
+  Result run() {
+    long began = System.nanoTime();
+    OutcomeText end = new OutcomeText("OK", "(no keys)", Style.DIM, Result.FINE);
+    long lines = 0;
+    try {
+      for (Iterator<KeyValue> items = items(); items.hasNext(); ) {
+        print(items.next());
+        if (++lines % LINES_BETWEEN_CHECKS == 0 && screen.out().checkError()) {
+          break;
+        }
+      }
+    } catch (Unanswered failure) {
+      end = OutcomeText.of(failure.outcome, false, screen.terminal());
+    }
+    if (form == Interpreter.Form.JSON) {
+      screen.say(OutcomeText.json(listing.verb().name(), end, System.nanoTime() - began));
+    } else if (end.result() != Result.FINE) {
+      screen.out().flush();
+      screen.err().println(end.text());
+    } else if (lines == 0 && form == Interpreter.Form.TIMED) {
+      screen.say(screen.paint(end.style(), end.text()));
+    }
+    return end.result();
+  }
+
+  private Iterator<KeyValue> items() {
+    Outcome.Described cluster = ask(ClientRequest.describe(null), Outcome.Described.class);
+    List<Long> groups = listing.scan().groups(cluster.description().placement());
+    return new MergedScan(
+        listing.scan(),
+        groups,
+        (group, scan) -> () -> ask(ClientRequest.scan(group, scan), Page.class));
+  }
+
+  private <T extends Outcome> T ask(ClientRequest request, Class<T> expected) {
+    Outcome outcome = target.ask(request);
+    if (!expected.isInstance(outcome)) {
+      throw new Unanswered(outcome);
+    }
+    return expected.cast(outcome);
+  }
+
+  private void print(KeyValue item) {
+    boolean hasValue = listing.verb() == Verb.SCAN;
+    if (form != Interpreter.Form.JSON) {
+      // As on a terminal, also in a pipe: a key or value with a line break must stay on its line.
+      String key = ValueText.shown(item.key(), true);
+      screen.say(hasValue ? key + " = " + ValueText.shown(item.value(), true) : key);
+      return;
+    }
+    screen.say(
+        JsonLine.object(
+            json -> {
+              ValueText.write("key", item.key(), json);
+              if (hasValue) {
+                ValueText.write("value", item.value(), json);
+                json.writeNumberProperty("version", item.version());
+                json.writeNumberProperty("created", item.created());
+              }
+            }));
+  }
+}

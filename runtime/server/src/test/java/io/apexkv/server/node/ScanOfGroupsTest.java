@@ -1,0 +1,40 @@
+package io.apexkv.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.Scan;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Java client scans a real node that has several groups. */
+class ScanOfGroupsTest {
+
+  @Test
+  void keysOfAllGroupsComeInOneOrderAlsoWithTheLongestValues(@TempDir Path directory)
+      throws Exception {
+    DataDirectory.format(directory, RunningNode.CLUSTER, 1, 4);
+    NodeSettings settings = RunningNode.settings(1, RunningNode.members(1), directory);
+    RunningNode node = RunningNode.start(settings);
+    try (node;
+        ApexClient client = ApexClient.connect("127.0.0.1:" + settings.port())) {
+      List<String> keys = IntStream.range(1000, 4000).mapToObj(i -> "k" + i).toList();
+      keys.stream().map(key -> client.putAsync(key, key)).toList().forEach(CompletableFuture::join);
+      assertEquals(4, client.groups(Scan.all()).size());
+      assertEquals(keys, client.keys("k").toList());
+      assertEquals(
+          keys.subList(500, 2500).reversed(),
+          client.scan(Scan.range("k15", "k35").backwards()).map(KeyValue::text).toList());
+
+      for (int i = 0; i < 3; i++) {
+        client.put("{long}" + "x".repeat(4089) + i, "v".repeat(1 << 20));
+      }
+      assertEquals(3 << 20, client.scan("{long}").mapToInt(item -> item.value().length).sum());
+    }
+  }
+}
