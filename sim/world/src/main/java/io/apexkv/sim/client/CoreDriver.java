@@ -67,6 +67,13 @@ public final class CoreDriver implements ClientPort, Transport {
     this.core = new ClientCore(settings, this);
   }
 
+  /** A core that is as impatient as the others, but sends each write only once. */
+  static CoreDriver withoutSessions(World world, int client) {
+    ClientSettings settings = usual(world, client).withSessions(false);
+    return new CoreDriver(
+        world, client, settings.withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI));
+  }
+
   /** The settings that an application has by default, with the addresses of all nodes. */
   public static ClientSettings usual(World world, int client) {
     List<String> seeds = new ArrayList<>();

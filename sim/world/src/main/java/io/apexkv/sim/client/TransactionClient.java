@@ -25,7 +25,7 @@ public final class TransactionClient implements SimClient {
   private static final int BAITS_ONE_IN = 10;
 
   /** Just after the key of a bait must be gone. */
-  private static final long BITE_NANOS = (TransactionGenerator.BAIT_MILLIS + 1) * 1_200_000L;
+  static final long BITE_NANOS = (TransactionGenerator.BAIT_MILLIS + 1) * 1_200_000L;
 
   private final World world;
   private final TransactionJournal journal;

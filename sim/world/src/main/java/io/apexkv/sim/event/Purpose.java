@@ -61,7 +61,9 @@ public enum Purpose {
   /** What happens to a datagram. */
   DATAGRAM,
   /** What a client of transactions does. */
-  TRANSACTIONS;
+  TRANSACTIONS,
+  /** What the client of scans does. */
+  SCANS;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

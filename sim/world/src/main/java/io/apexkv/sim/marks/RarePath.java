@@ -281,6 +281,11 @@ public enum RarePath implements Mark {
       "values grew beyond the bounds in the entry of a transaction; it changed nothing, and is sent"
           + " again",
       Needs.TRANSACTIONS),
+  SCAN_CONTINUED("a scan went on where its last page ended", Needs.TRANSACTIONS),
+  SCAN_PAGE_FULL("a page ended at its bound of bytes, before its limit", Needs.TRANSACTIONS),
+  SCAN_OF_MANY_KEYS(
+      "a scan read a group whose ordered keys take several pages of their tree",
+      Needs.TRANSACTIONS),
   GONE_SERVER_HALTED(
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS);
 

@@ -29,6 +29,7 @@ public final class Mutants {
               GossipMutants.ALL,
               PrototypeMutants.ALL,
               TransactionMutants.ALL,
+              ScanMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -25,6 +25,7 @@ public final class Checks {
           "never-back",
           "one-leader-a-term",
           "placement",
+          "scan-pages",
           "serializable",
           "sessions-in-use",
           "snapshot-image",

@@ -8,6 +8,7 @@ import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.LastClient;
 import io.apexkv.sim.client.PrivateKeys;
 import io.apexkv.sim.client.RawClient;
+import io.apexkv.sim.client.ScanClient;
 import io.apexkv.sim.client.SessionClient;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.SimRequest;
@@ -24,6 +25,7 @@ import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.RightOpinions;
+import io.apexkv.sim.oracle.ScanPages;
 import io.apexkv.sim.oracle.SettledPlacement;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.plan.Fault;
@@ -80,6 +82,8 @@ public final class Run {
   private final List<SimClient> clients = new ArrayList<>();
   private final TransactionJournal transactions;
   private final List<TransactionClient> transactionClients = new ArrayList<>();
+  private final ScanPages scanPages = new ScanPages();
+  private final List<ScanClient> scanClients = new ArrayList<>();
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
   private boolean undecided;
@@ -128,6 +132,10 @@ public final class Run {
           new TransactionClient(world, transactions, oracles.sessions(), i, endpoint));
     }
     clients.addAll(transactionClients);
+    if (!transactionClients.isEmpty()) {
+      scanClients.add(new ScanClient(world, scanPages, transactions));
+    }
+    clients.addAll(scanClients);
   }
 
   /** The world that it runs in, for those who listen. */
@@ -330,6 +338,7 @@ public final class Run {
     }
     lastClient.make(dels, AT_ONCE);
     transactionClients.forEach(TransactionClient::deleteAll);
+    scanClients.forEach(ScanClient::deleteAll);
     rest(MAKE_ROOM_NANOS);
     if (isWritingOwed() && !off.contains(convergence.name())) {
       convergence.deletable(lastClient.unserved());
@@ -390,6 +399,9 @@ public final class Run {
     }
     if (!off.contains(linearizable.name()) && !oracles.mayHaveLostWrites()) {
       undecided = !linearizable.check(history);
+    }
+    if (!off.contains(scanPages.name()) && !oracles.mayHaveLostWrites()) {
+      scanPages.check();
     }
     StrictlySerializable serializable = new StrictlySerializable();
     if (!off.contains(serializable.name()) && !oracles.mayHaveLostWrites()) {

@@ -44,6 +44,7 @@ class ChecksTest {
           new SessionsInUse(Planner.plan(1), Set.of()),
           new SnapshotImage(
               World.CLUSTER, 1, NO_DISKS, new StateDigests(), DURABILITY, CONFIGURATIONS),
+          new ScanPages(),
           new StrictlySerializable(),
           new StateDigests());
 

@@ -1,0 +1,85 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs of scans: a page is no state of its group, or not the one that it names. */
+final class ScanMutants {
+
+  private static final Mutant PAGE_NAMES_LAST_ENTRY =
+      new Mutant(
+          120,
+          "page-names-last-entry",
+          "A page names the last entry of the leader's log, not the last one that is applied.",
+          "A page shows the state after the entry that it names (scan.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.GroupService",
+                  "slot, engine, applier.applied()",
+                  "slot, engine, raft.view().lastIndex()")),
+          Set.of(),
+          Checker.SCAN_PAGES);
+
+  private static final Mutant BACKWARDS_SKIPS_A_KEY =
+      new Mutant(
+          121,
+          "backwards-skips-a-key",
+          "A backward scan goes on below the next key, so it loses one key between two pages.",
+          "The pages of a scan leave no gap (scan.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.Scans", "range.isBackwards() ? last : item", "item")),
+          Set.of(),
+          Checker.SCAN_PAGES);
+
+  private static final Mutant SCAN_WAITS_FOR_NO_TICK =
+      new Mutant(
+          122,
+          "scan-waits-for-no-tick",
+          "A leader makes a page without waiting for an entry that lets due keys expire.",
+          "No linearizable read finds a key after its time (expiry.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.ExpiryTicks",
+                  "return nowMillis; // any key may be on its page",
+                  "return 0;")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
+  private static final Mutant TREE_KEEPS_OLD_HEADS =
+      new Mutant(
+          123,
+          "tree-keeps-old-heads",
+          "Entries that move to a page of the tree with another prefix keep their old heads.",
+          "A page has all keys of its range, in order (scan.md).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.store.KeySpread", "prefixLengths[i] != prefixLength", "false")),
+          Set.of(),
+          Checker.SCAN_PAGES);
+
+  private static final Mutant SCAN_ASKS_NO_MAJORITY =
+      new Mutant(
+          124,
+          "scan-asks-no-majority",
+          "A leader makes a page from its own state at once, without a read index.",
+          "Raft, section 8; thesis, 6.4.",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.service.GroupService",
+                  "    raft.registerRead(",
+                  "if (request.command == ClientCommand.SCAN && tick == 0) serveNext(slot);"
+                      + " else raft.registerRead(")),
+          ElectionMutants.WHAT_CHANGES_LEADERS,
+          Checker.SCAN_PAGES);
+
+  static final List<Mutant> ALL =
+      List.of(
+          PAGE_NAMES_LAST_ENTRY,
+          BACKWARDS_SKIPS_A_KEY,
+          SCAN_WAITS_FOR_NO_TICK,
+          TREE_KEEPS_OLD_HEADS,
+          SCAN_ASKS_NO_MAJORITY);
+
+  private ScanMutants() {}
+}
