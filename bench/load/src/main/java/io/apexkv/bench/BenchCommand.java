@@ -64,6 +64,7 @@ import picocli.CommandLine.Spec;
       "  ./apex bench --connections 4 --depth 16 --read-share 90 --zipf 0.99",
       "  ./apex bench put-many get-many",
       "  ./apex bench put-32 --rate 50000",
+      "  ./apex bench put-32 --keys 1000000 --scan --no-floors",
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
       "  ./apex bench compare",
@@ -113,6 +114,13 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean verify;
 
   @Option(
+      names = "--scan",
+      description =
+          "Measure each load a second time, while a Java client scans all keys with their values"
+              + " again and again. Tell how much that raises p99.")
+  private boolean scan;
+
+  @Option(
       names = "--servers",
       split = ",",
       paramLabel = "HOST:PORT",
@@ -151,6 +159,10 @@ public final class BenchCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final Supplier<Machine> machineNow;
+
+  // What --scan found:
+  private final List<String> scanWords = new ArrayList<>();
+  private boolean scanFailed;
 
   /** For this machine. */
   public BenchCommand() {
@@ -194,7 +206,8 @@ public final class BenchCommand implements Callable<Integer> {
       }
     }
     report.print(screen, machine, results);
-    boolean good = isClean(results);
+    scanWords.forEach(screen.err()::println);
+    boolean good = isClean(results) && !scanFailed;
     if (calibration != null) {
       good = calibration.write(ratios, good, machine, screen.err());
     } else if (expected != null) {
@@ -278,6 +291,13 @@ public final class BenchCommand implements Callable<Integer> {
       String name = ordered ? load.getKey() + " ordered" : load.getKey();
       results.add(
           noFloors ? run.run(name, load.getValue()) : run.runWithFloors(name, load.getValue()));
+      if (scan) {
+        BenchRun.Scanned scanned = run.runBesideScan(name + " + scan", load.getValue());
+        scanWords.add(
+            scanned.scan().words(results.getLast().measured(), scanned.result().measured()));
+        scanFailed |= scanned.scan().trouble() != null;
+        results.add(scanned.result());
+      }
     }
     return results;
   }

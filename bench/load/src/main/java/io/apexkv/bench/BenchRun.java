@@ -29,7 +29,7 @@ final class BenchRun implements AutoCloseable {
   private static final long LEAST_MEMORY = 1L << 30;
 
   /** What a node needs for a key besides the key and its value, at most. */
-  private static final int BYTES_BESIDE_VALUE = 64;
+  private static final int BYTES_BESIDE_VALUE = 96;
 
   /** To read all keys: the leader may change. */
   private static final int ATTEMPTS = 3;
@@ -150,6 +150,22 @@ final class BenchRun implements AutoCloseable {
     }
     Measurement measured = LoadRun.measure(target(), name, load, progress);
     return new BenchResult(NAME, measured, null, readBack(load));
+  }
+
+  /** A load that was measured beside a scan of all its keys. */
+  record Scanned(BenchResult result, ScanBeside.Report scan) {}
+
+  /** Measures a load that has just run once more, while a client scans its keys. */
+  Scanned runBesideScan(String name, Load load) throws IOException {
+    ScanBeside scan = ScanBeside.start(servers, load.keys());
+    BenchResult result;
+    ScanBeside.Report report;
+    try {
+      result = run(name, load);
+    } finally {
+      report = scan.stop();
+    }
+    return new Scanned(result, report);
   }
 
   private @Nullable ReadBack readBack(Load load) throws IOException {

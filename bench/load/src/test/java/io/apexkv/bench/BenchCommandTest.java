@@ -54,6 +54,16 @@ class BenchCommandTest {
   }
 
   @Test
+  void aLoadIsMeasuredAloneAndBesideAScan() {
+    String line = "put-1 --nodes 1 --keys 900 --seconds 1 --warm-up 1 --scan --no-floors";
+    ApexRun run = bench(line.split(" ", -1));
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.out().contains("put-1 + scan"), run::toString);
+    assertTrue(run.err().contains("put-1: beside scans of 900 keys"), run::toString);
+    assertFalse(run.err().contains("(0 keys a second"), run::toString);
+  }
+
+  @Test
   void aProgramGetsOneObject() {
     ApexRun run =
         bench(
