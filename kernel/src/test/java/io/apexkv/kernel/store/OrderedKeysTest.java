@@ -177,7 +177,7 @@ class OrderedKeysTest {
         if (prng.chance(phase % 2 == 0 ? 1 : 7, 8)) {
           pair.delete(near == null ? key : near);
         } else if (prng.chance(1, 4)) {
-          pair.store(near == null || prng.chance(1, 2) ? key : near, (int) prng.below(100));
+          pair.store((near == null || prng.chance(1, 2)) ? key : near, (int) prng.below(100));
         } else {
           assertTrue(pair.put(key, (int) prng.below(100)));
         }

@@ -78,7 +78,7 @@ final class Topology {
     if (placement == null || call.group == 0) {
       return false;
     }
-    return call.request.isOperation() && !call.request.namesGroup()
+    return (call.request.isOperation() && !call.request.namesGroup())
         ? groupOf(call.request) != call.group
         : routes.get(call.group) == null;
   }

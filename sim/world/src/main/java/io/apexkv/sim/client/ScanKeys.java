@@ -54,7 +54,7 @@ final class ScanKeys {
 
   /** The next write: new values by key, and null for keys that it deletes. */
   Map<String, @Nullable String> nextWrite() {
-    isGrowing = isGrowing ? size() < possibleKeys * 3 / 4 : size() < possibleKeys / 5;
+    isGrowing = size() < (isGrowing ? possibleKeys * 3 / 4 : possibleKeys / 5);
     Map<String, @Nullable String> changes = new TreeMap<>();
     changes.put(COUNTER, Integer.toString(++writes));
     int first = below(possibleKeys);
