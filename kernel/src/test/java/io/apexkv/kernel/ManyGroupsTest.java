@@ -77,12 +77,15 @@ final class ManyGroupsTest {
     assertTrue(Math.min(led[one], led[other]) >= leastEach, led[one] + " and " + led[other]);
   }
 
-  /** Only tables are for each group: a page of 16 KiB for its keys, and one for its sessions. */
+  /**
+   * Only tables are for each group: a page of 16 KiB for its keys, one for its sessions, and 4 KiB
+   * for the order of its keys.
+   */
   @Test
-  void aGroupNeeds32KilobytesMore() {
+  void aGroupNeeds36KilobytesMore() {
     int few = MemoryPools.leastChunks(1, 3, LIMITS, CHUNK_BYTES);
     int many = MemoryPools.leastChunks(GROUPS, 3, LIMITS, CHUNK_BYTES);
-    assertTrue(many - few <= GROUPS * 32L * 1024 / CHUNK_BYTES, few + " and " + many + " chunks");
+    assertTrue(many - few <= GROUPS * 36L * 1024 / CHUNK_BYTES, few + " and " + many + " chunks");
   }
 
   @Test

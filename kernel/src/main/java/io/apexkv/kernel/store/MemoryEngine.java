@@ -200,7 +200,7 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean prepare() {
     // An empty table's first page must not be one that was promised to others.
-    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare();
+    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare() && reserveKeys(0);
   }
 
   @Override

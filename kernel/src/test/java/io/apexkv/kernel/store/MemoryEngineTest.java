@@ -120,7 +120,8 @@ class MemoryEngineTest {
       while (put(engine, keyOf(key), bytes(prng, valueBytes)) == PutStatus.OK) {
         key++;
       }
-      assertTrue(engine.bytes() > 40L * CHUNK_BYTES / 8, "filled " + engine.bytes());
+      long orderBytes = KeyPageStock.pagesFor(key) * KeyPages.PAGE_BYTES;
+      assertTrue(engine.bytes() > (40L * CHUNK_BYTES - orderBytes) / 8, "filled " + engine.bytes());
       assertEquals(key, engine.size());
       for (long again = 0; again < key; again += 3) {
         put(engine, keyOf(again), bytes(prng, valueBytes / 2));
@@ -163,6 +164,7 @@ class MemoryEngineTest {
     for (int block = 0; block < 3; block++) {
       assertNotEquals(Blocks.NONE, slabs.allocatePage());
     }
+    assertTrue(engine.reserveKeys(TablePage.FULL + 1));
     for (int key = 0; key < TablePage.FULL; key++) {
       assertEquals(PutStatus.OK, put(engine, keyOf(key), new byte[2]));
     }

@@ -46,15 +46,17 @@ final class ScanMutants {
           Set.of(),
           Checker.SERIALIZABLE);
 
-  private static final Mutant TREE_KEEPS_OLD_HEADS =
+  private static final Mutant WALK_ENDS_WITH_ITS_LEAF =
       new Mutant(
           123,
-          "tree-keeps-old-heads",
-          "Entries that move to a page of the tree with another prefix keep their old heads.",
+          "walk-ends-with-its-leaf",
+          "A scan takes the end of a leaf of the tree for the end of all keys.",
           "A page has all keys of its range, in order (scan.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.store.KeySpread", "prefixLengths[i] != prefixLength", "false")),
+                  "io.apexkv.kernel.store.OrderedKeys",
+                  "if (path[level] == root)",
+                  "if (level == 0)")),
           Set.of(),
           Checker.SCAN_PAGES);
 
@@ -78,7 +80,7 @@ final class ScanMutants {
           PAGE_NAMES_LAST_ENTRY,
           BACKWARDS_SKIPS_A_KEY,
           SCAN_WAITS_FOR_NO_TICK,
-          TREE_KEEPS_OLD_HEADS,
+          WALK_ENDS_WITH_ITS_LEAF,
           SCAN_ASKS_NO_MAJORITY);
 
   private ScanMutants() {}
