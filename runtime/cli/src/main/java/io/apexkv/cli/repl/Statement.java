@@ -3,6 +3,7 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
@@ -44,6 +45,9 @@ sealed interface Statement {
       return new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
     }
   }
+
+  /** SCAN or KEYS. */
+  record Listing(Verb verb, Scan scan) implements Statement {}
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -139,6 +143,7 @@ sealed interface Statement {
       case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> transact(verb, words);
       case LEASE, PUTIN, RENEW, REVOKE, LOCK, RELOCK, UNLOCK -> transact(verb, words);
       case FENCED -> fenced(next(verb, words).text(), token(next(verb, words)), parse(words));
+      case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();

@@ -30,6 +30,7 @@ public final class Mutants {
               PrototypeMutants.ALL,
               LockMutants.ALL,
               TransactionMutants.ALL,
+              ScanMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
