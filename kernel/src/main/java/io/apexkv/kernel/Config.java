@@ -162,4 +162,10 @@ public record Config(
   public Placement placement() {
     return Placement.dealt(groups);
   }
+
+  /** The same with another view of its memory. */
+  Config with(Memory other) {
+    return new Config(
+        cluster, node, members, groups, timing, limits, other, durability, diskMode, joined);
+  }
 }

@@ -98,12 +98,12 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   /** The kernel of a program with another level, for tests of upgrades. */
-  Kernel(Config config, long seed, Host host, EngineFactory engines, int level) {
-    this.config = config;
+  Kernel(Config given, long seed, Host host, EngineFactory engines, int level) {
+    pools = MemoryPools.of(given);
+    config = given.with(pools.memory());
     this.seed = seed;
     this.host = host;
     this.engines = engines;
-    pools = MemoryPools.of(config);
     slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     outbox = new Outbox(config);
     wal = new Wal(config, disk, new LogNews(this, outbox), this::halt);

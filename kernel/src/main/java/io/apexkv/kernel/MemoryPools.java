@@ -23,6 +23,9 @@ import io.apexkv.kernel.store.Slabs;
  * other nodes accept before they hear how much is left here. They share it. A node's leaders accept
  * at most {@link #acceptedBytes} at a time, so its size depends neither on the number of groups nor
  * on that of nodes.
+ *
+ * <p><b>The history of watches</b> has no pool. It borrows chunks that no pool uses at the moment
+ * ({@link SpareMemory}).
  */
 public final class MemoryPools {
 
@@ -42,6 +45,12 @@ public final class MemoryPools {
   /** The reserve has one part in so many of the values' pool besides. */
   private static final int RESERVE_PARTS = 128;
 
+  /** The history borrows at most so many times {@link Limits#tailBytes}, or {@link #LEAST_LENT}. */
+  private static final int LENT_TAILS = 8;
+
+  private static final int LEAST_LENT = 4;
+
+  private final SpareMemory memory;
   private int others;
   private final Limits limits;
   private final int chunkBytes;
@@ -50,10 +59,13 @@ public final class MemoryPools {
   private final int valueChunks;
   private long acceptedBytes;
 
-  private MemoryPools(int groups, int members, Limits limits, int chunkBytes, int chunks) {
+  private MemoryPools(int groups, int members, Limits limits, Memory all) {
+    int chunks = all.available();
+    chunkBytes = all.chunkBytes();
+    long lentChunks = Math.min(limits.tailBytes() / chunkBytes, chunks) * LENT_TAILS;
+    memory = new SpareMemory(all, (int) Math.max(LEAST_LENT, lentChunks));
     this.others = members - 1;
     this.limits = limits;
-    this.chunkBytes = chunkBytes;
     int spare = Math.max(0, chunks - leastChunks(groups, members, limits, chunkBytes));
     long tailLimit = limits.tailBytes() / chunkBytes;
     tailChunks = Math.clamp(tailLimit, LEAST_TAIL, LEAST_TAIL + spare / 2);
@@ -82,13 +94,13 @@ public final class MemoryPools {
 
   /** Divides the memory that a node has; to be asked before it takes any. */
   public static MemoryPools of(Config config) {
-    Memory memory = config.memory();
     return new MemoryPools(
-        config.groups(),
-        config.members().size(),
-        config.limits(),
-        memory.chunkBytes(),
-        memory.available());
+        config.groups(), config.members().size(), config.limits(), config.memory());
+  }
+
+  /** The memory from which all pools must take their chunks, so that they get lent ones back. */
+  public SpareMemory memory() {
+    return memory;
   }
 
   /** Chunks of memory that a node needs at least: with them it holds a chunk of values. */

@@ -93,6 +93,13 @@ final class WarmPathAllocationTest {
   }
 
   @Test
+  void aLeaderRecordsChanges() {
+    ByteBuffer watch = MiniWatch.payload("key*", MiniWatch.NOW, 0).frame(ClientCommand.WATCH, 2, 9);
+    cluster.request(cluster.node(true), watch);
+    assertNone(bytes(cluster.node(true), deletes, puts));
+  }
+
+  @Test
   void aFollowerForwards() {
     assertNone(bytes(cluster.node(false), puts, gets));
     assertEquals(ClientAnswer.VALUE, cluster.node(false).lastAnswer);

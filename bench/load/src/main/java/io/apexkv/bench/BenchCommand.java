@@ -46,8 +46,13 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    subcommands = {VerifyWritesCommand.class, CompareCommand.class, PartsCommand.class},
-    synopsisSubcommandLabel = "[verify | compare | parts]",
+    subcommands = {
+      VerifyWritesCommand.class,
+      CompareCommand.class,
+      PartsCommand.class,
+      WatchBenchCommand.class
+    },
+    synopsisSubcommandLabel = "[verify | compare | parts | watch]",
     commandListHeading = "%nCommands:%n",
     exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
@@ -67,7 +72,8 @@ import picocli.CommandLine.Spec;
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
       "  ./apex bench compare",
-      "  ./apex bench parts"
+      "  ./apex bench parts",
+      "  ./apex bench watch"
     })
 public final class BenchCommand implements Callable<Integer> {
 

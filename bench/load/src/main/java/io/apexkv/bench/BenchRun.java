@@ -138,8 +138,13 @@ final class BenchRun implements AutoCloseable {
     return next;
   }
 
-  /** Measures a load. */
-  BenchResult run(String name, Load load) throws IOException {
+  /** The addresses of the cluster. */
+  List<String> servers() {
+    return servers;
+  }
+
+  /** Writes the keys of a load, unless they are written. */
+  void prepare(Load load) throws IOException {
     target().require(load);
     String failed = preparation.before(load, this::target, progress);
     if (failed != null) {
@@ -148,6 +153,11 @@ final class BenchRun implements AutoCloseable {
           "the keys could not be written: " + failed + ".",
           "Check that the cluster is healthy: ./apex status");
     }
+  }
+
+  /** Measures a load. */
+  BenchResult run(String name, Load load) throws IOException {
+    prepare(load);
     Measurement measured = LoadRun.measure(target(), name, load, progress);
     return new BenchResult(NAME, measured, null, readBack(load));
   }

@@ -9,12 +9,15 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchCore;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The common part of all clients. Subclasses send the requests: over sockets, or to a simulated
@@ -45,6 +48,14 @@ public abstract class AbstractApexClient implements ApexClient {
    * @throws IllegalStateException if the answer can't come while this thread waits
    */
   protected void requireMayWait() {}
+
+  /** Lets the thread that drives the core give its watches an input, with the time in ns. */
+  protected abstract void withWatches(ObjLongConsumer<WatchCore> input);
+
+  @Override
+  public Watch watch(WatchRequest request) {
+    return Watch.open(this, request);
+  }
 
   @Override
   public Optional<byte[]> get(byte[] key) {

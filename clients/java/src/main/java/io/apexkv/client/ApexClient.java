@@ -10,6 +10,7 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -240,6 +241,21 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #timeToLive(byte[])}. */
   default Optional<Duration> timeToLive(String key) {
     return timeToLive(key.getBytes(UTF_8));
+  }
+
+  /**
+   * Begins a watch, and returns when all its groups have taken it. A watch from now sees every
+   * write that begins after this returns, and none that was acknowledged before this call. So to
+   * follow keys, watch first and then read them.
+   *
+   * @throws HistoryGoneException if it is to begin after a version that is too old
+   * @throws FailedException if it could not begin within the time of a request
+   */
+  Watch watch(WatchRequest request);
+
+  /** Watches one key from now; see {@link #watch(WatchRequest)}. */
+  default Watch watch(String key) {
+    return watch(WatchRequest.key(key));
   }
 
   /** What some node knows of the cluster. */

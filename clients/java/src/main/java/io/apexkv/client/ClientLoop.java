@@ -5,6 +5,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.WatchCore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The client's only thread. No other thread calls the core or uses the sockets. Other threads put
@@ -38,6 +40,7 @@ final class ClientLoop implements SocketTransport.Events {
   private final Selector selector;
   private final SocketTransport transport;
   private final ClientCore core;
+  private final WatchCore watches;
   private final Thread thread;
   private final long originNanos = System.nanoTime();
 
@@ -65,6 +68,7 @@ final class ClientLoop implements SocketTransport.Events {
     }
     transport = new SocketTransport(selector, this, InetAddress::getAllByName);
     core = new ClientCore(settings, transport);
+    watches = new WatchCore(settings, core);
     thread = Thread.ofPlatform().name("apexkv-client").daemon().unstarted(this::run);
   }
 
@@ -109,6 +113,11 @@ final class ClientLoop implements SocketTransport.Events {
         });
   }
 
+  /** Hands an input of the watches over. */
+  void withWatches(ObjLongConsumer<WatchCore> input) {
+    later(() -> input.accept(watches, nowNanos));
+  }
+
   private void release(int bytes) {
     pendingRequests.decrementAndGet();
     pendingBytes.addAndGet(-bytes);
@@ -148,6 +157,7 @@ final class ClientLoop implements SocketTransport.Events {
       while (!closing) {
         turn(Long.MAX_VALUE);
       }
+      watches.close(nowNanos);
       core.close(nowNanos);
       transport.flush();
       long untilNanos = nowNanos + FAREWELL_NANOS;
@@ -163,12 +173,13 @@ final class ClientLoop implements SocketTransport.Events {
 
   /** Waits until there is something to do, at most until then, and does it. */
   private void turn(long untilNanos) throws IOException {
-    select(Math.min(untilNanos, core.nextDeadlineNanos()));
+    select(Math.min(untilNanos, Math.min(core.nextDeadlineNanos(), watches.nextDeadlineNanos())));
     nowNanos = clockNanos();
     runActions();
     if (core.nextDeadlineNanos() <= nowNanos) {
       core.onTime(nowNanos);
     }
+    watches.onTime(nowNanos);
     transport.flush();
   }
 
@@ -208,6 +219,7 @@ final class ClientLoop implements SocketTransport.Events {
 
   private void end() {
     try {
+      watches.close(nowNanos);
       core.close(nowNanos); // again, if it was an exception that led here
       core.disconnect();
       selector.close();

@@ -4,6 +4,8 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.WatchCore;
+import java.util.function.ObjLongConsumer;
 
 /** A client over TCP. */
 final class SocketClient extends AbstractApexClient {
@@ -38,6 +40,11 @@ final class SocketClient extends AbstractApexClient {
   @Override
   public void submit(ClientRequest request, Completion completion) {
     loop.submit(request, settings.operationTimeoutNanos(), completion);
+  }
+
+  @Override
+  protected void withWatches(ObjLongConsumer<WatchCore> input) {
+    loop.withWatches(input);
   }
 
   @Override

@@ -88,6 +88,7 @@ final class GroupContents implements GroupState {
   @Override
   public void loaded(long index) {
     applier.beginBehind(index);
+    context.history(group()).jumpTo(index);
     raft.recovery().loaded(context.nowNanos, index);
     raft.visitAgain();
   }

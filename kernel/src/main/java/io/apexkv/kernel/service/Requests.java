@@ -48,6 +48,7 @@ final class Requests {
   private final BackupRequests backups;
   private final MapService maps;
   private final RescueRequests rescue;
+  private final WatchService watches;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -66,7 +67,8 @@ final class Requests {
       Descriptions descriptions,
       BackupRequests backups,
       MapService maps,
-      RescueRequests rescue) {
+      RescueRequests rescue,
+      WatchService watches) {
     this.context = context;
     this.routes = routes;
     this.replicaReads = replicaReads;
@@ -74,6 +76,7 @@ final class Requests {
     this.backups = backups;
     this.maps = maps;
     this.rescue = rescue;
+    this.watches = watches;
   }
 
   /** A frame from a client's own connection. */
@@ -144,6 +147,8 @@ final class Requests {
       case ClientCommand.CHANGE_MAP -> changeMap(frame, offset, length);
       case ClientCommand.GET_GROUP, ClientCommand.REFOUND ->
           rescue.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
+      case ClientCommand.WATCH, ClientCommand.WATCH_MORE, ClientCommand.UNWATCH ->
+          watches.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
       case ClientCommand.GET_MAP -> {
         if (isEmpty(length)) {
           maps.answer(request);

@@ -49,6 +49,8 @@ public final class Service implements PeerReceiver {
   private final Requests requests;
   private final ReplayOrder replayOrder;
   private final MapService maps;
+  private final Histories histories;
+  private final WatchService watches;
 
   /** The contents of dropped groups, which are cleared bit by bit. */
   private final ArrayDeque<Engine> leaving = new ArrayDeque<>();
@@ -112,12 +114,16 @@ public final class Service implements PeerReceiver {
     BackupRequests backups = new BackupRequests(context, transfers);
     Descriptions descriptions = new Descriptions(context, groups, maps);
     RescueRequests rescue = new RescueRequests(context, groups, maps);
-    requests = new Requests(context, routes, replicaReads, descriptions, backups, maps, rescue);
+    histories = new Histories(context, groups, pools.memory(), forwards, link, outbox);
+    watches = new WatchService(context, replies, routes, histories);
+    requests =
+        new Requests(context, routes, replicaReads, descriptions, backups, maps, rescue, watches);
   }
 
   /** The node has a group, whose contents are in an engine. */
   public void create(Group raft, Engine contents) {
-    GroupService group = new GroupService(raft, contents, slabs, context, forwards);
+    Engine recorded = histories.begin(raft.view().group(), contents);
+    GroupService group = new GroupService(raft, recorded, slabs, context, forwards);
     contents.onReady(group::ready);
     groups.add(group);
     if (group.number() == ClusterMap.GROUP) {
@@ -189,6 +195,7 @@ public final class Service implements PeerReceiver {
 
   public void connectionClosed(long connection) {
     order.closed(connection);
+    watches.closed(connection);
     admission.closed(connection);
   }
 
@@ -285,6 +292,7 @@ public final class Service implements PeerReceiver {
     if (replicaReads.release()) {
       budgetBytes -= flushGroups(budgetBytes);
     }
+    watches.flush();
     maps.refresh();
     serveIfReady();
     flushFrom = groups.all().firstFrom(flushFrom + 1);
@@ -329,6 +337,6 @@ public final class Service implements PeerReceiver {
         Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos()),
         Math.min(
             forwardAnswers.nextDeadlineNanos(context.nowNanos),
-            context.expiryTimers.nextDeadlineNanos()));
+            Math.min(context.expiryTimers.nextDeadlineNanos(), watches.nextDeadlineNanos())));
   }
 }

@@ -3,10 +3,13 @@ package io.apexkv.kernel.service;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.Placement;
+import java.util.Objects;
 
 /** What all groups' services on a node share. */
 final class ServiceContext {
@@ -26,6 +29,9 @@ final class ServiceContext {
 
   /** By the place of a group: when its leader looks for due keys. */
   final TimerQueue expiryTimers = new TimerQueue();
+
+  /** By group. */
+  final LongMap<GroupHistory> histories = new LongMap<>();
 
   /** Times of the input being handled. */
   long nowNanos;
@@ -61,6 +67,11 @@ final class ServiceContext {
     this.traces = traces;
     this.log = log;
     this.snapshots = snapshots;
+  }
+
+  /** The history of a group that exists. */
+  GroupHistory history(long group) {
+    return Objects.requireNonNull(histories.get(group));
   }
 
   /** The error for a request that comes while the node is recovering. */

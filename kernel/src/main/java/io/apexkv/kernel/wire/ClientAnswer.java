@@ -20,6 +20,12 @@ public final class ClientAnswer {
   /** What a transaction did: see {@link ResultCodes}. */
   public static final int RESULTS = 0x19;
 
+  /** How far a watch is, and bytes of its changes: see {@link WatchFrames}. */
+  public static final int CHANGES = 0x1B;
+
+  /** This replica lacks changes that a watch needs. */
+  public static final int HISTORY_GONE = 0x1C;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

@@ -49,5 +49,14 @@ public final class ClientCommand {
   /** A transaction: see {@link Clauses}. */
   public static final int TXN = 0x40;
 
+  /** Begins a watch: see {@link WatchFrames}. */
+  public static final int WATCH = 0x42;
+
+  /** Gives a watch more credit, and asks how far it is. */
+  public static final int WATCH_MORE = 0x43;
+
+  /** Ends a watch. */
+  public static final int UNWATCH = 0x44;
+
   private ClientCommand() {}
 }

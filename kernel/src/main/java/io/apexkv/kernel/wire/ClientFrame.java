@@ -44,7 +44,7 @@ public final class ClientFrame {
 
   /**
    * Flag of answers: the request has had its answer, and this is a further one. It can come at any
-   * time. No command has further answers yet.
+   * time. Only WATCH has further answers.
    */
   public static final int FLAG_FURTHER = 1;
 

@@ -74,6 +74,14 @@ public final class Placement {
         : hashAll(buffer, offset, end);
   }
 
+  /** Whether a key has a hash tag. Then all keys that begin with it have the same hash. */
+  public static boolean hasTag(ByteBuffer buffer, int offset, int length) {
+    int end = offset + length;
+    int open = indexOf((byte) '{', buffer, offset, end);
+    int close = indexOf((byte) '}', buffer, open + 1, end);
+    return close < end && close > open + 1;
+  }
+
   private static int indexOf(byte wanted, ByteBuffer buffer, int from, int end) {
     int at = from;
     while (at < end && buffer.get(at) != wanted) {

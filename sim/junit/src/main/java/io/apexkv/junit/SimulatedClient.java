@@ -6,10 +6,12 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
 
 /** The production client's session and retry core, on the simulated network and in its time. */
 final class SimulatedClient extends AbstractApexClient {
@@ -98,6 +100,13 @@ final class SimulatedClient extends AbstractApexClient {
           super.compareAndSetAsync(key, expected, value),
           set -> chronicle.swapped(operation, set),
           operation);
+    }
+  }
+
+  @Override
+  protected void withWatches(ObjLongConsumer<WatchCore> input) {
+    synchronized (cluster) {
+      core.withWatches(input);
     }
   }
 

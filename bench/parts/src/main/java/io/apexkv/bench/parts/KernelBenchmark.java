@@ -2,6 +2,7 @@ package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -31,6 +32,7 @@ public class KernelBenchmark {
   private final ByteBuffer put = frame(ClientCommand.PUT, 4 + 8 + 4 + VALUE_BYTES);
   private final ByteBuffer get = frame(ClientCommand.GET, 4 + 8);
   private long key;
+  private boolean isWatched;
 
   /** Writes every key, so that reads find what they ask for. */
   public KernelBenchmark() {
@@ -50,6 +52,23 @@ public class KernelBenchmark {
   @Benchmark
   @OperationsPerInvocation(BATCH)
   public final long put() {
+    return ask(put);
+  }
+
+  /** PUTs while somebody watches another key, so that all three kernels keep a history. */
+  @Benchmark
+  @OperationsPerInvocation(BATCH)
+  public final long putWhileWatched() {
+    if (!isWatched) {
+      isWatched = true;
+      int payload = ClientFrame.HEADER_BYTES;
+      ByteBuffer watch = ByteBuffer.allocate(payload + WatchFrames.KEY + 1);
+      ClientFrame.header(
+          watch, 0, ClientCommand.WATCH, ClientFrame.FLAG_REDIRECT, 0, WatchFrames.KEY + 1, 2);
+      watch.putLong(payload + WatchFrames.GROUP, 1).putInt(payload + WatchFrames.KEY_LENGTH, 1);
+      trio.request(watch.put(payload + WatchFrames.OPTIONS, (byte) WatchFrames.FROM_NOW));
+      trio.await(trio.answers + 1);
+    }
     return ask(put);
   }
 

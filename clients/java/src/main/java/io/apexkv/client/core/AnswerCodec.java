@@ -37,6 +37,10 @@ final class AnswerCodec {
       case ClientAnswer.RESULTS ->
           command == ClientCommand.TXN ? ResultsCodec.decode(buffer, offset, length) : null;
       case ClientAnswer.PONG -> command == ClientCommand.PING && length == 0 ? PONG : null;
+      case ClientAnswer.INDEX ->
+          command == ClientCommand.READ_INDEX && length == 8 && buffer.getLong(offset) >= 0
+              ? new Outcome.Index(buffer.getLong(offset))
+              : null;
       case ClientAnswer.METRICS_RESPONSE ->
           command == ClientCommand.METRICS && length == 32 ? metrics(buffer, offset) : null;
       case ClientAnswer.DESCRIPTION ->

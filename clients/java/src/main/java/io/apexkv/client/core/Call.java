@@ -79,6 +79,7 @@ final class Call {
     this.serial = serial;
     this.deadlineNanos = deadlineNanos;
     this.slot = slot;
+    group = request.group();
   }
 
   boolean isEnded() {

@@ -27,8 +27,8 @@ public final class ClientCore {
 
   private final ClientSettings settings;
   private final Calls calls;
-  private final NodeLinks links;
-  private final Topology topology;
+  final NodeLinks links;
+  final Topology topology;
   private final Writes writes;
   private final Refusals refusals;
 
@@ -37,7 +37,7 @@ public final class ClientCore {
 
   private @Nullable Call describing;
   private String lastTrouble = "no node has answered";
-  private long nowNanos = Long.MIN_VALUE;
+  long nowNanos = Long.MIN_VALUE;
   private boolean telling;
   private boolean closed;
 

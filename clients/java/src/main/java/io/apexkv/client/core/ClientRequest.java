@@ -173,6 +173,17 @@ public final class ClientRequest {
     return toNode(ClientCommand.PING, address);
   }
 
+  /** Asks a group's leader how far the group is. Ends with Index. */
+  static ClientRequest readIndex(long group) {
+    ByteBuffer frame = ByteBuffer.allocate(HEADER + 8).putLong(HEADER, group);
+    return new ClientRequest(ClientCommand.READ_INDEX, null, frame, 0);
+  }
+
+  /** The group to which it goes, if that is known from the start; else 0. */
+  long group() {
+    return code == ClientCommand.READ_INDEX ? frame.getLong(HEADER) : 0;
+  }
+
   static ClientRequest openSession(long group, int window) {
     ByteBuffer frame = ByteBuffer.allocate(HEADER + 16);
     frame.putLong(HEADER, group);

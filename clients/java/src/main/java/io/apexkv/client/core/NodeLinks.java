@@ -43,13 +43,29 @@ final class NodeLinks {
     void down(NodeLink link);
   }
 
+  /** Told what concerns watches, which have no calls. */
+  interface Listener {
+    /** A link is connected. */
+    void opened(NodeLink link);
+
+    /** A frame that answers no call; false if it can't be understood. */
+    boolean frame(NodeLink link, ByteBuffer frame, int offset, int length);
+
+    /** A connection was lost or could not be made. */
+    void down(NodeLink link);
+
+    /** A seed is of another cluster now. */
+    void otherCluster();
+  }
+
   private final ClientSettings settings;
   private final Backoff backoff;
-  private final Transport transport;
+  final Transport transport;
   private final Owner owner;
   private final List<NodeLink> links = new ArrayList<>();
   private final LongMap<NodeLink> byConnection = new LongMap<>();
   private final TimerQueue timers = new TimerQueue();
+  private @Nullable Listener listener;
   private long lastConnection;
   private int lastSequence;
   private int turn;
@@ -80,6 +96,22 @@ final class NodeLinks {
     NodeLink link = new NodeLink(links.size(), address, trusted);
     links.add(link);
     return link;
+  }
+
+  void listen(Listener only) {
+    listener = only;
+  }
+
+  /** A new list of the links that lead to the cluster, as far as is known. */
+  List<NodeLink> trusted() {
+    List<NodeLink> trusted = new ArrayList<>(links);
+    trusted.removeIf(link -> !link.trusted);
+    return trusted;
+  }
+
+  /** For a frame that is no call. */
+  int nextSequence() {
+    return ++lastSequence;
   }
 
   /** Remembers an address that the user gave. */
@@ -209,6 +241,9 @@ final class NodeLinks {
     for (Call call = link.waiting.poll(); call != null; call = link.waiting.poll()) {
       transmit(link, call, nowNanos);
     }
+    if (listener != null) {
+      listener.opened(link);
+    }
   }
 
   void onDisconnected(long connection, String reason, long nowNanos) {
@@ -230,8 +265,12 @@ final class NodeLinks {
     }
     link.failures = 0;
     long sequence = Integer.toUnsignedLong(ClientFrame.sequence(buffer, offset));
-    Call call = link.inFlight.remove(sequence);
+    boolean isFurther = (ClientFrame.flags(buffer, offset) & ClientFrame.FLAG_FURTHER) != 0;
+    Call call = isFurther ? null : link.inFlight.remove(sequence);
     if (call == null) {
+      if (listener != null && !listener.frame(link, buffer, offset, length)) {
+        closeAndFail(link, "it sent a frame that doesn't fit a watch", nowNanos);
+      }
       return;
     }
     call.inFlight = false;
@@ -279,6 +318,9 @@ final class NodeLinks {
 
   /** Closes all connections but one; addresses that nodes told mean nothing any more. */
   void beginAnew(NodeLink seed, String why, long nowNanos) {
+    if (listener != null) {
+      listener.otherCluster();
+    }
     for (NodeLink link : List.copyOf(links)) {
       if (link != seed) {
         closeAndFail(link, why, nowNanos);
@@ -318,6 +360,9 @@ final class NodeLinks {
     link.failures++;
     link.retryAtNanos = nowNanos + backoff.nanos(-link.id - 1, link.failures);
     owner.down(link);
+    if (listener != null) {
+      listener.down(link);
+    }
     String why = link.address + ": " + reason;
     for (int entry = sent.first(); entry >= 0; entry = sent.next(entry)) {
       Call call = sent.valueAt(entry);

@@ -15,6 +15,7 @@ public sealed interface Outcome
         Outcome.CasFailed,
         TransactionResult,
         Outcome.Pong,
+        Outcome.Index,
         Outcome.Measured,
         Outcome.Described,
         Outcome.Failed,
@@ -55,6 +56,9 @@ public sealed interface Outcome
 
   /** A PING was answered. */
   record Pong() implements Outcome {}
+
+  /** A READ_INDEX was answered. Only watches send it. */
+  record Index(long index) implements Outcome {}
 
   /** A METRICS was answered. */
   record Measured(NodeMetrics metrics) implements Outcome {}

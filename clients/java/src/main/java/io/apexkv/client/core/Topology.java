@@ -63,6 +63,12 @@ final class Topology {
     return placement != null;
   }
 
+  /** Null while it is not known. */
+  @Nullable
+  Placement placement() {
+    return placement;
+  }
+
   /** A node said that a key is in another group: requests wait for the next description. */
   void misplaced() {
     placement = null;

@@ -27,6 +27,8 @@
  *   <li>Topology: partitions, groups, and which node seems to lead each.
  *   <li>NodeLinks: connections, sequences, silence; {@link io.apexkv.client.core.Transport} is the
  *       world.
+ *   <li>{@link io.apexkv.client.core.WatchCore}: watches, beside the core and on its links. A
+ *       Subscription has a WatchStream for each group, and LagCheck finds nodes that lag.
  *   <li>Calls: bounds and timers; Backoff: pauses.
  *   <li>AnswerCodec, Refusals, {@link io.apexkv.client.core.DescriptionCodec}: what nodes say, and
  *       what follows from an error.

@@ -10,8 +10,10 @@ import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import io.apexkv.sim.cli.shell.ShellLine;
@@ -60,6 +62,7 @@ import picocli.CommandLine.Spec;
       "  ./apex cli",
       "  ./apex cli PUT greeting hello, world",
       "  ./apex cli GET greeting",
+      "  ./apex cli WATCH greeting",
       "  ./apex cli 10.0.0.1:7001 10.0.0.2:7001 -c \"CAS owner --absent me\" -c STATUS",
       "  printf 'PUT a 1\\nPUT b 2\\n' | ./apex cli",
       "  ./apex cli -x PUT photo < photo.png",
@@ -207,6 +210,11 @@ public final class CliCommand implements Callable<Integer> {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         client.submit(request, outcome::complete);
         return outcome.join();
+      }
+
+      @Override
+      public Watch watch(WatchRequest request) {
+        return client.watch(request);
       }
 
       @Override

@@ -8,9 +8,11 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.Objects;
@@ -23,6 +25,9 @@ final class Interpreter {
 
     /** Asks, and waits for the outcome. */
     Outcome ask(ClientRequest request);
+
+    /** Begins a watch. */
+    Watch watch(WatchRequest request);
 
     /** The node that the user named; null if any will do. */
     @Nullable
@@ -73,6 +78,7 @@ final class Interpreter {
           case Statement.Exit() -> Result.FINE;
           case Statement.Operation operation -> operation(operation);
           case Statement.Transact transact -> transact(transact);
+          case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
           case Statement.Ping() -> ping();
           case Statement.Metrics() -> metrics();
           case Statement.Status() -> status();

@@ -26,6 +26,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
       case Outcome.Done() -> fine("OK");
       case TransactionResult result -> fine(result.succeeded() ? "THEN" : "ELSE");
       case Outcome.Pong() -> fine("PONG");
+      case Outcome.Index(long index) -> fine(Long.toString(index));
       case Outcome.Measured measured -> fine(measured.metrics().toString());
       case Outcome.Described described -> fine(described.description().toString());
       case Outcome.Value value ->

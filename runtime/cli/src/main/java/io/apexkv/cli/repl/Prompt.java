@@ -43,7 +43,7 @@ final class Prompt {
       boolean more = true;
       while (more) {
         try {
-          more = runLine(reader.readLine(prompt));
+          more = runLine(reader.readLine(prompt), terminal);
         } catch (UserInterruptException cancelled) {
           // Ctrl-C takes back what was typed, no more.
         } catch (EndOfFileException end) {
@@ -61,13 +61,28 @@ final class Prompt {
     return TerminalBuilder.builder().system(true).graphemeCluster(false).build();
   }
 
-  private boolean runLine(String line) throws IOException {
+  private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
-      return interpreter.run(Statement.parse(line));
+      Statement statement = Statement.parse(line);
+      return statement instanceof Statement.Follow
+          ? runUntilCtrlC(statement, terminal)
+          : interpreter.run(statement);
     } catch (BadLine bad) {
       screen.say(screen.paint(Style.WARNING, bad.sentence()));
       screen.out().flush();
       return true;
+    }
+  }
+
+  /** Ctrl-C ends this statement, and not the program. */
+  private boolean runUntilCtrlC(Statement statement, Terminal terminal) throws IOException {
+    Thread thread = Thread.currentThread();
+    Terminal.SignalHandler usual =
+        terminal.handle(Terminal.Signal.INT, signal -> thread.interrupt());
+    try {
+      return interpreter.run(statement);
+    } finally {
+      terminal.handle(Terminal.Signal.INT, usual);
     }
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.cli.repl.CommandWords.Word;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
@@ -38,6 +39,9 @@ sealed interface Statement {
    */
   record Transact(Verb verb, List<Transaction.Clause> clauses, ClientRequest request)
       implements Statement {}
+
+  /** A watch, which ends after {@code count} changes. */
+  record Follow(WatchRequest request, long count) implements Statement {}
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -134,6 +138,7 @@ sealed interface Statement {
         Transaction transaction = new TransactionWords(verb, words).read();
         yield new Transact(verb, transaction.clauses(), ClientRequest.transact(transaction));
       }
+      case WATCH -> WatchWords.read(words);
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();

@@ -83,6 +83,13 @@ enum Verb {
       "TXN IF {a}owner ABSENT THEN PUT {a}owner me AND INCR {a}owners ELSE GET {a}owner",
       1,
       "MULTI EXEC BEGIN TRANSACTION"),
+  WATCH(
+      "WATCH key [options]",
+      "prints each change of a key. --prefix: of all keys that begin so; --previous: with the old"
+          + " value; --after 7: begins after this version; --count 3: ends after so many",
+      "WATCH user: --prefix --previous",
+      1,
+      "SUBSCRIBE PSUBSCRIBE MONITOR"),
   PING("PING", "checks that a node answers", "PING", 0, "ECHO"),
   METRICS("METRICS", "shows requests and latencies of each node", "METRICS", 0, "STATS"),
   STATUS(

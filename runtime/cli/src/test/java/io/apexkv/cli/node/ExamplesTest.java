@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.Watch;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +77,35 @@ class ExamplesTest {
         "THEN\n  PUT k: OK\n  TTL k: 7200.000 s\n", cli("TXN PUTEX k 2h v AND TTL k").out());
     assertTrue(cli("EXPIRE k soon").err().contains("expected a time such as 30"));
     assertTrue(cli("EXPIRE k 0").err().contains("a time to live is 1 ms to 100 years"));
+  }
+
+  @Test
+  void watches() throws Exception {
+    assertPageIsTrue("watches.md", "Follow.java");
+  }
+
+  @Test
+  void theWatchOfTheCommandLine() {
+    try (ApexClient client = ApexClient.connect(address);
+        Watch watch = client.watch("k")) {
+      client.put("k", "a");
+      client.put("k", "b\n");
+      client.delete("k");
+      long first = watch.next(Duration.ofSeconds(10)).orElseThrow().version();
+      assertEquals(
+          "PUT k \"b\\n\"  (version %d, was a)\nDELETED k  (version %d, was \"b\\n\")\n"
+              .formatted(first + 1, first + 2),
+          cli("WATCH k --previous --count 2 --after " + first).out());
+      String json = cli("--json WATCH k --prefix --count 1 --after 1:" + (first + 1)).out();
+      String expected =
+          "{'command':'WATCH','change':'DELETED','key':'k','version':%d,'position':'1:";
+      assertTrue(json.replace('"', '\'').startsWith(expected.formatted(first + 2)), json);
+    }
+    assertTrue(cli("WATCH k --after 999999").out().contains("999999 is not of this cluster"));
+    assertTrue(cli("WATCH k --prefix --after 7").err().contains("needs a position such as"));
+    assertTrue(cli("WATCH k --prefix --after 2:7").out().contains("the position lacks group 1"));
+    assertTrue(cli("WATCH --prefix k").err().contains("the key comes before the options"));
+    assertTrue(cli("WATCH k now").err().contains("expected --prefix, --previous, --after"));
   }
 
   private ApexRun cli(String command) {

@@ -10,8 +10,10 @@ import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.text.ByteWriter;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.ValueText;
+import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
@@ -164,6 +166,11 @@ class InterpreterTest {
 
   private Interpreter.Target target() {
     return new Interpreter.Target() {
+      @Override
+      public Watch watch(WatchRequest request) {
+        throw new AssertionError("nobody watches in this test");
+      }
+
       @Override
       public Outcome ask(ClientRequest request) {
         return outcomes.remove();

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -73,6 +75,11 @@ class PromptTest {
 
     private static Interpreter.Target target(PrintWriter out) {
       return new Interpreter.Target() {
+        @Override
+        public Watch watch(WatchRequest request) {
+          throw new AssertionError("nobody watches in this test");
+        }
+
         private int asked;
 
         @Override

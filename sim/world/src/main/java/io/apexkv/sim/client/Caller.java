@@ -91,6 +91,7 @@ public final class Caller {
       case Outcome.Unknown unknown -> Reply.of(Reply.Word.UNKNOWN, unknown.message());
       case TransactionResult result -> throw unasked(result);
       case Outcome.Pong pong -> throw unasked(pong);
+      case Outcome.Index index -> throw unasked(index);
       case Outcome.Item item -> throw unasked(item);
       case Outcome.Measured measured -> throw unasked(measured);
       case Outcome.Described described -> throw unasked(described);

@@ -5,11 +5,14 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Transport;
+import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -18,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /** Drives the core of the real Java client on the simulated network and in simulated time. */
 public final class CoreDriver implements ClientPort, Transport {
@@ -27,6 +31,7 @@ public final class CoreDriver implements ClientPort, Transport {
   private final World world;
   private final int client;
   private final ClientCore core;
+  private final WatchCore watches;
   private final SessionFrames sessions;
 
   /** By the core's number: the connections that it has not given up. */
@@ -34,6 +39,9 @@ public final class CoreDriver implements ClientPort, Transport {
 
   private long wakeAtNanos = Long.MAX_VALUE;
   private boolean losesAnswer;
+
+  /** Whether the core reads a CHANGES. Then it ends a watch only if the node lags. */
+  private boolean readsChanges;
 
   /** A core that is as impatient as runs of a few seconds need it. */
   CoreDriver(World world, SessionsInUse oracle, int client) {
@@ -65,6 +73,7 @@ public final class CoreDriver implements ClientPort, Transport {
     this.sessions = new SessionFrames(world, oracle);
     this.client = client;
     this.core = new ClientCore(settings, this);
+    this.watches = new WatchCore(settings, core);
   }
 
   /** The settings that an application has by default, with the addresses of all nodes. */
@@ -83,6 +92,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   /** Ends what is pending and the connections. */
   public void close() {
+    watches.close(world.nowNanos());
     core.close(world.nowNanos());
     core.disconnect();
   }
@@ -90,6 +100,12 @@ public final class CoreDriver implements ClientPort, Transport {
   /** Submits a request; its completion is told later, or at once if it is refused. */
   public void submit(ClientRequest request, Completion completion) {
     core.submit(world.nowNanos(), request, completion);
+    awaitTime();
+  }
+
+  /** Gives the core's watches an input. */
+  public void withWatches(ObjLongConsumer<WatchCore> input) {
+    input.accept(watches, world.nowNanos());
     awaitTime();
   }
 
@@ -108,6 +124,9 @@ public final class CoreDriver implements ClientPort, Transport {
       byte[] frame = new byte[length];
       buffer.get(offset, frame);
       sessions.sent(buffer, offset, world.nowNanos());
+      if (readsChanges && ClientFrame.command(buffer, offset) == ClientCommand.UNWATCH) {
+        world.mark(RarePath.WATCH_LEFT_LAGGING_NODE);
+      }
       world.clients().request(to, frame);
     }
   }
@@ -150,7 +169,9 @@ public final class CoreDriver implements ClientPort, Transport {
       disconnected(connection);
     } else if (number >= 0) {
       sessions.received(ByteBuffer.wrap(frame), world.nowNanos());
+      readsChanges = ClientFrame.command(ByteBuffer.wrap(frame), 0) == ClientAnswer.CHANGES;
       core.onFrame(world.nowNanos(), number, ByteBuffer.wrap(frame), 0, frame.length);
+      readsChanges = false;
       awaitTime();
     }
   }
@@ -180,7 +201,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   /** Makes sure that the core hears of time when it wants to. */
   private void awaitTime() {
-    long deadline = core.nextDeadlineNanos();
+    long deadline = Math.min(core.nextDeadlineNanos(), watches.nextDeadlineNanos());
     if (deadline >= wakeAtNanos || deadline == ClientCore.NO_DEADLINE) {
       return;
     }
@@ -195,6 +216,7 @@ public final class CoreDriver implements ClientPort, Transport {
                 if (wakeAtNanos == deadline) {
                   wakeAtNanos = Long.MAX_VALUE;
                   core.onTime(world.nowNanos());
+                  watches.onTime(world.nowNanos());
                   awaitTime();
                 }
               }

@@ -61,7 +61,9 @@ public enum Purpose {
   /** What happens to a datagram. */
   DATAGRAM,
   /** What a client of transactions does. */
-  TRANSACTIONS;
+  TRANSACTIONS,
+  /** What a watching client does. */
+  WATCHES;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -281,6 +281,16 @@ public enum RarePath implements Mark {
       "values grew beyond the bounds in the entry of a transaction; it changed nothing, and is sent"
           + " again",
       Needs.TRANSACTIONS),
+  WATCH_RESUMED_IN_ENTRY("a watch went on between two changes of one entry", Needs.TRANSACTIONS),
+  WATCH_REFUSED(
+      "a node lacked the history for a watch, so the client asked the others", Needs.TRANSACTIONS),
+  WATCH_FELL_BEHIND(
+      "a node overwrote changes that a slow watch had not got yet", Needs.TRANSACTIONS),
+  WATCH_HISTORY_GONE(
+      "no node had the history for a watch, and its reader was told so", Needs.TRANSACTIONS),
+  WATCH_LEFT_LAGGING_NODE(
+      "a client moved its watch away from a node that lagged or was cut off",
+      Needs.TRANSACTIONS.and(Needs.CHANGES)),
   GONE_SERVER_HALTED(
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS);
 

@@ -24,6 +24,7 @@ public enum Checker {
   CONNECTION_ORDER("connection-order", true, Set.of(), Set.of()),
   LINEARIZABLE("linearizable", true, Set.of(), Set.of()),
   SERIALIZABLE("serializable", true, Set.of(), Set.of()),
+  WATCHES("watches", true, Set.of(), Set.of()),
   EXACTLY_ONCE("exactly-once", true, Set.of(), Set.of()),
   CONFIGURATIONS("configurations", false, Set.of(), Set.of()),
   /** Needs to be told what is committed. */

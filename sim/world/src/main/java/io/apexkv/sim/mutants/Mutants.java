@@ -29,6 +29,7 @@ public final class Mutants {
               GossipMutants.ALL,
               PrototypeMutants.ALL,
               TransactionMutants.ALL,
+              WatchMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -28,7 +28,8 @@ public final class Checks {
           "serializable",
           "sessions-in-use",
           "snapshot-image",
-          "state-digest");
+          "state-digest",
+          "watches");
 
   private Checks() {}
 }

@@ -12,12 +12,14 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.oracle.StateDigests;
+import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The kernel in a simulated world: the same classes that a real server runs. */
 public final class KernelSubject implements Subject {
@@ -42,21 +44,24 @@ public final class KernelSubject implements Subject {
         @Override
         public Subject boot(Config config, long seed, Host host, Lateness lateness) {
           DigestingEngines engines = new DigestingEngines(new LateEngines(lateness));
-          return of(new Kernel(config, seed, host, engines), engines);
+          ObservedEngines observed = new ObservedEngines(engines);
+          return new KernelSubject(new Kernel(config, seed, host, observed), engines, observed);
         }
       };
 
   private final Kernel kernel;
+  private final ObservedEngines observed;
   private final DigestingEngines engines;
 
-  private KernelSubject(Kernel kernel, DigestingEngines engines) {
+  private KernelSubject(Kernel kernel, DigestingEngines engines, ObservedEngines observed) {
+    this.observed = observed;
     this.kernel = kernel;
     this.engines = engines;
   }
 
-  /** A kernel that somebody else made, with these engines. */
+  /** A kernel that somebody else made, with these engines. It tells no changes. */
   public static Subject of(Kernel kernel, DigestingEngines engines) {
-    return new KernelSubject(kernel, engines);
+    return new KernelSubject(kernel, engines, new ObservedEngines(engines));
   }
 
   @Override
@@ -77,6 +82,11 @@ public final class KernelSubject implements Subject {
   @Override
   public int firstGroup() {
     return kernel.hasMapGroup() ? 0 : 1;
+  }
+
+  @Override
+  public void observeChanges(Consumer<AppliedChange> listener) {
+    observed.observe(listener, group -> kernel.view(group).appliedIndex());
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.client.SimRequest.Kind;
 import io.apexkv.sim.client.TransactionClient;
 import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.client.WatchClients;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.event.EndlessRun;
 import io.apexkv.sim.event.EventQueue;
@@ -80,6 +81,7 @@ public final class Run {
   private final List<SimClient> clients = new ArrayList<>();
   private final TransactionJournal transactions;
   private final List<TransactionClient> transactionClients = new ArrayList<>();
+  private final WatchClients watchClients;
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
   private boolean undecided;
@@ -98,7 +100,8 @@ public final class Run {
       images[id - 1] = world.node(id).disk();
     }
     this.oracles = new Oracles(plan, images, off);
-    world.observe(oracles);
+    watchClients = new WatchClients(world, oracles, off);
+    world.observe(watchClients.observer());
     this.privateKeys = new PrivateKeys(plan.workload());
     this.order =
         new ConnectionOrder(
@@ -107,6 +110,7 @@ public final class Run {
         () -> {
           world.mark(RarePath.COMMITTED_ENTRIES_LOST);
           order.writesWereLost();
+          watchClients.writesWereLost();
         });
     for (int client = 0; client < plan.workload().clients(); client++) {
       boolean session = client < plan.workload().sessionClients();
@@ -128,6 +132,7 @@ public final class Run {
           new TransactionClient(world, transactions, oracles.sessions(), i, endpoint));
     }
     clients.addAll(transactionClients);
+    clients.add(watchClients);
   }
 
   /** The world that it runs in, for those who listen. */
@@ -148,7 +153,7 @@ public final class Run {
   /** Lets somebody watch besides the oracles; to be called before the run. */
   public void watch(Watcher watcher) {
     watcher.begins(world);
-    world.observe(new BothObservers(watcher, oracles));
+    world.observe(new BothObservers(watcher, watchClients.observer()));
     world.observeFrames(watcher);
     journal.listen(watcher);
   }
@@ -199,6 +204,7 @@ public final class Run {
       write(); // disks have had room again since the liveness phase began
     }
     converge();
+    watchClients.catchUp();
   }
 
   /** Within a bound, every group has exactly one leader in the core. */

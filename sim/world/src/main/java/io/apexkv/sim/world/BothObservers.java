@@ -30,6 +30,12 @@ public record BothObservers(WorldObserver first, WorldObserver second) implement
   }
 
   @Override
+  public void replied(SimNode node, ByteBuffer frame, int offset) {
+    first.replied(node, frame, offset);
+    second.replied(node, frame, offset);
+  }
+
+  @Override
   public void traced(SimNode node, Trace event, long group, long one, long two) {
     first.traced(node, event, group, one, two);
     second.traced(node, event, group, one, two);

@@ -155,6 +155,7 @@ final class Effects implements Host {
     if (happens(3, connection, frame, offset, length) && open != null) {
       byte[] bytes = new byte[length];
       frame.get(offset, bytes);
+      world.observer().replied(node, frame, offset);
       world.clients().reply(open.connection, bytes, startNanos);
     }
   }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A kernel under test: its inputs, and what may be seen of it. */
 public interface Subject {
@@ -21,6 +22,9 @@ public interface Subject {
   default int firstGroup() {
     return 1;
   }
+
+  /** From now on, tells every change of a key that it applies. */
+  default void observeChanges(Consumer<AppliedChange> listener) {}
 
   /** What its gossip says of the servers. */
   default List<Opinion> opinions() {

@@ -19,6 +19,9 @@ public interface WorldObserver {
   /** A kernel sends whole frames to a peer. */
   default void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {}
 
+  /** A node gives a whole answer to a client's connection. */
+  default void replied(SimNode node, ByteBuffer frame, int offset) {}
+
   /** A kernel reports something. */
   default void traced(SimNode node, Trace event, long group, long first, long second) {}
 

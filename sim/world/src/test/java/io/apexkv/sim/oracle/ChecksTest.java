@@ -45,6 +45,7 @@ class ChecksTest {
           new SnapshotImage(
               World.CLUSTER, 1, NO_DISKS, new StateDigests(), DURABILITY, CONFIGURATIONS),
           new StrictlySerializable(),
+          new WatchedChanges(1),
           new StateDigests());
 
   @Test

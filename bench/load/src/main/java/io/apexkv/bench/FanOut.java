@@ -1,0 +1,84 @@
+package io.apexkv.bench;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.Watch;
+import io.apexkv.client.core.WatchEvent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Many watches of one key, each with a thread that waits in {@link Watch#next}. A change is timed
+ * from before its PUT, so the time includes its commit.
+ */
+final class FanOut implements AutoCloseable {
+  private static final String KEY = "apex-bench-watched";
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** In ns, until each single watcher had a change. */
+  final Histogram each = new ConcurrentHistogram(3);
+
+  /** In ns, until the last watcher had a change. */
+  final Histogram all = new Histogram(3);
+
+  private final ApexClient writer;
+  private final List<ApexClient> clients = new ArrayList<>();
+  private final Semaphore received = new Semaphore(0);
+  private int watchers;
+  private volatile boolean isMeasuring;
+
+  /** No watches yet. */
+  FanOut(List<String> servers) {
+    writer = ApexClient.connect(String.join(",", servers));
+  }
+
+  /** Spreads watches over new clients, and returns when all have begun. */
+  void watch(List<String> servers, int count, int clientCount) {
+    for (int i = 0; i < clientCount; i++) {
+      clients.add(ApexClient.connect(String.join(",", servers)));
+    }
+    for (; watchers < count; watchers++) {
+      Watch watch = clients.get(watchers % clientCount).watch(KEY);
+      Thread.ofVirtual().start(() -> read(watch));
+    }
+  }
+
+  private void read(Watch watch) {
+    try {
+      for (WatchEvent event : watch) {
+        if (isMeasuring) {
+          each.recordValue(System.nanoTime() - ByteBuffer.wrap(event.value()).getLong());
+        }
+        received.release();
+      }
+    } catch (ApexException ended) {
+      // The next change misses this watcher, and that fails the run.
+    }
+  }
+
+  /** Changes the key, and waits until all watchers have it; false if one has not within 10 s. */
+  boolean change(boolean counts) throws InterruptedException {
+    isMeasuring = counts;
+    long beganNanos = System.nanoTime();
+    writer.put(
+        KEY.getBytes(StandardCharsets.UTF_8), ByteBuffer.allocate(8).putLong(beganNanos).array());
+    boolean reachedAll = received.tryAcquire(watchers, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    if (counts) {
+      all.recordValue(System.nanoTime() - beganNanos);
+    }
+    return reachedAll;
+  }
+
+  @Override
+  public void close() {
+    clients.forEach(ApexClient::close);
+    writer.close();
+  }
+}

@@ -1,0 +1,168 @@
+package io.apexkv.client;
+
+import io.apexkv.client.core.WatchEvent;
+import io.apexkv.client.core.WatchInbox;
+import io.apexkv.client.core.WatchPosition;
+import io.apexkv.client.core.WatchRequest;
+import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The changes of a key or prefix. Each comes once, and those of one group come in the order of
+ * their versions. After a lost connection the watch goes on at another node. While no node can
+ * serve it, no events come.
+ *
+ * <p>One thread at a time reads a watch. Any thread may close it.
+ */
+public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
+  private static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(36_500);
+
+  private final AbstractApexClient client;
+  private final WatchInbox inbox;
+  private volatile CompletableFuture<Boolean> news;
+  private volatile boolean isClosed;
+
+  private Watch(AbstractApexClient client, WatchRequest request) {
+    this.client = client;
+    news = client.newFuture();
+    inbox = new WatchInbox(request, this::wakeReader);
+  }
+
+  /** Returns when all groups have taken the watch. */
+  static Watch open(AbstractApexClient client, WatchRequest request) {
+    client.requireMayWait();
+    Watch watch = new Watch(client, request);
+    client.withWatches((watches, nowNanos) -> watches.open(nowNanos, watch.inbox));
+    try {
+      watch.awaitNews(LONGEST_NANOS);
+    } catch (FailedException interrupted) {
+      watch.close();
+      throw interrupted;
+    }
+    if (!watch.inbox.hasBegun()) {
+      watch.throwIfEnded();
+    }
+    return watch;
+  }
+
+  /**
+   * Waits for the next event.
+   *
+   * @param timeout 0 or less does not wait
+   * @return empty if none came in time
+   * @throws HistoryGoneException after all events before the gap
+   * @throws FailedException if the watch or its client is closed, or the thread is interrupted
+   */
+  public Optional<WatchEvent> next(Duration timeout) {
+    WatchEvent event = poll();
+    if (event == null && timeout.isPositive()) {
+      client.requireMayWait();
+      news = client.newFuture();
+      event = poll();
+      if (event == null) {
+        awaitNews(Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_NANOS));
+        event = poll();
+      }
+    }
+    return Optional.ofNullable(event);
+  }
+
+  /**
+   * The events, until the watch or its client is closed. {@code hasNext} waits for the next one,
+   * and throws like {@link #next}.
+   */
+  @Override
+  public Iterator<WatchEvent> iterator() {
+    return new Iterator<>() {
+      private @Nullable WatchEvent found;
+
+      @Override
+      public boolean hasNext() {
+        try {
+          while (found == null) {
+            found = Watch.this.next(ApexClient.FOREVER).orElse(null);
+          }
+          return true;
+        } catch (FailedException failed) {
+          if (isClosed || inbox.end() != null) {
+            return false;
+          }
+          throw failed;
+        }
+      }
+
+      @Override
+      public WatchEvent next() {
+        WatchEvent event = hasNext() ? found : null;
+        if (event == null) {
+          throw new NoSuchElementException("the watch is closed");
+        }
+        found = null;
+        return event;
+      }
+    };
+  }
+
+  /**
+   * Where this watch is: behind the last event that was taken from it. A new watch with {@link
+   * WatchRequest#after(WatchPosition)} begins with the next one. It also works after {@link
+   * #close}.
+   */
+  public WatchPosition position() {
+    return inbox.position();
+  }
+
+  /** Ends the watch without waiting, and frees it on its nodes. Closing again does nothing. */
+  @Override
+  public void close() {
+    isClosed = true;
+    client.withWatches((watches, nowNanos) -> watches.cancel(nowNanos, inbox));
+  }
+
+  private @Nullable WatchEvent poll() {
+    if (isClosed) {
+      throw new FailedException("CLOSED: this watch was closed");
+    }
+    WatchEvent event = inbox.poll();
+    if (event == null) {
+      throwIfEnded();
+    } else if (inbox.isTimeForCredit()) {
+      client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));
+    }
+    return event;
+  }
+
+  private void throwIfEnded() {
+    WatchInbox.End end = inbox.end();
+    if (end != null) {
+      throw end.isHistoryGone()
+          ? new HistoryGoneException(end.message(), end.group(), end.floor())
+          : new FailedException(end.message());
+    }
+  }
+
+  private void wakeReader() {
+    news.complete(true);
+  }
+
+  private void awaitNews(long timeoutNanos) {
+    try {
+      news.get(timeoutNanos, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException noNews) {
+      // The caller finds no event.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new FailedException("INTERRUPTED: the thread was interrupted while it waited", e);
+    } catch (ExecutionException e) {
+      throw new CompletionException(e);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.apexkv.client.core;
+
+import io.apexkv.client.core.WatchInbox.End;
+import io.apexkv.client.core.WatchPosition.Place;
+import io.apexkv.kernel.wire.Placement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One watch of a user: a {@link WatchStream} for each of its groups. If one fails, all end. */
+final class Subscription extends WatchCore.Sleeper {
+  final WatchInbox inbox;
+  final List<WatchStream> streams = new ArrayList<>();
+
+  /** Until then all its streams must have begun. */
+  final long deadlineNanos;
+
+  /** What went wrong last, for the message if the watch does not begin in time. */
+  String trouble = "no node has answered";
+
+  private int unbegun;
+
+  Subscription(WatchCore watches, WatchInbox inbox) {
+    super(watches);
+    this.inbox = inbox;
+    deadlineNanos = watches.nowNanos() + watches.settings.operationTimeoutNanos();
+  }
+
+  /** It begins, has heard of the cluster, or its time is over. */
+  @Override
+  void wake() {
+    if (watches.nowNanos() >= deadlineNanos) {
+      end(new End("TIMEOUT: the watch could not begin in time (" + trouble + ")"));
+      return;
+    }
+    wakeAt(deadlineNanos);
+    Placement placement = watches.core.topology.placement();
+    if (placement != null) {
+      inbox.request.groups(placement).forEach(this::addStream);
+    } else {
+      watches.refresh();
+      watches.submit( // a new connection begins with a description
+          ClientRequest.ping(null),
+          deadlineNanos,
+          outcome -> {
+            if (outcome instanceof Outcome.Failed(String message)) {
+              trouble = message;
+            }
+            boolean isPlaced = watches.core.topology.isPlaced();
+            long pauseNanos = isPlaced ? 0 : watches.settings.lastBackoffNanos();
+            wakeAt(Math.min(deadlineNanos, watches.nowNanos() + pauseNanos));
+          });
+    }
+  }
+
+  private void addStream(long group) {
+    Place start = inbox.request.start(group);
+    if (start == null && !inbox.request.isFromNow()) {
+      end(new End("MALFORMED: the position lacks group " + group + "; it is of another watch"));
+    } else if (!isEnded()) {
+      unbegun++;
+      WatchStream stream = new WatchStream(watches, this, group, start);
+      streams.add(stream);
+      watches.checkOf(group).streams.add(stream);
+      stream.wakeAt(watches.nowNanos());
+    }
+  }
+
+  /** A node has taken one of its streams for the first time. */
+  void streamBegan() {
+    if (--unbegun == 0) {
+      sleep();
+      inbox.begin();
+    }
+  }
+
+  /** Ends the watch, unless it has ended. */
+  void end(End why) {
+    if (!isEnded()) {
+      retire();
+      streams.forEach(WatchStream::end);
+      inbox.finish(why);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.SpareMemory;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.watch.ChangeRing;
+import io.apexkv.kernel.watch.CursorList;
+import io.apexkv.kernel.watch.GroupHistory;
+import io.apexkv.kernel.watch.RecordingEngine;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * The histories of a node's groups, and when they record. Recording copies each value twice, so a
+ * group records only while it is watched on some node, and for a while after that.
+ *
+ * <p>A node with a watch tells all other servers, at once and then every second. So the watch can
+ * go on at any replica. If a message is lost, only that replica's history begins later.
+ */
+final class Histories {
+  /** How long a group records after its last watch. */
+  static final long LINGER_NANOS = 300_000_000_000L;
+
+  private static final long ROUND_NANOS = 1_000_000_000L;
+  private static final int FRAME_BYTES = ClientFrame.HEADER_BYTES + 8;
+
+  /** Why a group records. */
+  private static final class Demand {
+    long untilNanos;
+
+    /** Whether it had a watch here since the last round; then the others were told of it. */
+    boolean isLocal;
+  }
+
+  /** The watches that have something to send. */
+  final CursorList ready = new CursorList();
+
+  private final ServiceContext context;
+  private final GroupServices groups;
+  private final ChangeRing ring;
+  private final Forwards forwards;
+  private final ForwardLink link;
+  private final Outbox outbox;
+  private final ByteBuffer notice = ByteBuffer.allocate(FRAME_BYTES);
+
+  /** By group: those that record. */
+  private final LongMap<Demand> demands = new LongMap<>();
+
+  private long roundAtNanos = Long.MAX_VALUE;
+
+  Histories(
+      ServiceContext context,
+      GroupServices groups,
+      SpareMemory memory,
+      Forwards forwards,
+      ForwardLink link,
+      Outbox outbox) {
+    this.context = context;
+    this.groups = groups;
+    this.forwards = forwards;
+    this.link = link;
+    this.outbox = outbox;
+    ring = new ChangeRing(memory);
+    ClientFrame.header(notice, 0, ClientCommand.WATCH, 0, 0, 8, 0);
+  }
+
+  /** Gives a group that has empty contents a history; returns the engine that entries must use. */
+  Engine begin(long group, Engine contents) {
+    GroupHistory history = new GroupHistory(group, ring, ready, new ReplicaClock(group));
+    GroupHistory dropped = context.histories.put(group, history);
+    if (dropped != null) {
+      dropped.jumpTo(0);
+    }
+    if (demands.containsKey(group)) {
+      history.startRecording();
+    }
+    return new RecordingEngine(contents, history);
+  }
+
+  /** A client wants to watch a group here. */
+  void wantedHere(long group) {
+    Demand demand = demand(group);
+    if (!demand.isLocal) {
+      demand.isLocal = true;
+      tellOthers(group);
+    }
+  }
+
+  /** Another server says that it has a watch of a group. */
+  void wantedElsewhere(long group) {
+    demand(group);
+  }
+
+  private Demand demand(long group) {
+    Demand demand = demands.get(group);
+    if (demand == null) {
+      demand = new Demand();
+      demands.put(group, demand);
+      context.history(group).startRecording();
+      roundAtNanos = Math.min(roundAtNanos, context.nowNanos + ROUND_NANOS);
+    }
+    demand.untilNanos = context.nowNanos + LINGER_NANOS;
+    return demand;
+  }
+
+  private void tellOthers(long group) {
+    notice.putLong(ClientFrame.HEADER_BYTES, group);
+    for (int peer : outbox.connected()) {
+      link.forward(peer, forwards.takeNumber(), 0, notice, 0, FRAME_BYTES);
+    }
+  }
+
+  /** Renews what is watched here, and stops what nobody has watched for long. */
+  void flush() {
+    if (context.nowNanos < roundAtNanos) {
+      return;
+    }
+    for (int i = demands.first(); i >= 0; i = demands.next(i)) {
+      long group = demands.keyAt(i);
+      demands.valueAt(i).isLocal = false;
+      if (context.history(group).hasWatches()) {
+        wantedHere(group);
+      } else if (demands.valueAt(i).untilNanos <= context.nowNanos) {
+        context.history(group).stopRecording();
+        demands.remove(group);
+      }
+    }
+    if (demands.isEmpty()) {
+      ring.clear();
+    }
+    roundAtNanos = demands.isEmpty() ? Long.MAX_VALUE : context.nowNanos + ROUND_NANOS;
+  }
+
+  /** When {@link #flush} must run at the latest. */
+  long nextDeadlineNanos() {
+    return roundAtNanos;
+  }
+
+  private final class ReplicaClock implements GroupHistory.Clock {
+    private final long group;
+
+    ReplicaClock(long group) {
+      this.group = group;
+    }
+
+    @Override
+    public long applied() {
+      return groups.get(group).applied();
+    }
+
+    @Override
+    public long logTimeMillis() {
+      return groups.get(group).sessions().logTimeMillis();
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package io.apexkv.kernel.watch;
+
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ChangeRow;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.TreeMap;
+
+/**
+ * The recent changes of one replica, and its watches. The ring has every change with a version
+ * above the {@link #floor}. Recording never fails and never waits: the floor rises instead.
+ */
+public final class GroupHistory {
+  /** How far the replica is. */
+  public interface Clock {
+    /** The index of the last entry that it has applied. The one that it applies is the next. */
+    long applied();
+
+    /** The log time of the entry that it applies. */
+    long logTimeMillis();
+  }
+
+  final ChangeRing ring;
+  final CursorList ready;
+  private final long group;
+  private final Clock clock;
+  private final Topics topics = new Topics();
+  private final ArrayList<Topic> found = new ArrayList<>();
+
+  /** By serial. A tree, because it shrinks. */
+  private final TreeMap<Long, WatchCursor> watches = new TreeMap<>();
+
+  /** For each chunk with changes of this group: the first link, and the last version. */
+  private final LongQueue spans = new LongQueue();
+
+  private long lastLink = ChangeRing.NONE;
+  private long lastSerial;
+  private long floor;
+  private boolean isRecording;
+
+  /**
+   * The history of an empty replica. It does not record yet.
+   *
+   * @param ready the node's watches that have something to do
+   */
+  public GroupHistory(long group, ChangeRing ring, CursorList ready, Clock clock) {
+    this.group = group;
+    this.ring = ring;
+    this.ready = ready;
+    this.clock = clock;
+  }
+
+  /** The number of its group. */
+  public long group() {
+    return group;
+  }
+
+  /** See {@link Clock#applied}. */
+  public long applied() {
+    return clock.applied();
+  }
+
+  long logTimeMillis() {
+    return clock.logTimeMillis();
+  }
+
+  boolean isRecording() {
+    return isRecording;
+  }
+
+  /** Keeps changes from now on. */
+  public void startRecording() {
+    isRecording = true;
+  }
+
+  /** Forgets its changes, and keeps no more. It must have no watches. */
+  public void stopRecording() {
+    isRecording = false;
+    floor = spans.isEmpty() ? floor : Math.max(floor, spans.last());
+    spans.clear();
+    lastLink = ChangeRing.NONE;
+  }
+
+  /** The highest version of which a change may be missing; 0 if none is. */
+  public long floor() {
+    while (!spans.isEmpty() && !ring.holds(spans.first())) {
+      spans.removeFirst();
+      floor = Math.max(floor, spans.removeFirst());
+    }
+    return floor;
+  }
+
+  /** A change of this version is not kept. */
+  void miss(long version) {
+    floor = version;
+  }
+
+  /**
+   * The state jumps to that after an entry: the changes on the way are missing. Ends all watches.
+   */
+  public void jumpTo(long index) {
+    floor = Math.max(floor, index);
+    watches.values().forEach(WatchCursor::replace);
+  }
+
+  /** A link at or before the first change above a version; none if there is no such change. */
+  long linkBefore(long version) {
+    for (int i = 0; i < spans.size(); i += 2) {
+      if (spans.get(i + 1) > version) {
+        return spans.get(i);
+      }
+    }
+    return ChangeRing.NONE;
+  }
+
+  /** Whether anybody watches here. */
+  public boolean hasWatches() {
+    return !watches.isEmpty();
+  }
+
+  /**
+   * Adds a watch, which begins with its first {@link WatchCursor#grant}. It must be recording.
+   *
+   * @param key from its position to its limit
+   * @param after the version after which it begins
+   */
+  public WatchCursor watch(
+      WatchCursor.Reader reader, ByteBuffer key, boolean isPrefix, long after) {
+    Topic topic = topics.join(key, key.position(), key.remaining(), isPrefix);
+    WatchCursor watch = new WatchCursor(this, topic, ++lastSerial, reader, after);
+    watches.put(watch.serial, watch);
+    return watch;
+  }
+
+  /** Frees all that a watch has. */
+  public void remove(WatchCursor watch) {
+    CursorList.remove(watch);
+    topics.leave(watch.topic);
+    watches.remove(watch.serial);
+  }
+
+  /** Records that the entry which is being applied removes an item. */
+  void removes(ValueRef item, boolean isDue) {
+    int kind = isDue ? ChangeRow.EXPIRED : ChangeRow.DELETED;
+    record(kind, item.buffer(), item.keyOffset(), item.keyLength(), item.buffer(), 0, 0, item);
+  }
+
+  /** Records a change of the entry that is being applied; {@code previous} null: it was absent. */
+  void record(
+      int kind,
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      ByteBuffer value,
+      int valueOffset,
+      int valueLength,
+      @Nullable ValueRef previous) {
+    long version = clock.applied() + 1;
+    int previousLength = previous == null ? 0 : previous.length();
+    lastLink =
+        ring.addChange(lastLink, ChangeRow.FIXED_BYTES + keyLength + valueLength + previousLength);
+    long change = lastLink == ChangeRing.NONE ? ChangeRing.NONE : ring.change(lastLink);
+    if (change == ChangeRing.NONE) {
+      miss(version);
+    } else {
+      ByteBuffer buffer = ring.buffer(change);
+      int row = ring.offset(change);
+      buffer.putLong(row, version).put(row + ChangeRow.KIND, (byte) kind);
+      int at = ChangeRow.putString(buffer, row + ChangeRow.KEY_LENGTH, key, keyOffset, keyLength);
+      at = ChangeRow.putString(buffer, at, value, valueOffset, valueLength);
+      if (previous == null) {
+        buffer.putLong(at, 0).putInt(at + 8, 0);
+      } else {
+        buffer.putLong(at, previous.changed());
+        ChangeRow.putString(buffer, at + 8, previous.buffer(), previous.offset(), previousLength);
+      }
+      extendSpans(version);
+    }
+    topics.find(key, keyOffset, keyLength, found);
+    while (!found.isEmpty()) {
+      announce(found.removeLast(), change, version);
+    }
+  }
+
+  private void extendSpans(long version) {
+    if (!spans.isEmpty() && ring.areInOneChunk(spans.get(spans.size() - 2), lastLink)) {
+      spans.set(spans.size() - 1, version);
+    } else {
+      floor = floor(); // forgets the spans of lost chunks
+      spans.addLast(lastLink);
+      spans.addLast(version);
+    }
+  }
+
+  private void announce(Topic topic, long change, long version) {
+    topic.lastLink = ring.addLink(topic.lastLink, change);
+    for (WatchCursor watch = topic.idle.first(); watch != null; watch = topic.idle.first()) {
+      watch.wake(topic.lastLink, version);
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.apexkv.kernel.watch;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ChangeRow;
+import io.apexkv.kernel.wire.WatchFrames;
+import java.nio.ByteBuffer;
+
+/**
+ * One watch: how far it has sent its changes. It holds none of them, so a slow reader costs no
+ * memory.
+ *
+ * <pre>
+ *   state     in which queue      leaves it by
+ *   ready     the node's          {@link #read}: to idle, to starved, or to the end of this queue
+ *   idle      its topic's         a change of the topic: to ready
+ *   starved   none                {@link #grant}: to ready
+ * </pre>
+ *
+ * <p>A new watch follows the chain of its group, and skips other keys. After it was idle once, it
+ * follows the chain of its topic.
+ */
+public final class WatchCursor {
+  /** To look at a change takes about as long as to copy so many bytes. */
+  private static final int LOOK_BYTES = 64;
+
+  /** Why a watch can send nothing more. */
+  public enum End {
+    /** The history has lost a change that it needs. */
+    HISTORY_GONE,
+    /** The replica was dropped, or replaced by a snapshot. */
+    REPLACED
+  }
+
+  /**
+   * Where the changes go.
+   *
+   * @param sequence of the WATCH request
+   */
+  public record Reader(long connection, int sequence, boolean wantsPrevious) {}
+
+  final Topic topic;
+  final long serial;
+  private final Reader reader;
+  private final GroupHistory history;
+
+  @Nullable CursorList list;
+  @Nullable WatchCursor before;
+  @Nullable WatchCursor behind;
+
+  /** All changes up to this version were sent or are not wanted. It only grows. */
+  private long complete;
+
+  /** What it sends or skips next. If the ring does not hold that, it looks for its place anew. */
+  private long link = ChangeRing.NONE;
+
+  /** Of the change of that link. */
+  private int sentBytes;
+
+  private int creditBytes;
+  private int workBytes;
+  private @Nullable End end;
+
+  WatchCursor(GroupHistory history, Topic topic, long serial, Reader reader, long after) {
+    this.history = history;
+    this.topic = topic;
+    this.serial = serial;
+    this.reader = reader;
+    complete = after;
+  }
+
+  /** Where its changes go. */
+  public Reader reader() {
+    return reader;
+  }
+
+  /** What it reads. */
+  public GroupHistory history() {
+    return history;
+  }
+
+  /** The length of its key or prefix. */
+  public int keyLength() {
+    return topic.text.capacity();
+  }
+
+  /** Null while it can go on. */
+  public @Nullable End end() {
+    return end;
+  }
+
+  /** The version up to which all its changes were read. */
+  public long complete() {
+    if (list == topic.idle) {
+      complete = Math.max(complete, history.applied());
+    }
+    return complete;
+  }
+
+  /** Lets it read more bytes; credit above {@link WatchFrames#MOST_CREDIT_BYTES} is lost. */
+  public void grant(int bytes) {
+    creditBytes = Math.min(creditBytes + bytes, WatchFrames.MOST_CREDIT_BYTES);
+    if (list == null) {
+      history.ready.addLast(this);
+    }
+  }
+
+  /** It was idle, and its topic has a change. */
+  void wake(long changeLink, long version) {
+    complete = Math.max(complete, version - 1);
+    link = changeLink;
+    history.ready.addLast(this);
+  }
+
+  void replace() {
+    end = End.REPLACED;
+    history.ready.addLast(this);
+  }
+
+  /**
+   * Copies the next bytes of its changes, within its credit. They may end inside of a change.
+   *
+   * @param mostBytes to copy; it also skips only about so much
+   * @return how many it has copied
+   */
+  public int read(ByteBuffer target, int offset, int mostBytes) {
+    workBytes = 0;
+    if (end != null || !findPlace()) {
+      return 0;
+    }
+    int roomBytes = Math.min(mostBytes, creditBytes);
+    int copiedBytes = 0;
+    while (link != ChangeRing.NONE && workBytes < mostBytes) {
+      long change = history.ring.change(link);
+      ByteBuffer buffer = history.ring.buffer(change);
+      int row = history.ring.offset(change);
+      if (wants(buffer, row)) {
+        int leftBytes = ChangeRow.bytes(buffer, row, reader.wantsPrevious) - sentBytes;
+        int bytes = Math.min(leftBytes, roomBytes - copiedBytes);
+        Bytes.copy(buffer, row + sentBytes, target, offset + copiedBytes, bytes);
+        copiedBytes += bytes;
+        if (bytes < leftBytes) {
+          sentBytes += bytes;
+          break;
+        }
+      }
+      sentBytes = 0;
+      link = history.ring.next(link);
+    }
+    creditBytes -= copiedBytes;
+    queueAgain();
+    return copiedBytes;
+  }
+
+  /** What the last {@link #read} did besides copying, in bytes that would take as long. */
+  public int workBytes() {
+    return workBytes;
+  }
+
+  /**
+   * False if the history is gone. If its link is lost but nothing above {@link #complete} is, it
+   * was still skipping old changes, and has sent nothing of the next version.
+   */
+  private boolean findPlace() {
+    ChangeRing ring = history.ring;
+    if (ring.holds(link) && ring.holds(ring.change(link))) {
+      return true;
+    }
+    if (history.floor() > complete) {
+      end = End.HISTORY_GONE;
+      return false;
+    }
+    link = history.linkBefore(complete);
+    return true;
+  }
+
+  private boolean wants(ByteBuffer buffer, int row) {
+    long version = ChangeRow.version(buffer, row);
+    workBytes += LOOK_BYTES + keyLength();
+    complete = Math.max(complete, version - 1); // the entry may have more changes
+    return version > complete
+        && topic.matches(buffer, row + ChangeRow.KEY, ChangeRow.keyLength(buffer, row));
+  }
+
+  private void queueAgain() {
+    if (link == ChangeRing.NONE) {
+      topic.idle.addLast(this);
+    } else if (creditBytes > 0) {
+      history.ready.addLast(this);
+    } else {
+      CursorList.remove(this);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.repl.Interpreter.Form;
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.ValueText;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.Watch;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.WatchEvent;
+import java.util.Iterator;
+
+/** Runs a WATCH: prints a line for each change, as soon as it comes. */
+final class WatchPrinter {
+  private final Screen screen;
+  private final Form form;
+
+  WatchPrinter(Screen screen, Form form) {
+    this.screen = screen;
+    this.form = form;
+  }
+
+  /** Returns after the count, when the thread is interrupted, or when nobody reads the output. */
+  Result run(Statement.Follow statement, Interpreter.Target target) {
+    try (Watch watch = target.watch(statement.request())) {
+      if (screen.terminal() && (form == Form.WORDS || form == Form.TIMED)) {
+        screen.say(screen.paint(Style.DIM, "Watching. Ctrl-C ends it."));
+      }
+      Iterator<WatchEvent> events = watch.iterator();
+      // To ask for an error also flushes the output.
+      for (long i = 0;
+          i < statement.count() && !screen.out().checkError() && events.hasNext();
+          i++) {
+        print(events.next(), watch);
+      }
+      return Result.FINE;
+    } catch (ApexException ended) {
+      return Thread.interrupted() ? Result.FINE : failed(String.valueOf(ended.getMessage()));
+    }
+  }
+
+  private Result failed(String message) {
+    OutcomeText text = OutcomeText.of(new Outcome.Failed(message), false, false);
+    switch (form) {
+      case JSON -> screen.say(OutcomeText.json("WATCH", text, 0));
+      case RAW -> screen.err().println(text.text());
+      case WORDS, TIMED -> screen.say(screen.paint(text.style(), text.text()));
+    }
+    return text.result();
+  }
+
+  private void print(WatchEvent event, Watch watch) {
+    switch (form) {
+      case JSON -> screen.say(json(event, watch.position().toString()));
+      case RAW -> {
+        screen.write(event.value());
+        screen.say("");
+      }
+      case WORDS, TIMED -> screen.say(words(event));
+    }
+  }
+
+  /** Always quoted as for a terminal, so that each change has one line. */
+  private String words(WatchEvent event) {
+    byte[] previous = event.previous();
+    String was = previous == null ? "" : ", was " + ValueText.shown(previous, true);
+    return event.kind()
+        + " "
+        + ValueText.shown(event.key(), true)
+        + (event.kind() == WatchEvent.Kind.PUT ? " " + ValueText.shown(event.value(), true) : "")
+        + screen.paint(Style.DIM, "  (version " + event.version() + was + ")");
+  }
+
+  private static String json(WatchEvent event, String position) {
+    return JsonLine.object(
+        json -> {
+          json.writeStringProperty("command", "WATCH");
+          json.writeStringProperty("change", event.kind().name());
+          ValueText.write("key", event.key(), json);
+          if (event.kind() == WatchEvent.Kind.PUT) {
+            ValueText.write("value", event.value(), json);
+          }
+          json.writeNumberProperty("version", event.version());
+          byte[] previous = event.previous();
+          if (previous != null) {
+            ValueText.write("previous", previous, json);
+            json.writeNumberProperty("previousVersion", event.previousVersion());
+          }
+          json.writeStringProperty("position", position);
+        });
+  }
+}

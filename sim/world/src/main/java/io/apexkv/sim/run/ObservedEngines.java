@@ -1,0 +1,122 @@
+package io.apexkv.sim.run;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.sim.world.AppliedChange;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Engines that tell what is stored in them and removed from them. That is the truth by which
+ * watches are judged: it comes from below the kernel's history, and shares no code with it.
+ */
+final class ObservedEngines implements EngineFactory {
+  private final EngineFactory factory;
+  private @Nullable Consumer<AppliedChange> listener;
+  private LongUnaryOperator appliedOfGroup = group -> 0;
+
+  ObservedEngines(EngineFactory factory) {
+    this.factory = factory;
+  }
+
+  /** Until this is called, the engines only forward. */
+  void observe(Consumer<AppliedChange> newListener, LongUnaryOperator applied) {
+    listener = newListener;
+    appliedOfGroup = applied;
+  }
+
+  @Override
+  public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
+    return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed));
+  }
+
+  @Override
+  public void time(long nowNanos) {
+    factory.time(nowNanos);
+  }
+
+  @Override
+  public long nextDeadlineNanos() {
+    return factory.nextDeadlineNanos();
+  }
+
+  private final class Observed extends ForwardingEngine {
+    private final long group;
+    private final ValueRef item = new ValueRef();
+
+    Observed(long group, Engine engine) {
+      super(engine);
+      this.group = group;
+    }
+
+    @Override
+    public PutStatus put(
+        long hash,
+        ByteBuffer key,
+        int keyOffset,
+        int keyLength,
+        ByteBuffer value,
+        int valueOffset,
+        int valueLength,
+        long index) {
+      PutStatus status =
+          engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
+        tell(true);
+      }
+      return status;
+    }
+
+    @Override
+    public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+      if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
+        tell(false);
+      }
+      return engine.delete(hash, key, keyOffset, keyLength);
+    }
+
+    @Override
+    public void store(long slot, long hash, ByteBuffer buffer, int offset) {
+      int key = offset + Items.HEADER_BYTES;
+      int keyLength = Items.keyLength(buffer, offset);
+      boolean wasPresent = listener != null && engine.get(hash, buffer, key, keyLength, item);
+      long oldVersion = wasPresent ? item.changed() : 0;
+      if (wasPresent && item.created() != Items.created(buffer, offset)) {
+        tell(false);
+      }
+      engine.store(slot, hash, buffer, offset);
+      if (listener != null
+          && engine.get(hash, buffer, key, keyLength, item)
+          && item.changed() != oldVersion) {
+        tell(true);
+      }
+    }
+
+    private void tell(boolean isStored) {
+      if (listener != null) {
+        listener.accept(
+            new AppliedChange(
+                (int) group,
+                isStored ? item.changed() : appliedOfGroup.applyAsLong(group) + 1,
+                text(item.keyOffset(), item.keyLength()),
+                isStored ? text(item.offset(), item.length()) : null,
+                item.expiresAtMillis() != Items.NEVER));
+      }
+    }
+
+    private String text(int offset, int length) {
+      byte[] bytes = new byte[length];
+      item.buffer().get(offset, bytes);
+      return new String(bytes, ISO_8859_1);
+    }
+  }
+}
