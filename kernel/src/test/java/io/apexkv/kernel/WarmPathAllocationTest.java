@@ -96,6 +96,9 @@ final class WarmPathAllocationTest {
   void aLeaderRecordsChanges() {
     ByteBuffer watch = MiniWatch.payload("key*", MiniWatch.NOW, 0).frame(ClientCommand.WATCH, 2, 9);
     cluster.request(cluster.node(true), watch);
+    for (int i = 0; i < 3; i++) {
+      bytes(cluster.node(true), deletes, puts); // the ring grows to its full size
+    }
     assertNone(bytes(cluster.node(true), deletes, puts));
   }
 

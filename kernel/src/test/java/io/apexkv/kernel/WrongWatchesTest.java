@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MiniClient.Payload;
+import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.SeededRuns;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 final class WrongWatchesTest {
   private static final String TAKEN = "0x1b";
 
-  private final MiniCluster cluster = new MiniCluster(1, 1);
+  private final MiniCluster cluster =
+      new MiniCluster(1, 1, Configs.SMALL.but().tailBytes(32 << 10).build());
   private final MiniServer server = cluster.elect(1);
   private final MiniClient client = new MiniClient(cluster, server, 1);
 

@@ -121,8 +121,10 @@ class WatchingTest {
     }
     long last = writer.getItem("k").orElseThrow().version();
     cluster.advance(Duration.ofSeconds(2));
+    cluster.partitionClients(1, 2, 3); // else the nodes record while they apply their logs again
     cluster.restartAll();
     cluster.advance(Duration.ofSeconds(2));
+    cluster.heal();
     assertEquals("PUT k " + value, next(watch));
     HistoryGoneException gone = assertThrows(HistoryGoneException.class, () -> next(watch));
     assertEquals(1, gone.group());

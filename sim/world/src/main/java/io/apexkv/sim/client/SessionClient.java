@@ -128,6 +128,8 @@ public final class SessionClient implements SimClient {
       case TransactionResult result ->
           throw new Violation("client-protocol", "nobody asked for " + result);
       case Outcome.Pong pong -> throw new Violation("client-protocol", "nobody asked for " + pong);
+      case Outcome.Index index ->
+          throw new Violation("client-protocol", "nobody asked for " + index);
       case Outcome.Item item -> throw new Violation("client-protocol", "nobody asked for " + item);
       case Outcome.Measured measured ->
           throw new Violation("client-protocol", "nobody asked for " + measured);

@@ -36,6 +36,7 @@ final class WatchClient {
 
   private boolean takesBreaks = true;
   private boolean isStopped;
+  private long events;
   private WatchRequest request = WatchRequest.prefix("");
   private WatchedChanges.@Nullable Reading reading;
   private @Nullable WatchInbox inbox;
@@ -73,6 +74,11 @@ final class WatchClient {
   void stop() {
     isStopped = true;
     core.close();
+  }
+
+  /** How many it has taken. */
+  long events() {
+    return events;
   }
 
   /** What it lacks of the changes up to these versions, by group; null if nothing. */
@@ -125,6 +131,7 @@ final class WatchClient {
       if (event == null) {
         break;
       }
+      events++;
       reading.saw(event);
     }
     if (from.isTimeForCredit()) {

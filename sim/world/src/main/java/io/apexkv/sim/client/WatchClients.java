@@ -70,18 +70,31 @@ public final class WatchClients implements SimClient {
     return 0;
   }
 
-  /** Within a bound, each has a watch that has got all changes so far. Then they end. */
+  /**
+   * Within a bound, each has a watch that has got all changes so far. Then they end. Time in which
+   * they get events does not count: a small window can be megabytes behind (seed 323).
+   */
   public void catchUp() {
     long[] versions = oracle.lastVersions();
     long bound = world.nowNanos() + CATCH_UP_NANOS;
-    while (lack(versions) != null && world.nowNanos() < bound) {
-      world.runUntil(world.nowNanos() + STEP_NANOS);
-    }
     String lack = lack(versions);
+    while (lack != null && world.nowNanos() < bound) {
+      long before = eventsOfThoseBehind(versions);
+      world.runUntil(world.nowNanos() + STEP_NANOS);
+      bound += eventsOfThoseBehind(versions) > before ? STEP_NANOS : 0;
+      lack = lack(versions);
+    }
     if (lack != null) {
       oracle.owed(lack + ", although the cluster is healed");
     }
     clients.forEach(WatchClient::stop);
+  }
+
+  private long eventsOfThoseBehind(long[] versions) {
+    return clients.stream()
+        .filter(client -> client.lack(versions) != null)
+        .mapToLong(WatchClient::events)
+        .sum();
   }
 
   private @Nullable String lack(long[] versions) {
