@@ -14,6 +14,8 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchCore;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The common part of all clients. Subclasses send the requests: over sockets, or to a simulated
@@ -69,6 +72,14 @@ public abstract class AbstractApexClient implements ApexClient {
     CompletableFuture<Void> over = newFuture();
     later(delay, () -> over.complete(null));
     return over;
+  }
+
+  /** Lets the thread that drives the core give its watches an input, with the time in ns. */
+  protected abstract void withWatches(ObjLongConsumer<WatchCore> input);
+
+  @Override
+  public Watch watch(WatchRequest request) {
+    return Watch.open(this, request);
   }
 
   @Override

@@ -23,6 +23,12 @@ public final class ClientAnswer {
   /** Some keys of a SCAN, and where it goes on. */
   public static final int PAGE = 0x1A;
 
+  /** How far a watch is, and bytes of its changes: see {@link WatchFrames}. */
+  public static final int CHANGES = 0x1B;
+
+  /** This replica lacks changes that a watch needs. */
+  public static final int HISTORY_GONE = 0x1C;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;

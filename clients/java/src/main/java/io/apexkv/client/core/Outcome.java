@@ -16,6 +16,7 @@ public sealed interface Outcome
         TransactionResult,
         Page,
         Outcome.Pong,
+        Outcome.Index,
         Outcome.Measured,
         Outcome.Described,
         Outcome.Failed,
@@ -56,6 +57,9 @@ public sealed interface Outcome
 
   /** A PING was answered. */
   record Pong() implements Outcome {}
+
+  /** A READ_INDEX was answered. Only watches send it. */
+  record Index(long index) implements Outcome {}
 
   /** A METRICS was answered. */
   record Measured(NodeMetrics metrics) implements Outcome {}

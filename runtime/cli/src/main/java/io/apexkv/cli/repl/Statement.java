@@ -5,6 +5,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
@@ -48,6 +49,9 @@ sealed interface Statement {
 
   /** SCAN or KEYS. */
   record Listing(Verb verb, Scan scan) implements Statement {}
+
+  /** A watch, which ends after {@code count} changes. */
+  record Follow(WatchRequest request, long count) implements Statement {}
 
   /** A sign of life. */
   record Ping() implements Statement {}
@@ -144,6 +148,7 @@ sealed interface Statement {
       case LEASE, PUTIN, RENEW, REVOKE, LOCK, RELOCK, UNLOCK -> transact(verb, words);
       case FENCED -> fenced(next(verb, words).text(), token(next(verb, words)), parse(words));
       case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
+      case WATCH -> WatchWords.read(words);
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();

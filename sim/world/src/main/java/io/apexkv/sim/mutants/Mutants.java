@@ -31,6 +31,7 @@ public final class Mutants {
               LockMutants.ALL,
               TransactionMutants.ALL,
               ScanMutants.ALL,
+              WatchMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
