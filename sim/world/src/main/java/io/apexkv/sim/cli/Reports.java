@@ -264,7 +264,8 @@ final class Reports {
   /** The options without which its seed has another plan. */
   static String planOptions(Plan plan) {
     Plan usual = Planner.plan(plan.seed());
-    boolean hasFeatures = plan.workload().transactionClients() > usual.workload().transactionClients();
+    boolean hasFeatures =
+        plan.workload().transactionClients() > usual.workload().transactionClients();
     return (plan.changesCluster() && !usual.changesCluster() ? " --membership" : "")
         + (hasFeatures ? " --features" : "");
   }

@@ -3,19 +3,16 @@ package io.apexkv.sim.run;
 import io.apexkv.checker.history.History;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.FeatureClients;
 import io.apexkv.sim.client.Hoarder;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.LastClient;
-import io.apexkv.sim.client.LockClient;
 import io.apexkv.sim.client.PrivateKeys;
 import io.apexkv.sim.client.RawClient;
-import io.apexkv.sim.client.ScanClient;
 import io.apexkv.sim.client.SessionClient;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.client.SimRequest.Kind;
-import io.apexkv.sim.client.TransactionClient;
-import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.client.WatchClients;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.event.EndlessRun;
@@ -27,9 +24,7 @@ import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.oracle.RightOpinions;
-import io.apexkv.sim.oracle.ScanPages;
 import io.apexkv.sim.oracle.SettledPlacement;
-import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -82,12 +77,7 @@ public final class Run {
   private final ConnectionOrder order;
   private final Convergence convergence = new Convergence();
   private final List<SimClient> clients = new ArrayList<>();
-  private final TransactionJournal transactions;
-  private final List<TransactionClient> transactionClients = new ArrayList<>();
-  private final TransactionJournal locks;
-  private final List<LockClient> lockClients = new ArrayList<>();
-  private final ScanPages scanPages = new ScanPages();
-  private final List<ScanClient> scanClients = new ArrayList<>();
+  private final FeatureClients features;
   private final WatchClients watchClients;
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
@@ -101,8 +91,6 @@ public final class Run {
     this.plan = plan;
     this.off = new TreeSet<>(off);
     this.world = new World(plan, factory);
-    this.transactions = new TransactionJournal(world);
-    this.locks = new TransactionJournal(world);
     DurableImage[] images = new DurableImage[world.size()];
     for (int id = 1; id <= world.size(); id++) {
       images[id - 1] = world.node(id).disk();
@@ -134,18 +122,8 @@ public final class Run {
         clients.add(new Hoarder(world, last + 1, fault));
       }
     }
-    for (int i = 0; i < plan.workload().transactionClients(); i++) {
-      int endpoint = i % (last + 1); // so it is cut off together with another client
-      transactionClients.add(
-          new TransactionClient(world, transactions, oracles.sessions(), i, endpoint));
-      lockClients.add(new LockClient(world, locks, oracles.sessions(), i, endpoint));
-    }
-    clients.addAll(transactionClients);
-    clients.addAll(lockClients);
-    if (!transactionClients.isEmpty()) {
-      scanClients.add(new ScanClient(world, scanPages, transactions));
-    }
-    clients.addAll(scanClients);
+    features = new FeatureClients(world, oracles.sessions());
+    clients.addAll(features.all());
     clients.add(watchClients);
   }
 
@@ -330,11 +308,11 @@ public final class Run {
       gets.add(SimRequest.get(key));
     }
     lastClient.make(gets, AT_ONCE + gets.size() / 128);
-    transactionClients.forEach(TransactionClient::readAll);
+    features.readAll();
     rest(READ_ALL_NANOS);
     if (!off.contains(convergence.name())) {
       convergence.readable(lastClient.unserved());
-      transactionClients.forEach(client -> convergence.readable(client.unread()));
+      convergence.readable(features.unread());
     }
   }
 
@@ -349,9 +327,7 @@ public final class Run {
       dels.add(SimRequest.del(key));
     }
     lastClient.make(dels, AT_ONCE);
-    transactionClients.forEach(TransactionClient::deleteAll);
-    lockClients.forEach(LockClient::deleteAll);
-    scanClients.forEach(ScanClient::deleteAll);
+    features.deleteAll();
     rest(MAKE_ROOM_NANOS);
     if (isWritingOwed() && !off.contains(convergence.name())) {
       convergence.deletable(lastClient.unserved());
@@ -413,13 +389,8 @@ public final class Run {
     if (!off.contains(linearizable.name()) && !oracles.mayHaveLostWrites()) {
       undecided = !linearizable.check(history);
     }
-    if (!off.contains(scanPages.name()) && !oracles.mayHaveLostWrites()) {
-      scanPages.check();
-    }
-    StrictlySerializable serializable = new StrictlySerializable();
-    if (!off.contains(serializable.name()) && !oracles.mayHaveLostWrites()) {
-      undecided |= !serializable.check(transactions.submissions());
-      undecided |= !serializable.check(locks.submissions());
+    if (!oracles.mayHaveLostWrites()) {
+      undecided |= !features.check(off);
     }
     if (!off.contains(convergence.name())) {
       Journal.Service owed = serviceOwed();
@@ -437,7 +408,7 @@ public final class Run {
 
   /** Not where there may be too few sessions for all who use them. */
   private boolean isWritingOwed() {
-    int users = plan.workload().sessionClients() + transactionClients.size() + lockClients.size();
+    int users = plan.workload().sessionClients() + features.sessionUsers();
     for (Fault fault : plan.faults()) {
       users += fault.kind() == FaultKind.HOARD_SESSIONS ? MOST_HOARDED : 0;
     }
