@@ -18,8 +18,8 @@ class LocksAndLeasesTest {
 
   private static final Duration LIVES = Duration.ofSeconds(6);
 
-  private static long millisSince(long startNanos, SimulatedCluster cluster) {
-    return (cluster.nowNanos() - startNanos) / 1_000_000;
+  private static double millisSince(long startNanos, SimulatedCluster cluster) {
+    return (cluster.nowNanos() - startNanos) / 1e6;
   }
 
   @ApexTest(seeds = 3)
