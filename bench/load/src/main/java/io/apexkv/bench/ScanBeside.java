@@ -38,7 +38,7 @@ final class ScanBeside {
     }
 
     private static long p99(Measurement measured) {
-      return measured.latency().getValueAtPercentile(99);
+      return measured.corrected().getValueAtPercentile(99);
     }
   }
 
