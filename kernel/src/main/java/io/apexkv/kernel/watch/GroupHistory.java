@@ -121,7 +121,7 @@ public final class GroupHistory {
   }
 
   /**
-   * Adds a watch, which begins with its first {@link WatchCursor#grant}. It must be recording.
+   * Adds a watch, which reads after its first {@link WatchCursor#grant}. It must be recording.
    *
    * @param key from its position to its limit
    * @param after the version after which it begins
@@ -131,6 +131,11 @@ public final class GroupHistory {
     Topic topic = topics.join(key, key.position(), key.remaining(), isPrefix);
     WatchCursor watch = new WatchCursor(this, topic, ++lastSerial, reader, after);
     watches.put(watch.serial, watch);
+    if (floor() <= after && linkBefore(after) == ChangeRing.NONE) {
+      topic.idle.addLast(watch);
+    } else {
+      watch.beginInThePast();
+    }
     return watch;
   }
 
@@ -195,7 +200,7 @@ public final class GroupHistory {
   }
 
   private void announce(Topic topic, long change, long version) {
-    topic.lastLink = ring.addLink(topic.lastLink, change);
+    topic.extend(ring.addLink(topic.lastLink, change));
     for (WatchCursor watch = topic.idle.first(); watch != null; watch = topic.idle.first()) {
       watch.wake(topic.lastLink, version);
     }

@@ -17,8 +17,9 @@ import java.nio.ByteBuffer;
  *   starved   none                {@link #grant}: to ready
  * </pre>
  *
- * <p>A new watch follows the chain of its group, and skips other keys. After it was idle once, it
- * follows the chain of its topic.
+ * <p>A watch follows the chain of its topic. If it begins in the past, it first follows the chain
+ * of its group and skips other keys, but only up to the moment at which it was made. So that work
+ * has an end, however fast others write.
  */
 public final class WatchCursor {
   /** To look at a change takes about as long as to copy so many bytes. */
@@ -56,6 +57,12 @@ public final class WatchCursor {
 
   /** Of the change of that link. */
   private int sentBytes;
+
+  /** Until it has left the chain of its group: where that of its topic goes on after madeAt. */
+  private Topic.@Nullable NextLink ownChain;
+
+  /** The last entry that was applied when it was made. */
+  private long madeAt;
 
   private int creditBytes;
   private int workBytes;
@@ -105,9 +112,15 @@ public final class WatchCursor {
     }
   }
 
+  void beginInThePast() {
+    ownChain = topic.nextLink();
+    madeAt = history.applied();
+  }
+
   /** It was idle, and its topic has a change. */
   void wake(long changeLink, long version) {
     complete = Math.max(complete, version - 1);
+    ownChain = null;
     link = changeLink;
     history.ready.addLast(this);
   }
@@ -134,6 +147,9 @@ public final class WatchCursor {
       long change = history.ring.change(link);
       ByteBuffer buffer = history.ring.buffer(change);
       int row = history.ring.offset(change);
+      if (changesChain(ChangeRow.version(buffer, row))) {
+        continue;
+      }
       if (wants(buffer, row)) {
         int leftBytes = ChangeRow.bytes(buffer, row, reader.wantsPrevious) - sentBytes;
         int bytes = Math.min(leftBytes, roomBytes - copiedBytes);
@@ -162,8 +178,7 @@ public final class WatchCursor {
    * was still skipping old changes, and has sent nothing of the next version.
    */
   private boolean findPlace() {
-    ChangeRing ring = history.ring;
-    if (ring.holds(link) && ring.holds(ring.change(link))) {
+    if (isHeld(link)) {
       return true;
     }
     if (history.floor() > complete) {
@@ -171,6 +186,24 @@ public final class WatchCursor {
       return false;
     }
     link = history.linkBefore(complete);
+    return true;
+  }
+
+  private boolean isHeld(long someLink) {
+    return history.ring.holds(someLink) && history.ring.holds(history.ring.change(someLink));
+  }
+
+  /** Moves to the chain of its topic, if that has all from this version on. */
+  private boolean changesChain(long version) {
+    Topic.NextLink own = ownChain;
+    if (own == null || version <= madeAt) {
+      return false;
+    }
+    ownChain = null;
+    if (own.hasCome && !isHeld(own.link)) {
+      return false;
+    }
+    link = own.hasCome ? own.link : ChangeRing.NONE;
     return true;
   }
 

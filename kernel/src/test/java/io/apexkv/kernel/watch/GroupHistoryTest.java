@@ -138,6 +138,24 @@ final class GroupHistoryTest implements GroupHistory.Clock {
   }
 
   @Test
+  void aNewWatchSkipsOnlyWhatWasThereBeforeIt() {
+    record("a", new byte[0]);
+    applied++;
+    WatchCursor old = watch("a", 0);
+    WatchCursor fresh = watch("a", 1);
+    for (int i = 0; i < 1000; i++) {
+      record("b", new byte[0]);
+    }
+    record("a", new byte[0]);
+    applied++;
+    old.grant(1000);
+    fresh.grant(1000);
+    assertEquals(2 * (ChangeRow.KEY + 5), old.read(buffer, 0, 1000));
+    assertEquals(ChangeRow.KEY + 5, fresh.read(buffer, 0, 1000));
+    assertTrue(fresh.workBytes() < 100);
+  }
+
+  @Test
   void aChangeCostsNothingForOtherWatchesAndTheyDoNotLookAtIt() {
     WatchCursor cursor = watch("a", 0);
     cursor.grant(1000);
