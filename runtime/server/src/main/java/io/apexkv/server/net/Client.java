@@ -20,6 +20,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** So much of what waits for it a client takes while our patience lasts. */
   private static final int LEAST_TAKEN_BYTES = 64 << 10;
 
+  /** Others get their turn after so many steps of the codec that make no request. */
+  private static final int MOST_OWN_STEPS = 128;
+
   final long id;
   private final Link link;
   private final Codec codec;
@@ -70,20 +73,24 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (failure != null) {
       clients.logFailure(link, failure);
       clients.gone(this, kernel, nowNanos);
+      codec.closed();
       link.close();
       return;
     }
     boolean anew = frameBytes == 0;
     boolean postponed = false;
+    int ownSteps = 0;
     while (!finishing && !isHeld() && link.in.size() > 0) {
-      if (!clients.mayDeliver()) {
+      if (!clients.mayDeliver() || ownSteps == MOST_OWN_STEPS) {
         postponed = true;
         clients.deliverLater(link);
         break;
       }
+      int owedBefore = owed;
       if (!codec.next(link.in, this)) {
         break;
       }
+      ownSteps += owed == owedBefore ? 1 : 0;
       anew = true;
     }
     if (anew) {
@@ -114,6 +121,28 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     finish();
   }
 
+  @Override
+  public void end() {
+    finish();
+  }
+
+  @Override
+  public void drop(String reason) {
+    link.fail(reason);
+  }
+
+  /** Of the codec: bytes of answers. */
+  @Override
+  public void send(ByteBuffer bytes, int offset, int length) {
+    link.send(bytes, offset, length);
+    if (link.pendingBytes() > bounds.backlogCloseBytes()) {
+      link.fail("it does not read its answers: " + link.pendingBytes() + " bytes wait");
+    } else if (link.pendingBytes() > bounds.backlogPauseBytes()) {
+      backlogged = true;
+      link.updateInterest();
+    }
+  }
+
   private void finish() {
     if (!finishing) {
       finishing = true;
@@ -127,6 +156,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       clients.logFailure(link, farewell + ": " + farewellSentence);
       codec.refuse(farewell, farewellSentence, link);
     }
+    codec.closed();
     Lingering.begin(link, bounds, nowNanos);
   }
 
@@ -140,12 +170,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       full = false;
       proceed();
     }
-    codec.answer(frame, offset, length, link);
-    if (link.pendingBytes() > bounds.backlogCloseBytes()) {
-      link.fail("it does not read its answers: " + link.pendingBytes() + " bytes wait");
-    } else if (link.pendingBytes() > bounds.backlogPauseBytes()) {
-      backlogged = true;
-      link.updateInterest();
+    boolean waited = codec.isWaiting();
+    codec.answer(frame, offset, length, this);
+    if (waited && !codec.isWaiting()) {
+      proceed();
     }
     if (finishing && owed <= 0) {
       clients.deliverLater(link);
@@ -173,6 +201,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   }
 
   private void proceed() {
+    frameNanos = clients.nowNanos(); // we made it wait, not it us
     link.updateInterest();
     if (link.in.size() > 0 || link.isOver()) {
       clients.deliverLater(link);
@@ -207,7 +236,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Whether requests have to wait, whatever the reason. */
   private boolean isHeld() {
-    return paused || backlogged || full;
+    return paused || backlogged || full || codec.isWaiting();
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
-import io.apexkv.server.protocol.Stranger;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -21,7 +20,6 @@ final class Clients {
   private final ServerTransport transport;
   private final NetBounds bounds;
   private final Protocols protocols;
-  private final int node;
   private long lastId;
 
   /** Of this batch. */
@@ -30,11 +28,10 @@ final class Clients {
   /** Requests that may still be delivered in this batch. */
   private int left;
 
-  Clients(ServerTransport transport, NetBounds bounds, Protocols protocols, int node) {
+  Clients(ServerTransport transport, NetBounds bounds, Protocols protocols) {
     this.transport = transport;
     this.bounds = bounds;
     this.protocols = protocols;
-    this.node = node;
   }
 
   void beginBatch(Inputs itsKernel) {
@@ -61,7 +58,7 @@ final class Clients {
   void admit(Link link, int firstByte, Inputs kernel, long nowNanos) {
     Codec codec = protocols.codec(firstByte);
     if (codec == null) {
-      refuse(link, Stranger.refuse(node, link.in, link), nowNanos);
+      refuse(link, protocols.refuse(firstByte, link), nowNanos);
       return;
     }
     if (!transport.places().seat(link, nowNanos)) {

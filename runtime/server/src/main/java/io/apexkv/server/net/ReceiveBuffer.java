@@ -5,7 +5,7 @@ import io.apexkv.server.protocol.Codec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 
 /**
  * Bytes that were received and not yet delivered. It takes buffers only for received bytes: a
@@ -30,7 +30,7 @@ final class ReceiveBuffer implements Codec.Received {
   private BufferPool pool;
 
   /** All are full but the last, and none is empty. */
-  private final ArrayDeque<ByteBuffer> buffers = new ArrayDeque<>(1);
+  private final ArrayList<ByteBuffer> buffers = new ArrayList<>(1);
 
   /** Where in the first buffer the undelivered bytes begin. */
   private int begin;
@@ -82,6 +82,12 @@ final class ReceiveBuffer implements Codec.Received {
     return buffers.isEmpty() ? 0 : (buffers.size() - 1) * BufferPool.BUFFER_BYTES + end - begin;
   }
 
+  @Override
+  public int byteAt(int index) {
+    int at = begin + index;
+    return buffers.get(at / BufferPool.BUFFER_BYTES).get(at % BufferPool.BUFFER_BYTES) & 0xFF;
+  }
+
   /** They stay there until something is consumed, or another connection's are asked for. */
   @Override
   public ByteBuffer first(int count) {
@@ -95,9 +101,9 @@ final class ReceiveBuffer implements Codec.Received {
     ByteBuffer whole = pool.wholeFrame();
     int from = begin;
     int done = 0;
-    for (ByteBuffer buffer : buffers) {
+    for (int i = 0; done < wanted; i++) {
       there = Math.min(wanted - done, BufferPool.BUFFER_BYTES - from);
-      whole.put(done, buffer, from, there);
+      whole.put(done, buffers.get(i), from, there);
       done += there;
       from = 0;
     }
@@ -157,7 +163,7 @@ final class ReceiveBuffer implements Codec.Received {
 
   /** The last buffer, with room after {@link #end}; null if none is free. */
   private @Nullable ByteBuffer withRoom() {
-    ByteBuffer last = buffers.peekLast();
+    ByteBuffer last = buffers.isEmpty() ? null : buffers.getLast();
     if (last != null && end < BufferPool.BUFFER_BYTES) {
       return last;
     }

@@ -97,7 +97,7 @@ public final class ServerTransport implements AutoCloseable {
             2L
                 * NetBounds.MOST_PEERS
                 * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
-    this.clients = new Clients(this, bounds, protocols, node);
+    this.clients = new Clients(this, bounds, protocols);
     this.peers = new Peers(this, bounds, cluster, node, members, layout);
     listener.configureBlocking(false);
     this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);

@@ -103,22 +103,22 @@ public final class Node {
    * @param otherFiles file descriptors that the node's clients must leave free
    */
   public static Node open(NodeSettings settings, int otherFiles) throws StartRefused {
-    return open(settings, UnaryOperator.identity(), Protocols.of(settings.node()), otherFiles);
+    return open(settings, UnaryOperator.identity(), otherFiles);
   }
 
   /**
-   * The same with something between kernel and disk, or with other protocols.
+   * The same with something between kernel and disk.
    *
    * @param between given the disk, answers what the kernel uses in its place
    */
   static Node open(
-      NodeSettings settings, UnaryOperator<AsyncDisk> between, Protocols protocols, int otherFiles)
+      NodeSettings settings, UnaryOperator<AsyncDisk> between, int otherFiles)
       throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
     GossipStart gossip = GossipStart.open(settings, directory.superblock());
     try {
-      return open(settings, directory, gossip, between, protocols, otherFiles);
+      return open(settings, directory, gossip, between, otherFiles);
     } catch (StartRefused | RuntimeException refused) {
       closeQuietly(gossip);
       closeQuietly(directory);
@@ -131,14 +131,13 @@ public final class Node {
       DataDirectory directory,
       GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
-      Protocols protocols,
       int otherFiles)
       throws StartRefused {
     Config config = config(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
       return assemble(
-          settings, directory, config, listener, gossip, between, protocols, otherFiles);
+          settings, directory, config, listener, gossip, between, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;
@@ -157,7 +156,6 @@ public final class Node {
       ServerSocketChannel listener,
       GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
-      Protocols protocols,
       int otherFiles)
       throws IOException, StartRefused {
     Path record = settings.record();
@@ -171,7 +169,7 @@ public final class Node {
         new ServerTransport(
             listener,
             bounds,
-            protocols,
+            new Protocols(config.node(), config.placement(), clock::wallMillis),
             config.cluster(),
             config.node(),
             config.members(),

@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
  * codec for another protocol sends them without flags. Then every node serves every key, and the
  * answers come in the order of the requests. The request's sequence is the codec's own, and its
  * answer echoes it: for example, it can tell what an OK means in this protocol. If the codec knows
- * an answer itself, it sends a PING and says the answer when the PONG comes, so that this answer
- * waits for its turn too.
+ * an answer itself, it {@linkplain #isWaiting waits} for all earlier answers, and then sends it.
  *
  * <p>All calls come from the event loop's thread.
  */
@@ -24,9 +23,17 @@ public interface Codec {
    * most one request, because the transport may have to stop after any. If a client's command needs
    * several, the codec takes its bytes with the last one.
    *
-   * @return whether there was one; false if more bytes have to come, or these were refused
+   * @return false if more bytes have to come, or these were refused
    */
   boolean next(Received in, RequestSink to);
+
+  /**
+   * Whether {@link #next} must not be called before more answers have come. Meanwhile nothing is
+   * read from the client.
+   */
+  default boolean isWaiting() {
+    return false;
+  }
 
   /**
    * Sends an answer of the kernel to the client.
@@ -35,14 +42,20 @@ public interface Codec {
    */
   void answer(ByteBuffer frame, int offset, int length, ByteSink to);
 
-  /** Tells the client why its connection closes. This is the last call. */
+  /** Tells the client why its connection closes. */
   void refuse(ErrorWord word, String sentence, ByteSink to);
+
+  /** The connection has ended. This is the last call. */
+  default void closed() {}
 
   /** What has come from the client and was not taken yet. At most 4 MiB wait here. */
   interface Received {
 
     /** Bytes that wait. */
     int size();
+
+    /** One of them, 0 to 255, without a copy; {@code index} is below {@link #size}. */
+    int byteAt(int index);
 
     /**
      * The first bytes, in one buffer, where they begin at {@link #offset}. They stay there until
@@ -59,8 +72,8 @@ public interface Codec {
     void consume(int count);
   }
 
-  /** Where requests go. */
-  interface RequestSink {
+  /** Where requests go, and the answers that the codec knows itself. */
+  interface RequestSink extends ByteSink {
 
     /** Gives the kernel a whole frame, which it copies. */
     void request(ByteBuffer frame, int offset, int length);
@@ -70,6 +83,12 @@ public interface Codec {
      * to all earlier requests, the connection closes with {@link Codec#refuse}.
      */
     void refuse(ErrorWord word, String sentence);
+
+    /** The client wants to leave. The connection closes after all answers. */
+    void end();
+
+    /** Closes the connection at once, without a word. The reason goes to the log. */
+    void drop(String reason);
   }
 
   /** Where bytes to the client go. */

@@ -1,10 +1,30 @@
 package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.Placement;
+import java.util.HexFormat;
+import java.util.function.LongSupplier;
 
-/** The protocols that clients may speak on a port. */
-@FunctionalInterface
-public interface Protocols {
+/** The protocols that clients may speak on a node's port. Used by the event loop's thread. */
+public final class Protocols {
+
+  private final int node;
+  private final Placement placement;
+  private final LongSupplier wallMillis;
+
+  /** Made for the first client that needs it. */
+  private @Nullable RedisPort redis;
+
+  /**
+   * @param placement the cluster's, which never changes
+   * @param wallMillis the time since 1970, for commands that give an expiry as a date
+   */
+  public Protocols(int node, Placement placement, LongSupplier wallMillis) {
+    this.node = node;
+    this.placement = placement;
+    this.wallMillis = wallMillis;
+  }
 
   /**
    * A codec for a new connection.
@@ -12,11 +32,30 @@ public interface Protocols {
    * @param firstByte the first that came, 1 to 255; 0 is another server's
    * @return null if no protocol begins with this byte
    */
-  @Nullable
-  Codec codec(int firstByte);
+  public @Nullable Codec codec(int firstByte) {
+    if (firstByte == BinaryCodec.FIRST_BYTE) {
+      return new BinaryCodec(node);
+    }
+    if (!RedisCodec.beginsWith(firstByte)) {
+      return null;
+    }
+    if (redis == null) {
+      redis = new RedisPort(placement, wallMillis);
+    }
+    return new RedisCodec(redis);
+  }
 
-  /** Those of a node. */
-  static Protocols of(int node) {
-    return firstByte -> firstByte == BinaryCodec.FIRST_BYTE ? new BinaryCodec(node) : null;
+  /**
+   * Tells a client for which there is no {@link #codec} what is spoken here, in an ERROR frame.
+   *
+   * @return the sentence that it was told
+   */
+  public String refuse(int firstByte, Codec.ByteSink to) {
+    String sentence =
+        "the first byte of a connection is 0xA9 (client protocol), 0x00 (another server) or text"
+            + " (Redis), but got 0x"
+            + HexFormat.of().withUpperCase().toHexDigits((byte) firstByte);
+    new BinaryCodec(node).refuse(ErrorWord.MALFORMED, sentence, to);
+    return sentence;
   }
 }

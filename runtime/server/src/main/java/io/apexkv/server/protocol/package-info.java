@@ -6,10 +6,22 @@
  *       protocol.
  *   <li>{@link io.apexkv.server.protocol.Codec}: what each protocol implements, for one connection.
  *   <li>{@code BinaryCodec}: the binary protocol, {@code docs/wire-protocol.md}.
- *   <li>{@link io.apexkv.server.protocol.Stranger}: an answer to everybody else.
+ *   <li>{@code RedisCodec}: RESP and text, {@code docs/redis.md}.
  * </ul>
  *
- * <p>Another protocol on the same port, such as RESP, is another codec in this package and a line
- * in {@code Protocols}.
+ * <p>All other classes serve {@code RedisCodec}:
+ *
+ * <ul>
+ *   <li>Bytes to words: {@code CommandFramer}, {@code RedisWords}, {@code InlineCommand}, {@code
+ *       HttpOnPort}.
+ *   <li>Words to requests: {@code RedisCommands} and {@code TextCommands} choose the way; {@code
+ *       KeyCommands} fills a {@code ClausePlan}, which becomes a {@code RequestFrame}.
+ *   <li>Answers to bytes: {@code AnswerReader}, {@code ReplyForm}, {@code RespWriter}.
+ *   <li>An <em>errand</em> is a command of several requests: {@code LoneCommand}, {@code KeyByKey},
+ *       {@code WatchErrand}, {@code ExecErrand}, and those of a {@code KeyWalk}.
+ *   <li>Without the kernel: {@code LocalCommands}, {@code ServerFacts}.
+ *   <li>State: {@code Conversation} and {@code MultiQueue} for a connection; {@code RedisPort},
+ *       {@code HeldMemory} and {@code ScanCursors} for the node.
+ * </ul>
  */
 package io.apexkv.server.protocol;

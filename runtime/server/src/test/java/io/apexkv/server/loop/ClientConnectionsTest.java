@@ -121,16 +121,14 @@ class ClientConnectionsTest {
     Answer error = client.read();
     assertEquals(ClientAnswer.ERROR, error.code());
     assertEquals(
-        "MALFORMED: the first byte of a connection is 0xA9 (client protocol) or 0x00 (another"
-            + " server), but got 0x16; this port speaks only the protocols of ApexKV",
+        "MALFORMED: the first byte of a connection is 0xA9 (client protocol), 0x00 (another"
+            + " server) or text (Redis), but got 0x16",
         error.text());
     assertTrue(client.ends());
+    assertEquals(0, node.kernel.count(line -> line.startsWith("opened")));
     String http = answerTo("GET / HTTP/1.1\r\n\r\n");
     assertTrue(http.startsWith("HTTP/1.1 400 Bad Request\r\n"), http);
-    assertTrue(http.endsWith("but got 0x47; this port speaks only the protocols of ApexKV\n"));
-    String redis = answerTo("*1\r\n$4\r\nPING\r\n");
-    assertTrue(redis.startsWith("-ERR the first byte of a connection is "), redis);
-    assertEquals(0, node.kernel.count(line -> line.startsWith("opened")));
+    assertEquals(0, node.kernel.count(line -> line.startsWith("request")));
   }
 
   private String answerTo(String text) throws IOException {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.wire.Layout;
+import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
@@ -68,7 +69,7 @@ final class ToyNode implements AutoCloseable {
     port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
     transport =
         new ServerTransport(
-            listener, bounds, Protocols.of(node), CLUSTER, node, members, layout, clock.nowNanos());
+            listener, bounds, new Protocols(node, Placement.dealt(1), clock::wallMillis), CLUSTER, node, members, layout, clock.nowNanos());
     AsyncDisk disk = new NoDisk();
     RuntimeHost host =
         new RuntimeHost(

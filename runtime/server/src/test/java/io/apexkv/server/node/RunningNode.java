@@ -6,7 +6,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.loop.Ending;
-import io.apexkv.server.protocol.Protocols;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -35,12 +34,7 @@ public final class RunningNode implements AutoCloseable {
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
 
   RunningNode(NodeSettings settings, UnaryOperator<AsyncDisk> between) throws StartRefused {
-    this(settings, between, Protocols.of(settings.node()));
-  }
-
-  RunningNode(NodeSettings settings, UnaryOperator<AsyncDisk> between, Protocols protocols)
-      throws StartRefused {
-    node = Node.open(settings, between, protocols, 0);
+    node = Node.open(settings, between, 0);
     Thread thread = new Thread(() -> ending.complete(node.run()), "node-" + settings.node());
     thread.setDaemon(true);
     thread.start();

@@ -1,0 +1,163 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Reads an answer of the kernel as a list of results. RESULTS has one for each operation that ran.
+ * OK, VALUE, ITEM and NOT_FOUND have one each. One instance is used again and again.
+ */
+final class AnswerReader {
+
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+  private int code;
+  private int payload;
+  private int at;
+  private int end;
+
+  /** Results that {@link #next} may still give. */
+  private int left;
+
+  private boolean isFound;
+  private long version;
+  private long number;
+  private int valueOffset;
+  private int valueLength;
+
+  void open(ByteBuffer frame, int offset, int length) {
+    buffer = frame;
+    code = ClientFrame.command(frame, offset);
+    payload = offset + ClientFrame.HEADER_BYTES;
+    end = offset + length;
+    at = code == ClientAnswer.RESULTS ? payload + 1 : payload;
+    left = code == ClientAnswer.RESULTS ? Integer.MAX_VALUE : 1;
+  }
+
+  /** One of {@link ClientAnswer}. */
+  int code() {
+    return code;
+  }
+
+  ByteBuffer buffer() {
+    return buffer;
+  }
+
+  /** Where the payload begins in the {@link #buffer}. */
+  int payload() {
+    return payload;
+  }
+
+  /** Whether it is an ERROR, or a transaction that an INCR has stopped. Then it has no results. */
+  boolean isFailure() {
+    return code == ClientAnswer.ERROR || status() > ResultCodes.THEN_RAN;
+  }
+
+  boolean isError() {
+    return code == ClientAnswer.ERROR;
+  }
+
+  boolean isError(ErrorWord word) {
+    return code == ClientAnswer.ERROR && ErrorWord.of(message()) == word;
+  }
+
+  /** The reply to a failure. */
+  RedisError failure() {
+    if (code == ClientAnswer.ERROR) {
+      return RedisError.ofKernel(message());
+    }
+    return status() == ResultCodes.OVERFLOW
+        ? RedisError.failed("increment or decrement would overflow")
+        : RedisWords.notANumber();
+  }
+
+  private String message() {
+    byte[] message = new byte[buffer.getInt(payload)];
+    buffer.get(payload + Integer.BYTES, message);
+    return new String(message, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether a comparison of the transaction did not hold. */
+  boolean ranElse() {
+    return status() == ResultCodes.ELSE_RAN;
+  }
+
+  private int status() {
+    return code == ClientAnswer.RESULTS ? buffer.get(payload) : ResultCodes.THEN_RAN;
+  }
+
+  /** Lets {@link #next} give only so many more results: those of one command. */
+  void limit(int results) {
+    left = results;
+  }
+
+  /** The results that {@link #limit} still allows. */
+  int left() {
+    return left;
+  }
+
+  /** Moves to the next result; false if there is none. */
+  boolean next() {
+    if (left == 0 || (code == ClientAnswer.RESULTS && at == end)) {
+      return false;
+    }
+    left--;
+    if (code == ClientAnswer.RESULTS) {
+      readResult(buffer.get(at++));
+    } else {
+      readPlain();
+    }
+    return true;
+  }
+
+  private void readPlain() {
+    isFound = code != ClientAnswer.NOT_FOUND;
+    if (code == ClientAnswer.ITEM) {
+      readResult(ResultCodes.ITEM);
+    } else if (code == ClientAnswer.VALUE) {
+      readValue();
+    }
+  }
+
+  private void readResult(int kind) {
+    isFound = kind != ResultCodes.NOT_FOUND;
+    if (kind == ResultCodes.NUMBER || kind == ResultCodes.ITEM) {
+      version = buffer.getLong(at);
+      number = buffer.getLong(at + Long.BYTES);
+      at += 2 * Long.BYTES;
+    }
+    if (kind == ResultCodes.ITEM) {
+      readValue();
+    }
+  }
+
+  private void readValue() {
+    valueLength = buffer.getInt(at);
+    valueOffset = at + Integer.BYTES;
+    at = valueOffset + valueLength;
+  }
+
+  /** Whether the key of this result was present, or is now. */
+  boolean isFound() {
+    return isFound;
+  }
+
+  long version() {
+    return version;
+  }
+
+  long number() {
+    return number;
+  }
+
+  int valueOffset() {
+    return valueOffset;
+  }
+
+  int valueLength() {
+    return valueLength;
+  }
+}

@@ -1,0 +1,104 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.base.Nullable;
+import java.util.Objects;
+
+/** The state of one Redis or text connection, and its way to the kernel. */
+final class Conversation {
+
+  /** A sequence has the reply's form above these bits, and a count of requests in them. */
+  private static final int COUNT_BITS = 24;
+
+  final RedisPort port;
+  final long id;
+  final MultiQueue multi;
+  boolean isResp3;
+
+  /** Of CLIENT SETNAME; empty if there is none. */
+  String name = "";
+
+  /** The last cursor that it got. Other clients can't push this one out. */
+  ScanCursors.@Nullable Cursor lastCursor;
+
+  private final HeldMemory.Account account;
+  private Codec.@Nullable RequestSink sink;
+  private int requests;
+  private int owed;
+  private long errandBytes;
+
+  /**
+   * @param giveWay ends the connection, because others need the memory that it holds
+   */
+  Conversation(RedisPort port, Runnable giveWay) {
+    this.port = port;
+    id = port.nextId();
+    account = port.memory.open(giveWay);
+    multi = new MultiQueue(account);
+  }
+
+  void use(Codec.RequestSink to) {
+    sink = to;
+  }
+
+  Codec.RequestSink sink() {
+    return Objects.requireNonNull(sink);
+  }
+
+  /** Sends the port's frame. Its answer will become a reply of this form. */
+  void request(ReplyForm form) {
+    owed++;
+    int count = ++requests & ((1 << COUNT_BITS) - 1);
+    port.frame.send(form.ordinal() << COUNT_BITS | count, sink());
+  }
+
+  /** Sends the port's frame for an errand, which reads the answer itself. */
+  void request() {
+    request(ReplyForm.OK);
+  }
+
+  /** Counts the answer with this sequence, and returns the form that its request named. */
+  ReplyForm answered(int sequence) {
+    owed--;
+    return ReplyForm.of(sequence >>> COUNT_BITS);
+  }
+
+  /** Whether a request waits for its answer. */
+  boolean isOwed() {
+    return owed > 0;
+  }
+
+  /**
+   * Counts heap that the errand will hold until it ends.
+   *
+   * @throws RedisError if there is no room
+   */
+  void hold(int bytes) {
+    account.take(bytes);
+    errandBytes += bytes;
+  }
+
+  /** A copy that the errand may keep; see {@link #hold}. */
+  RedisWords keep(RedisWords words) {
+    hold(words.copyBytes());
+    return words.copy();
+  }
+
+  /** Ends MULTI. The errand now holds what the queue held. */
+  void takeOverQueue() {
+    errandBytes += multi.handOver();
+  }
+
+  /** The errand has ended, or has not begun. */
+  void releaseErrand() {
+    if (errandBytes > 0) {
+      account.give(errandBytes);
+      errandBytes = 0;
+    }
+  }
+
+  /** The connection ends. */
+  void releaseAll() {
+    multi.discard();
+    account.giveAll();
+  }
+}

@@ -1,0 +1,95 @@
+package io.apexkv.server.protocol;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Bounds the heap that connections hold between two calls: commands that wait for EXEC or for the
+ * kernel, and keys that wait for the end of KEYS. If it is used up, the connection that holds most
+ * gives way. So a client that needs little is always served.
+ */
+final class HeldMemory {
+
+  /** Bytes of all connections of a node together. */
+  static final int NODE_BYTES = 32 << 20;
+
+  /** Bytes of one connection. */
+  static final int CONNECTION_BYTES = 24 << 20;
+
+  /** What one connection holds. */
+  final class Account {
+
+    private final Runnable giveWay;
+    private long bytes;
+
+    private Account(Runnable giveWay) {
+      this.giveWay = giveWay;
+    }
+
+    /**
+     * Counts bytes in, before they are allocated.
+     *
+     * @throws RedisError if this connection would hold too much
+     */
+    void take(int wanted) {
+      if (bytes + wanted > connectionBytes) {
+        throw tooMuch();
+      }
+      while (heldBytes + wanted > nodeBytes) {
+        Account largest = largest(this);
+        if (largest.bytes <= bytes + wanted) {
+          throw tooMuch();
+        }
+        largest.giveAll();
+        largest.giveWay.run();
+      }
+      holders.add(this);
+      bytes += wanted;
+      heldBytes += wanted;
+    }
+
+    /** Counts bytes of {@link #take} out. After {@link #giveAll}, this does nothing. */
+    void give(long taken) {
+      long given = Math.min(taken, bytes);
+      bytes -= given;
+      heldBytes -= given;
+      if (bytes == 0) {
+        holders.remove(this);
+      }
+    }
+
+    void giveAll() {
+      give(bytes);
+    }
+  }
+
+  private final Set<Account> holders = new LinkedHashSet<>();
+  private final int nodeBytes;
+  private final int connectionBytes;
+  private long heldBytes;
+
+  HeldMemory(int nodeBytes, int connectionBytes) {
+    this.nodeBytes = nodeBytes;
+    this.connectionBytes = connectionBytes;
+  }
+
+  /**
+   * @param giveWay drops all that the connection holds, because others need the memory
+   */
+  Account open(Runnable giveWay) {
+    return new Account(giveWay);
+  }
+
+  private Account largest(Account first) {
+    Account largest = first;
+    for (Account holder : holders) {
+      largest = holder.bytes > largest.bytes ? holder : largest;
+    }
+    return largest;
+  }
+
+  private static RedisError tooMuch() {
+    return RedisError.failed(
+        "BUSY: this node has no room for the command or its reply; split it, or use SCAN for KEYS");
+  }
+}

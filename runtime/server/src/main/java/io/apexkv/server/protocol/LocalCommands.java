@@ -1,0 +1,148 @@
+package io.apexkv.server.protocol;
+
+import java.util.Locale;
+
+/** The commands about a connection. They need no kernel, so they also work without a leader. */
+final class LocalCommands {
+
+  private static final int MOST_NAME_BYTES = 256;
+
+  private LocalCommands() {}
+
+  /**
+   * Writes the reply.
+   *
+   * @throws RedisError if an argument is invalid; then nothing was written or changed
+   */
+  static void run(RedisCommand command, RedisWords words, Conversation talk) {
+    RespWriter out = talk.port.out;
+    switch (command) {
+      case PING -> ping(words, out);
+      case ECHO -> out.bulk(words.buffer(), words.offset(1), words.length(1));
+      case HELLO -> hello(words, talk);
+      case SELECT -> select(words, out);
+      case CLIENT -> client(words, talk);
+      case UNWATCH -> {
+        talk.multi.discard();
+        out.ok();
+      }
+      case INFO -> ServerFacts.info(words, out);
+      case COMMAND -> ServerFacts.command(words, out);
+      case CONFIG -> ServerFacts.config(words, out);
+      // Cluster clients would place keys by another hash.
+      case CLUSTER -> throw RedisError.failed("This instance has cluster support disabled");
+      default -> throw new IllegalArgumentException(command + " needs the kernel");
+    }
+  }
+
+  private static void ping(RedisWords words, RespWriter out) {
+    switch (words.count()) {
+      case 1 -> out.status("PONG");
+      case 2 -> out.bulk(words.buffer(), words.offset(1), words.length(1));
+      default -> throw RedisError.wrongNumberOfArguments("ping");
+    }
+  }
+
+  private static void select(RedisWords words, RespWriter out) {
+    if (words.number(1) != 0) {
+      throw RedisError.failed("DB index is out of range");
+    }
+    out.ok();
+  }
+
+  /** {@code HELLO [2 | 3 [SETNAME name]]}. */
+  private static void hello(RedisWords words, Conversation talk) {
+    boolean isResp3 = words.count() == 1 ? talk.isResp3 : wantsResp3(words);
+    String name = talk.name;
+    for (int i = 2; i < words.count(); i += 2) {
+      if (words.is(i, "AUTH") && i + 2 < words.count()) {
+        throw RedisError.failed("ApexKV has no users and no passwords; connect without them");
+      }
+      if (!words.is(i, "SETNAME") || i + 1 == words.count()) {
+        String option = words.text(i, RedisCommand.QUOTED_BYTES);
+        throw RedisError.failed("Syntax error in HELLO option '" + option + "'");
+      }
+      name = name(words, i + 1);
+    }
+    talk.name = name;
+    talk.isResp3 = isResp3;
+    talk.port.out.useResp3(isResp3);
+    ServerFacts.hello(isResp3 ? 3 : 2, talk.id, talk.port.out);
+  }
+
+  private static boolean wantsResp3(RedisWords words) {
+    long version;
+    try {
+      version = words.number(1);
+    } catch (RedisError noNumber) {
+      throw RedisError.failed("Protocol version is not an integer or out of range");
+    }
+    if (version != 2 && version != 3) {
+      throw new RedisError("NOPROTO unsupported protocol version");
+    }
+    return version == 3;
+  }
+
+  private static void client(RedisWords words, Conversation talk) {
+    RespWriter out = talk.port.out;
+    if (isSubcommand(words, "SETNAME", 3)) {
+      talk.name = name(words, 2);
+      out.ok();
+    } else if (isSubcommand(words, "ID", 2)) {
+      out.integer(talk.id);
+    } else if (!isSubcommand(words, "GETNAME", 2)) {
+      help(words, out, "GETNAME", "ID", "SETNAME <name>");
+    } else if (talk.name.isEmpty()) {
+      out.nil();
+    } else {
+      out.bulk(talk.name);
+    }
+  }
+
+  private static String name(RedisWords words, int word) {
+    if (words.length(word) > MOST_NAME_BYTES) {
+      throw RedisError.failed("a client's name has at most " + MOST_NAME_BYTES + " bytes");
+    }
+    String name = words.text(word, MOST_NAME_BYTES);
+    if (name.chars().anyMatch(each -> each < '!' || each > '~')) {
+      throw RedisError.failed(
+          "Client names cannot contain spaces, newlines or special characters.");
+    }
+    return name;
+  }
+
+  /**
+   * Whether the second word is this one.
+   *
+   * @param arity as that of a {@link RedisCommand}
+   * @throws RedisError if it is, but the number of words is wrong
+   */
+  static boolean isSubcommand(RedisWords words, String capitals, int arity) {
+    if (!words.is(1, capitals)) {
+      return false;
+    }
+    if (arity > 0 ? words.count() != arity : words.count() < -arity) {
+      String name = words.text(0, RedisCommand.QUOTED_BYTES) + "|" + capitals;
+      throw RedisError.wrongNumberOfArguments(name.toLowerCase(Locale.ROOT));
+    }
+    return true;
+  }
+
+  /**
+   * Answers the subcommand HELP.
+   *
+   * @throws RedisError if it is another one
+   */
+  static void help(RedisWords words, RespWriter out, String... subcommands) {
+    String command = words.text(0, RedisCommand.QUOTED_BYTES).toUpperCase(Locale.ROOT);
+    if (!isSubcommand(words, "HELP", 2)) {
+      String unknown = words.text(1, RedisCommand.QUOTED_BYTES);
+      throw RedisError.failed("unknown subcommand '" + unknown + "'. Try " + command + " HELP.");
+    }
+    out.array(1 + subcommands.length);
+    out.status(command + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
+    for (String subcommand : subcommands) {
+      out.status(subcommand);
+    }
+  }
+}

@@ -1,0 +1,236 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import java.nio.ByteBuffer;
+
+/**
+ * RESP2, RESP3 and the text protocol of {@code docs/redis.md}. Each command tells its protocol: an
+ * array or a line with CR LF is Redis', and a line with LF alone is text.
+ *
+ * <p>A command that needs one request, once, is sent as it comes. The request's sequence tells the
+ * form of its reply, so nothing is kept or allocated for it. Every other command <em>takes its
+ * turn</em>: it stays in the input until all earlier commands are answered, and until it has ended.
+ * So no command overtakes another.
+ */
+final class RedisCodec implements Codec {
+
+  private final RedisPort port;
+  private final Conversation talk;
+  private final CommandFramer framer = new CommandFramer();
+
+  /** Of the first command in the input. */
+  private int commandBytes;
+
+  private boolean isText;
+  private boolean hasHadCommand;
+  private boolean isHttp;
+  private boolean isWaiting;
+
+  /** The connection ends, and gets no more replies. */
+  private boolean isDropped;
+
+  private @Nullable Errand errand;
+
+  /** Why the errand has ended early. */
+  private @Nullable RedisError failure;
+
+  RedisCodec(RedisPort port) {
+    this.port = port;
+    this.talk = new Conversation(port, this::giveWay);
+  }
+
+  /** Whether a connection that begins with this byte is one of Redis or text. */
+  static boolean beginsWith(int firstByte) {
+    return (firstByte >= ' ' && firstByte <= '~') || (firstByte >= '\t' && firstByte <= '\r');
+  }
+
+  @Override
+  public boolean next(Received in, RequestSink to) {
+    talk.use(to);
+    port.out.begin(to, talk.isResp3);
+    boolean goesOn = errand == null ? takeCommand(in, to) : step(errand, in);
+    port.out.flush();
+    return goesOn;
+  }
+
+  private boolean takeCommand(Received in, RequestSink to) {
+    try {
+      if (!split(in)) {
+        return false;
+      }
+    } catch (RedisError invalid) {
+      to.refuse(ErrorWord.MALFORMED, invalid.sentence());
+      return false;
+    }
+    if (port.words.count() == 0 || request(port.words)) {
+      finishCommand(in);
+    } else if (talk.isOwed()) {
+      isWaiting = true;
+    } else {
+      begin(port.words, in);
+    }
+    return true;
+  }
+
+  /** Puts the first command into the port's words; false if it is not whole yet. */
+  private boolean split(Received in) {
+    commandBytes = framer.length(in);
+    if (commandBytes == CommandFramer.INCOMPLETE) {
+      return false;
+    }
+    ByteBuffer bytes = in.first(commandBytes);
+    int offset = in.offset();
+    isText = commandBytes == 1 || bytes.get(offset + commandBytes - 2) != '\r';
+    if (bytes.get(offset) == '*') {
+      port.words.splitArray(bytes, offset, commandBytes);
+    } else {
+      splitLine(bytes, offset);
+    }
+    hasHadCommand |= port.words.count() > 0;
+    return true;
+  }
+
+  private void splitLine(ByteBuffer bytes, int offset) {
+    refuseIfHttp(!hasHadCommand && HttpOnPort.isRequestLine(bytes, offset, commandBytes));
+    if (isText) {
+      TextCommands.split(bytes, offset, commandBytes - 1, port.words);
+    } else {
+      port.inline.split(bytes, offset, commandBytes - 2, port.words);
+    }
+    refuseIfHttp(port.words.count() > 0 && HttpOnPort.isSignOfHttp(port.words));
+  }
+
+  private void refuseIfHttp(boolean isSo) {
+    if (isSo) {
+      isHttp = true;
+      throw RedisError.failed(HttpOnPort.SENTENCE);
+    }
+  }
+
+  private boolean request(RedisWords words) {
+    if (talk.multi.isOpen()) {
+      return false;
+    }
+    return isText ? TextCommands.request(words, talk) : RedisCommands.request(words, talk);
+  }
+
+  private void begin(RedisWords words, Received in) {
+    try {
+      errand = isText ? beginText(words) : RedisCommands.begin(words, talk);
+    } catch (RedisError refused) {
+      write(refused, isText);
+    }
+    if (errand == null) {
+      finishCommand(in);
+    }
+  }
+
+  private @Nullable Errand beginText(RedisWords words) {
+    if (talk.multi.isOpen()) {
+      talk.multi.setSpoiled(true);
+      throw RedisError.failed("after MULTI, a line must end with CR LF");
+    }
+    if (TextCommands.isPing(words)) {
+      port.out.textLine("PONG");
+      return null;
+    }
+    return TextCommands.keys(words, talk);
+  }
+
+  private boolean step(Errand current, Received in) {
+    try {
+      if (failure == null && current.step()) {
+        return true;
+      }
+    } catch (RedisError failed) {
+      failure = failed;
+    }
+    if (talk.isOwed()) {
+      isWaiting = true;
+      return true;
+    }
+    if (failure != null) {
+      write(failure, isText);
+      failure = null;
+    }
+    errand = null;
+    finishCommand(in);
+    return true;
+  }
+
+  private void finishCommand(Received in) {
+    talk.releaseErrand();
+    in.consume(commandBytes);
+    framer.reset();
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return isWaiting || isDropped;
+  }
+
+  @Override
+  public void answer(ByteBuffer frame, int offset, int length, ByteSink to) {
+    ReplyForm form = talk.answered(ClientFrame.sequence(frame, offset));
+    isWaiting &= talk.isOwed();
+    if (isDropped || failure != null) {
+      return;
+    }
+    AnswerReader answer = port.answer;
+    answer.open(frame, offset, length);
+    port.out.begin(to, talk.isResp3);
+    if (errand != null) {
+      tell(errand, answer);
+    } else if (answer.isFailure()) {
+      write(answer.failure(), form.isText());
+    } else {
+      form.write(answer, port.out);
+    }
+    port.out.flush();
+  }
+
+  private void tell(Errand current, AnswerReader answer) {
+    try {
+      current.answered(answer);
+    } catch (RedisError failed) {
+      failure = failed;
+    }
+  }
+
+  private void write(RedisError error, boolean asText) {
+    if (asText) {
+      port.out.textLine(error.textLine());
+    } else {
+      port.out.error(error);
+    }
+  }
+
+  @Override
+  public void refuse(ErrorWord word, String sentence, ByteSink to) {
+    if (talk.isOwed() || errand != null) {
+      return; // the client would take an error for the reply to a write that may be applied
+    }
+    port.out.begin(to, talk.isResp3);
+    if (isHttp) {
+      port.out.raw(HttpOnPort.ANSWER);
+    } else {
+      String said = word == ErrorWord.BUSY ? "max number of clients reached" : sentence;
+      write(RedisError.failed(said), isText);
+    }
+    port.out.flush();
+  }
+
+  private void giveWay() {
+    closed();
+    talk.sink().drop("others need the memory that its commands hold, and it held most");
+  }
+
+  @Override
+  public void closed() {
+    isDropped = true;
+    errand = null;
+    talk.releaseAll();
+  }
+}

@@ -1,0 +1,65 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.wire.ErrorWord;
+
+/** Ends a command with an error reply. It has no stack trace: clients can cause many. */
+final class RedisError extends RuntimeException {
+
+  private static final String FAILED = "ERR ";
+  private static final String UNKNOWN = "UNKNOWN ";
+
+  private final String line;
+
+  /**
+   * @param line a code in capitals, a space and a sentence, such as {@code ERR syntax error}
+   */
+  RedisError(String line) {
+    super(line, null, false, false);
+    this.line = line;
+  }
+
+  /** The command has changed nothing. */
+  static RedisError failed(String sentence) {
+    return new RedisError(FAILED + sentence);
+  }
+
+  /** The command may have changed keys, or may still do so. */
+  static RedisError unknown(String sentence) {
+    return new RedisError(UNKNOWN + sentence);
+  }
+
+  static RedisError syntax() {
+    return failed("syntax error");
+  }
+
+  static RedisError wrongNumberOfArguments(String command) {
+    return failed("wrong number of arguments for '" + command + "' command");
+  }
+
+  /**
+   * For the kernel's message {@code WORD: sentence}. No code is one of Redis' codes for "try
+   * again": some clients then repeat a whole pipeline, with its commands that have succeeded.
+   */
+  static RedisError ofKernel(String message) {
+    ErrorWord word = ErrorWord.of(message);
+    if (word == ErrorWord.UNKNOWN) {
+      return unknown(message.substring(message.indexOf(':') + 1).strip());
+    }
+    return word != null && word.failed() ? failed(message) : unknown(message);
+  }
+
+  /** As RESP has it, without the minus sign. */
+  String line() {
+    return line;
+  }
+
+  /** The line without its code. */
+  String sentence() {
+    return line.substring(line.indexOf(' ') + 1);
+  }
+
+  /** As the text protocol has it. */
+  String textLine() {
+    return line.startsWith(UNKNOWN) ? line : "ERROR " + sentence();
+  }
+}

@@ -1,0 +1,77 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+
+/** Builds a request to the kernel, without flags. All connections share one. */
+final class RequestFrame {
+
+  private final ByteBuffer buffer =
+      ByteBuffer.allocateDirect(ClientFrame.HEADER_BYTES + ClientFrame.MAX_PAYLOAD_BYTES);
+
+  private int command;
+  private int end;
+
+  /**
+   * Checks the length of a key.
+   *
+   * @throws RedisError if the store can't have it
+   */
+  static void requireKey(int length) {
+    if (length < 1 || length > Limits.MAX_KEY_BYTES) {
+      throw RedisError.failed("a key has 1 to 4096 bytes, this one has " + length);
+    }
+  }
+
+  /** Begins a payload, which must not exceed {@link ClientFrame#MAX_PAYLOAD_BYTES}. */
+  RequestFrame begin(int clientCommand) {
+    command = clientCommand;
+    end = ClientFrame.HEADER_BYTES;
+    return this;
+  }
+
+  /** A whole SCAN of keys without values, forwards. */
+  void scan(long group, int limit, byte[] prefix, byte[] from) {
+    begin(ClientCommand.SCAN).putLong(group).putByte(0).putInt(limit);
+    putString(prefix).putString(from).putInt(0);
+  }
+
+  RequestFrame putByte(int value) {
+    buffer.put(end++, (byte) value);
+    return this;
+  }
+
+  RequestFrame putInt(int value) {
+    buffer.putInt(end, value);
+    end += Integer.BYTES;
+    return this;
+  }
+
+  RequestFrame putLong(long value) {
+    buffer.putLong(end, value);
+    end += Long.BYTES;
+    return this;
+  }
+
+  RequestFrame putString(byte[] bytes) {
+    putInt(bytes.length);
+    buffer.put(end, bytes);
+    end += bytes.length;
+    return this;
+  }
+
+  RequestFrame putString(RedisWords words, int word) {
+    putInt(words.length(word));
+    Bytes.copy(words.buffer(), words.offset(word), buffer, end, words.length(word));
+    end += words.length(word);
+    return this;
+  }
+
+  void send(int sequence, Codec.RequestSink to) {
+    ClientFrame.header(buffer, 0, command, 0, 0, end - ClientFrame.HEADER_BYTES, sequence);
+    to.request(buffer, 0, end);
+  }
+}

@@ -1,0 +1,157 @@
+package io.apexkv.server.protocol;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/**
+ * What Redis clients ask about a server when they connect. To them each node is a single Redis that
+ * takes writes, because each node serves every key.
+ */
+final class ServerFacts {
+
+  /** The version of Redis whose replies and errors a node has. */
+  private static final String VERSION = "7.0.0";
+
+  /** These commands do work for each argument, and the event loop waits for it. */
+  private static final int MOST_WORDS = 64;
+
+  /** A longer pattern is taken to match no setting. */
+  private static final int MOST_PATTERN_BYTES = 32;
+
+  private record Fact(String name, String text) {}
+
+  private static final List<Fact> SECTIONS =
+      List.of(
+          new Fact(
+              "Server",
+              "redis_version:" + VERSION + "\r\nserver_name:apexkv\r\nredis_mode:standalone"),
+          new Fact("Persistence", "loading:0"),
+          new Fact("Replication", "role:master"),
+          new Fact("Cluster", "cluster_enabled:0"));
+
+  private static final List<Fact> SETTINGS =
+      List.of(
+          new Fact("appendonly", "yes"),
+          new Fact("databases", "1"),
+          new Fact("maxmemory-policy", "noeviction"),
+          new Fact("save", ""));
+
+  private ServerFacts() {}
+
+  static void hello(int protocol, long connection, RespWriter out) {
+    out.map(7);
+    pair("server", "apexkv", out);
+    pair("version", VERSION, out);
+    out.bulk("proto");
+    out.integer(protocol);
+    out.bulk("id");
+    out.integer(connection);
+    pair("mode", "standalone", out);
+    pair("role", "master", out);
+    out.bulk("modules");
+    out.array(0);
+  }
+
+  private static void pair(String name, String text, RespWriter out) {
+    out.bulk(name);
+    out.bulk(text);
+  }
+
+  /** {@code INFO [section ...]}. */
+  static void info(RedisWords words, RespWriter out) {
+    requireFewWords(words);
+    boolean all =
+        words.count() == 1 || has(words, "ALL") || has(words, "DEFAULT") || has(words, "EVERYTHING");
+    List<String> texts = new ArrayList<>();
+    for (Fact section : SECTIONS) {
+      if (all || has(words, section.name().toUpperCase(Locale.ROOT))) {
+        texts.add("# " + section.name() + "\r\n" + section.text() + "\r\n");
+      }
+    }
+    out.verbatim(String.join("\r\n", texts));
+  }
+
+  private static boolean has(RedisWords words, String capitals) {
+    return IntStream.range(1, words.count()).anyMatch(word -> words.is(word, capitals));
+  }
+
+  /** {@code CONFIG GET pattern ...}. */
+  static void config(RedisWords words, RespWriter out) {
+    requireFewWords(words);
+    if (!LocalCommands.isSubcommand(words, "GET", -3)) {
+      LocalCommands.help(words, out, "GET <pattern> [<pattern> ...]");
+      return;
+    }
+    List<KeyPattern> patterns =
+        IntStream.range(2, words.count())
+            .filter(word -> words.length(word) <= MOST_PATTERN_BYTES)
+            .mapToObj(word -> KeyPattern.of(words, word))
+            .toList();
+    List<Fact> found = SETTINGS.stream().filter(fact -> matches(patterns, fact.name())).toList();
+    out.map(found.size());
+    found.forEach(fact -> pair(fact.name(), fact.text(), out));
+  }
+
+  private static boolean matches(List<KeyPattern> patterns, String name) {
+    ByteBuffer bytes = ByteBuffer.wrap(name.getBytes(StandardCharsets.US_ASCII));
+    return patterns.stream().anyMatch(pattern -> pattern.matches(bytes, 0, name.length()));
+  }
+
+  /** {@code COMMAND [COUNT | INFO [name ...]]}. After an error for DOCS, redis-cli uses its own. */
+  static void command(RedisWords words, RespWriter out) {
+    requireFewWords(words);
+    if (words.count() == 1 || (words.count() == 2 && words.is(1, "INFO"))) {
+      out.array(RedisCommand.ALL.size());
+      RedisCommand.ALL.forEach(command -> describe(command, out));
+    } else if (LocalCommands.isSubcommand(words, "COUNT", 2)) {
+      out.integer(RedisCommand.ALL.size());
+    } else if (words.is(1, "INFO")) {
+      out.array(words.count() - 2);
+      for (int word = 2; word < words.count(); word++) {
+        RedisCommand command = RedisCommand.named(words, word);
+        if (command == null) {
+          out.nil();
+        } else {
+          describe(command, out);
+        }
+      }
+    } else {
+      LocalCommands.help(words, out, "COUNT", "INFO [<command-name> ...]");
+    }
+  }
+
+  private static void describe(RedisCommand command, RespWriter out) {
+    boolean hasKeys = command.isAboutKeys() || command.keyStep > 0;
+    out.array(10);
+    out.bulk(command.word());
+    out.integer(command.arity);
+    out.set(1);
+    out.status(flag(command));
+    out.integer(hasKeys ? 1 : 0); // the first key, the last one, and the step between keys
+    out.integer(command.keyStep > 0 ? -1 : hasKeys ? 1 : 0);
+    out.integer(hasKeys ? Math.max(1, command.keyStep) : 0);
+    for (int i = 0; i < 4; i++) {
+      out.set(0); // ACL categories, tips, key specifications and subcommands
+    }
+  }
+
+  private static String flag(RedisCommand command) {
+    boolean flushes = command == RedisCommand.FLUSHALL || command == RedisCommand.FLUSHDB;
+    return switch (command.family) {
+      case READ -> "readonly";
+      case WRITE -> "write";
+      case WALK -> flushes ? "write" : "readonly";
+      case CONTROL, LOCAL -> "noscript";
+    };
+  }
+
+  private static void requireFewWords(RedisWords words) {
+    if (words.count() > MOST_WORDS) {
+      throw RedisError.failed("this command has at most " + MOST_WORDS + " words");
+    }
+  }
+}
