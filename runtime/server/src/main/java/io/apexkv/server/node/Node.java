@@ -111,8 +111,7 @@ public final class Node {
    *
    * @param between given the disk, answers what the kernel uses in its place
    */
-  static Node open(
-      NodeSettings settings, UnaryOperator<AsyncDisk> between, int otherFiles)
+  static Node open(NodeSettings settings, UnaryOperator<AsyncDisk> between, int otherFiles)
       throws StartRefused {
     DataDirectory directory =
         DataDirectory.open(settings.dataDirectory(), settings.node(), settings.cluster());
@@ -136,8 +135,7 @@ public final class Node {
     Config config = config(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
-      return assemble(
-          settings, directory, config, listener, gossip, between, otherFiles);
+      return assemble(settings, directory, config, listener, gossip, between, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;

@@ -3,8 +3,8 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClientCommand;
 
 /**
- * One request for each key: an MGET, EXISTS or DEL that does not fit into a transaction.
- * The values of MGET go to the client as they come, so they take no memory here.
+ * One request for each key: an MGET, EXISTS or DEL that does not fit into a transaction. The values
+ * of MGET go to the client as they come, so they take no memory here.
  */
 final class KeyByKey implements Errand {
 

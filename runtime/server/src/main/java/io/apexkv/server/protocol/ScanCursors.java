@@ -50,8 +50,8 @@ final class ScanCursors {
   }
 
   /**
-   * The cursor with a number, or null. It stays valid, but is now the first to be dropped. So a long
-   * scan does not push out the cursors of others.
+   * The cursor with a number, or null. It stays valid, but is now the first to be dropped. So a
+   * long scan does not push out the cursors of others.
    */
   @Nullable
   Cursor use(long number) {

@@ -65,7 +65,10 @@ final class ServerFacts {
   static void info(RedisWords words, RespWriter out) {
     requireFewWords(words);
     boolean all =
-        words.count() == 1 || has(words, "ALL") || has(words, "DEFAULT") || has(words, "EVERYTHING");
+        words.count() == 1
+            || has(words, "ALL")
+            || has(words, "DEFAULT")
+            || has(words, "EVERYTHING");
     List<String> texts = new ArrayList<>();
     for (Fact section : SECTIONS) {
       if (all || has(words, section.name().toUpperCase(Locale.ROOT))) {

@@ -1,7 +1,7 @@
 package io.apexkv.server.protocol;
 
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
 
 /**
  * Redis' WATCH: reads the versions that the next EXEC will compare. If that fails, the next EXEC is

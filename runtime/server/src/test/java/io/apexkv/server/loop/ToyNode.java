@@ -69,7 +69,14 @@ final class ToyNode implements AutoCloseable {
     port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
     transport =
         new ServerTransport(
-            listener, bounds, new Protocols(node, Placement.dealt(1), clock::wallMillis), CLUSTER, node, members, layout, clock.nowNanos());
+            listener,
+            bounds,
+            new Protocols(node, Placement.dealt(1), clock::wallMillis),
+            CLUSTER,
+            node,
+            members,
+            layout,
+            clock.nowNanos());
     AsyncDisk disk = new NoDisk();
     RuntimeHost host =
         new RuntimeHost(

@@ -1,5 +1,6 @@
 package io.apexkv.server.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.protocol.RedisSocket;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -34,17 +36,26 @@ class NodeAllocationTest {
 
   @Test
   void readsAndWritesAllocateLessThanAByteEach() throws Exception {
-    requireNoAllocation(1);
+    requireNoAllocation(1, NodeAllocationTest::readAndWrite);
+  }
+
+  @Test
+  void redisAndTextAllocateLessThanAByteEach() throws Exception {
+    requireNoAllocation(1, NodeAllocationTest::readAndWriteAsRedis);
   }
 
   /** With the sockets between them, and answers forwarded where the asked node does not lead. */
   @Test
   void threeNodesAllocateLessThanAByteForEachTogether() throws Exception {
-    requireNoAllocation(3);
+    requireNoAllocation(3, NodeAllocationTest::readAndWrite);
+  }
+
+  private interface Round {
+    void run(KeyValueClient binary, RedisSocket redis) throws IOException;
   }
 
   /** The quietest round counts: tables that double now and then, and the compiler, are not warm. */
-  private void requireNoAllocation(int servers) throws Exception {
+  private void requireNoAllocation(int servers, Round work) throws Exception {
     List<Member> members = RunningNode.members(servers);
     List<RunningNode> nodes = new ArrayList<>();
     long leastBytes = Long.MAX_VALUE;
@@ -52,11 +63,12 @@ class NodeAllocationTest {
       for (int server = 1; server <= servers; server++) {
         nodes.add(RunningNode.start(settings(server, members)));
       }
-      try (KeyValueClient client = KeyValueClient.await(settings(1, members).port())) {
+      try (KeyValueClient client = KeyValueClient.await(settings(1, members).port());
+          RedisSocket redis = new RedisSocket(settings(1, members).port())) {
         client.put("k", "v");
         for (int round = 0; round < ROUNDS && leastBytes >= OPERATIONS; round++) {
           long before = allocatedBytes(servers);
-          readAndWrite(client);
+          work.run(client, redis);
           leastBytes = Math.min(leastBytes, allocatedBytes(servers) - before);
         }
       }
@@ -79,7 +91,20 @@ class NodeAllocationTest {
         .withLimits(Limits.DEFAULT.but().logBudgetBytes(1L << 30).build(), timing, 512L << 20);
   }
 
-  private static void readAndWrite(KeyValueClient client) throws IOException {
+  private static void readAndWriteAsRedis(KeyValueClient unused, RedisSocket redis)
+      throws IOException {
+    String four =
+        RedisSocket.array("SET", "k", "v") + RedisSocket.array("GET", "k") + "SET k v\nGET k\n";
+    for (int done = 0; done < OPERATIONS; done += 40) {
+      redis.send(four.repeat(10));
+      for (int i = 0; i < 10; i++) {
+        assertEquals(
+            "+OK\"v\"OKVALUE v", redis.reply() + redis.reply() + redis.line() + redis.line());
+      }
+    }
+  }
+
+  private static void readAndWrite(KeyValueClient client, RedisSocket unused) throws IOException {
     for (int done = 0; done < OPERATIONS; done += PIPELINED) {
       for (int i = 0; i < PIPELINED; i += 2) {
         client.send(ClientCommand.PUT, KeyValueClient.strings("key" + i, "value"));

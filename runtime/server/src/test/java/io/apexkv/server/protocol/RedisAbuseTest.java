@@ -1,0 +1,156 @@
+package io.apexkv.server.protocol;
+
+import static io.apexkv.server.protocol.RedisSocket.array;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One client behaves badly, and another one is served meanwhile. */
+class RedisAbuseTest {
+
+  private static RedisNodes nodes;
+  private RedisSocket bad;
+  private RedisSocket good;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    nodes = new RedisNodes(folder, 1, 1);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    bad = nodes.connect(1);
+    good = nodes.connect(1);
+    assertEquals("+OK", good.call("FLUSHALL"));
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    bad.close();
+    good.close();
+  }
+
+  private CompletableFuture<Void> sendMeanwhile(String bytes, int times) {
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            for (int i = 0; i < times; i++) {
+              bad.send(bytes);
+            }
+          } catch (IOException closed) {
+            throw new UncheckedIOException(closed);
+          }
+        },
+        task -> Thread.ofPlatform().daemon().start(task));
+  }
+
+  @Test
+  void aCommandMayComeByteByByteAndHalfOfOneIsNeverRun() throws IOException {
+    for (char each :
+        (array("SET", "a", "1") + "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n2").toCharArray()) {
+      bad.send(String.valueOf(each));
+      assertEquals("+PONG", good.call("PING"));
+    }
+    bad.socket.shutdownOutput();
+    assertEquals("+OK\r\n", bad.rest());
+    assertEquals("\"1\"", good.call("GET a"));
+  }
+
+  @Test
+  void aHugePipelineIsAnsweredInOrder() throws Exception {
+    int rounds = 200;
+    String round = "INCR n\r\n".repeat(1000) + "PING\r\nDANCE\nMGET n n\r\n";
+    CompletableFuture<Void> sent = sendMeanwhile(round, rounds);
+    for (int n = 1; n <= rounds * 1000; n++) {
+      assertEquals(":" + n, bad.reply());
+      if (n % 1000 == 0) {
+        assertEquals("+PONG", bad.reply());
+        assertTrue(bad.line().startsWith("ERROR "));
+        assertEquals("*[\"" + n + "\", \"" + n + "\"]", bad.reply());
+      }
+    }
+    sent.get();
+  }
+
+  /** Without a pause, the node would close the client at 64 MiB of replies. */
+  @ParameterizedTest
+  @ValueSource(strings = {"GET a\r\n", "GET a\n", "MGET a a a\r\n", "COMMAND\r\n"})
+  void aClientThatDoesNotReadIsNotReadFrom(String command) throws Exception {
+    good.call("SET a " + "v".repeat(400_000));
+    CompletableFuture<Void> sent = sendMeanwhile(command.repeat(100_000), 200);
+    assertThrows(TimeoutException.class, () -> sent.get(1, TimeUnit.SECONDS));
+    assertEquals("+OK", good.call("SET b 1"));
+  }
+
+  @Test
+  void aSlowReaderGetsAllOfALongReply() throws IOException {
+    String value = "v".repeat(1 << 20);
+    good.call("SET a " + value);
+    bad.send("MGET" + " a".repeat(100) + "\r\n");
+    for (int i = 0; i < 200; i++) {
+      assertEquals("+PONG", good.call("PING"));
+    }
+    assertEquals("*100\r", bad.line());
+    for (int i = 0; i < 100; i++) {
+      assertEquals(value.length() + 2, bad.reply().length());
+    }
+  }
+
+  @Test
+  void aWebPageCannotWrite() throws IOException {
+    bad.send("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nSET a 1\r\n");
+    assertTrue(bad.rest().startsWith("HTTP/1.1 400 Bad Request\r\n"));
+    assertEquals(":0", good.call("DBSIZE"));
+  }
+
+  @Test
+  void aHugeDeclaredLengthIsRefusedAfterEarlierReplies() throws IOException {
+    bad.send("SET a 1\r\n*2\r\n$3\r\nGET\r\n$2000000000\r\n");
+    assertEquals("+OK\r\n-ERR Protocol error: invalid bulk length\r\n", bad.rest());
+  }
+
+  @Test
+  void keysThatDoNotFitAreRefusedAndTheMemoryIsFreeAgain() throws IOException {
+    String prefix = "k".repeat(4000);
+    nodes.fill(prefix, HeldMemory.CONNECTION_BYTES / 4000 + 100);
+    for (String command : List.of("KEYS *\r\n", "KEYS\n")) {
+      bad.send(command);
+      assertTrue(bad.line().contains(" BUSY: this node has no room for the command or its reply"));
+    }
+    assertEquals("*[\"" + prefix + "7\"]", bad.call("KEYS *k7"));
+  }
+
+  @Test
+  void othersAreServedDuringKeys() throws IOException {
+    nodes.fill("k", 100_000);
+    bad.send("KEYS *\r\n");
+    int served = 0;
+    while (bad.socket.getInputStream().available() == 0) {
+      assertEquals("\"v\"", good.call("GET k1"));
+      served++;
+    }
+    assertTrue(served >= 2, served + " were served");
+    assertEquals("*100000\r", bad.line());
+  }
+}

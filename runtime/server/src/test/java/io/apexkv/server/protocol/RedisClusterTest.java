@@ -1,0 +1,169 @@
+package io.apexkv.server.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with four groups, so that most requests are forwarded. */
+class RedisClusterTest {
+
+  private static final String CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
+  private static final Pattern STRING = Pattern.compile("\"([^\"]*)\"");
+
+  private static RedisNodes nodes;
+  private RedisSocket client;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    nodes = new RedisNodes(folder, 3, 4);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    client = nodes.connect(2);
+    assertEquals("+OK", client.call("FLUSHALL"));
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    client.close();
+  }
+
+  @Test
+  void atomicWritesAcrossGroupsAreRefusedAndOtherCommandsGoKeyByKey() throws IOException {
+    assertEquals(CROSSSLOT, client.call("MSET k0 x k1 x k2 x k3 x k4 x k5 x"));
+    client.call("MULTI");
+    client.call("DEL k0 k1 k2 k3 k4 k5");
+    assertEquals(CROSSSLOT, client.call("EXEC"));
+    assertEquals(":0", client.call("DBSIZE"));
+    assertEquals("+OK", client.call("MSET {t}0 x {t}1 x {t}2 x {t}3 x {t}4 x {t}5 x"));
+    nodes.fill("k", 3);
+    assertEquals("*[\"v\", \"v\", \"v\", $-1, $-1, $-1]", client.call("MGET k0 k1 k2 k3 k4 k5"));
+    assertEquals(":3", client.call("EXISTS k0 k1 k2 k3 k4 k5"));
+    assertEquals(":3", client.call("DEL k0 k1 k2 k3 k4 k5"));
+    assertEquals(":6", client.call("DBSIZE"));
+  }
+
+  @Test
+  void aScanFindsEachKeyOnceWithANewConnectionForEachCall() throws IOException {
+    nodes.fill("k", 1500);
+    nodes.fill("other", 100);
+    List<String> found = new ArrayList<>();
+    String cursor = "0";
+    do {
+      try (RedisSocket once = nodes.connect(3)) {
+        List<String> strings = strings(once.call("SCAN " + cursor + " MATCH k* COUNT 100"));
+        cursor = strings.getFirst();
+        assertTrue(Long.parseLong(cursor) < 1L << 53, "JavaScript can count it");
+        assertTrue(strings.size() <= 101);
+        found.addAll(strings.subList(1, strings.size()));
+      }
+    } while (!cursor.equals("0"));
+    Set<String> all = IntStream.range(0, 1500).mapToObj(i -> "k" + i).collect(Collectors.toSet());
+    assertEquals(1500, found.size());
+    assertEquals(all, Set.copyOf(found));
+    assertEquals(all, Set.copyOf(strings(client.call("KEYS k*"))));
+    assertEquals(":1600", client.call("DBSIZE"));
+  }
+
+  @Test
+  void aCursorOfAnotherNodeIsRefused() throws IOException {
+    nodes.fill("k", 100);
+    String cursor = strings(client.call("SCAN 0")).getFirst();
+    try (RedisSocket elsewhere = nodes.connect(1)) {
+      elsewhere.call("SCAN 0");
+      assertTrue(elsewhere.call("SCAN " + cursor).startsWith("-ERR invalid cursor: it is too old"));
+    }
+  }
+
+  private static List<String> strings(String reply) {
+    return STRING.matcher(reply).results().map(string -> string.group(1)).toList();
+  }
+
+  @Test
+  void watchLetsNoIncrementGetLost() throws Exception {
+    client.call("SET n 0");
+    onEachNode(
+        each -> {
+          for (int done = 0; done < 30; ) {
+            each.call("WATCH n");
+            int old = Integer.parseInt(strings(each.call("GET n")).getFirst());
+            each.call("MULTI");
+            each.call("SET n " + (old + 1));
+            done += each.call("EXEC").equals("*[+OK]") ? 1 : 0;
+          }
+        });
+    assertEquals("\"90\"", client.call("GET n"));
+  }
+
+  @Test
+  void anMgetNeverSeesHalfOfAnMset() throws Exception {
+    onEachNode(
+        each -> {
+          for (int i = 0; i < 100; i++) {
+            String value = each.socket.getLocalPort() + "-" + i;
+            each.call("MSET {t}a " + value + " {t}b " + value);
+            List<String> seen = strings(each.call("MGET {t}a {t}b"));
+            assertEquals(seen.get(0), seen.get(1));
+          }
+        });
+  }
+
+  /** The kernel answers BUSY if a value grows by more than a quarter while a request waits. */
+  @Test
+  void expireSucceedsWhileOthersChangeTheLengthOfItsValue() throws Exception {
+    String longValue = "v".repeat(5_000);
+    onEachNode(
+        each -> {
+          each.send(("SET a v\r\nEXPIRE a 99\r\nSET a " + longValue + "\r\n").repeat(50));
+          for (int i = 0; i < 50; i++) {
+            assertEquals("+OK :1 +OK", each.reply() + " " + each.reply() + " " + each.reply());
+          }
+        });
+  }
+
+  private interface Work {
+    void on(RedisSocket client) throws IOException;
+  }
+
+  private static void onEachNode(Work work) throws Exception {
+    List<Callable<Boolean>> tasks = new ArrayList<>();
+    for (int node : List.of(1, 2, 3)) {
+      tasks.add(
+          () -> {
+            try (RedisSocket each = nodes.connect(node)) {
+              work.on(each);
+              return true;
+            }
+          });
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
+      for (Future<Boolean> task : threads.invokeAll(tasks)) {
+        assertTrue(task.get());
+      }
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package io.apexkv.server.protocol;
+
+import static io.apexkv.server.protocol.RedisSocket.array;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The codec with answers that a real kernel gives only under faults. */
+class RedisCodecTest {
+
+  private static final byte[] DONE = {1, 1};
+
+  private final RedisPort port = new RedisPort(Placement.dealt(1), () -> 0);
+  private final ScriptedConnection client = new ScriptedConnection(port);
+
+  private List<Integer> pending() {
+    return client.requests.stream().map(frame -> ClientFrame.command(frame, 0)).toList();
+  }
+
+  @Test
+  void simpleCommandsDoNotWaitForEachOtherAndOnlyWritesTakeALogEntry() {
+    client.receive("SET a 1\r\nGET a\r\nEXISTS a\r\nINCR a\r\nDEL a\nSTRLEN a\r\n");
+    int get = ClientCommand.GET;
+    assertEquals(
+        List.of(ClientCommand.PUT, get, get, ClientCommand.TXN, ClientCommand.DEL, get), pending());
+  }
+
+  @Test
+  void noCommandOvertakesOneThatIsRepeatedAfterBusy() {
+    client.receive("SET a 1\r\nEXPIRE a 5\r\nDEL a\r\n");
+    client.answer(ClientAnswer.OK);
+    for (int i = 0; i < 3; i++) {
+      assertEquals(List.of(ClientCommand.TXN), pending());
+      client.error("BUSY: values grew while the transaction waited; send it again");
+    }
+    client.answer(ClientAnswer.RESULTS, DONE);
+    assertEquals("+OK\r\n:1\r\n", client.replies());
+    assertEquals(List.of(ClientCommand.DEL), pending());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"APPEND a 1\r\n", "MULTI\r\nINCR a\r\nEXEC\r\n"})
+  void aBusyThatLastsIsTheReply(String commands) {
+    client.receive(commands);
+    for (int i = 0; i < LoneCommand.ATTEMPTS; i++) {
+      client.error("BUSY: no memory");
+    }
+    assertTrue(client.replies().endsWith("-ERR BUSY: no memory\r\n"));
+    assertEquals(List.of(), pending());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"SET a 1", "INCR a", "APPEND a 1", "DEL a b", "MULTI\r\nSETNX a 1\r\nEXEC"})
+  void anUnknownOutcomeIsToldAndNeverRepeated(String commands) {
+    client.receive(commands + "\r\n");
+    client.replies();
+    client.error("UNKNOWN: the leader did not answer");
+    assertEquals("-UNKNOWN the leader did not answer\r\n", client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void textTellsAnUnknownOutcomeFromAFailure() {
+    client.receive("SET a 1\nSET a 2\n");
+    client.error("UNKNOWN: lost");
+    client.error("NO_LEADER: none");
+    assertEquals("UNKNOWN lost\nERROR NO_LEADER: none\n", client.replies());
+  }
+
+  @Test
+  void aDeletionThatFailsHalfWayIsUnknown() {
+    client.receive("DEL" + " a".repeat(65) + "\r\nPING\r\n");
+    client.answer(ClientAnswer.OK);
+    client.error("NO_LEADER: none");
+    while (!client.requests.isEmpty()) {
+      client.answer(ClientAnswer.OK);
+    }
+    assertEquals(
+        "-UNKNOWN some keys may have been deleted, but then: NO_LEADER: none\r\n+PONG\r\n",
+        client.replies());
+  }
+
+  @Test
+  void execIsRefusedAfterAWatchThatFailed() {
+    client.receive("WATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\n");
+    client.error("NO_LEADER: none");
+    assertEquals(
+        "-ERR NO_LEADER: none\r\n+OK\r\n+QUEUED\r\n"
+            + "-EXECABORT Transaction discarded because of previous errors.\r\n",
+        client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void aFarewellIsNotSentInThePlaceOfAWritesReply() {
+    client.receive("SET a 1\r\n*x");
+    client.codec.refuse(ErrorWord.MALFORMED, client.ending, client);
+    assertEquals("", client.replies());
+  }
+
+  @Test
+  void aNodeWithoutPlacesSaysSoInTheWordsOfRedis() {
+    client.codec.refuse(ErrorWord.BUSY, "this node is at its limit", client);
+    assertEquals("-ERR max number of clients reached\r\n", client.replies());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "*65537~ | invalid multibulk length",
+        "*99999999999999999999 | invalid multibulk length",
+        "*~ | invalid multibulk length",
+        "*1~$2097152~ | invalid bulk length",
+        "*1~$-1~ | invalid bulk length",
+        "*1~$1~ab~ | invalid bulk length",
+        "*1~:1~ | expected '$', got ':'"
+      })
+  void invalidBytesAreRefusedAsSoonAsTheyCome(String bytes, String problem) {
+    client.receive(bytes.replace("~", "\r\n"));
+    assertEquals("Protocol error: " + problem, client.ending);
+  }
+
+  @Test
+  void aLineHasAnEnd() {
+    client.receive("x".repeat(CommandFramer.MOST_LINE_BYTES - 1));
+    assertEquals("", client.ending);
+    client.receive("x");
+    assertEquals("Protocol error: too big inline request", client.ending);
+  }
+
+  @Test
+  void anErrorThatRepeatsAClientsBytesIsOneLine() {
+    client.receive(array("x\r\n+OK"));
+    assertEquals("-ERR unknown command 'x  +OK', with args beginning with: \r\n", client.replies());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POST / HTTP/1.1\r\n",
+        "GET /a?b HTTP/1.0\r\n",
+        "SET /a HTTP/1.1\r\n",
+        "\r\nPUT /a HTTP/1.1\n",
+        "PRI * HTTP/2.0\r\n",
+        "OPTIONS http://a/ HTTP/1.1\r\n",
+        "PING\r\nHost: a\r\n"
+      })
+  void httpEndsTheConnectionBeforeItsBodyIsRead(String head) {
+    client.receive(head + "\r\nSET a 1\r\nSET a 1\n");
+    assertEquals(HttpOnPort.SENTENCE, client.ending);
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void whoHoldsMostGivesWayAndClosedConnectionsHoldNothing() {
+    String large = "MULTI\r\n" + array("SET", "a", "v".repeat(1 << 20)).repeat(7);
+    List<ScriptedConnection> greedy = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      greedy.add(new ScriptedConnection(port));
+      greedy.getLast().receive(large);
+    }
+    assertEquals(1, greedy.stream().filter(each -> !each.ending.isEmpty()).count());
+    assertFalse(greedy.getLast().replies().contains("-ERR"));
+    client.receive(large + large.substring(7).repeat(3));
+    assertTrue(client.replies().contains("-ERR BUSY: this node has no room"));
+
+    client.codec.closed();
+    greedy.forEach(each -> each.codec.closed());
+    ScriptedConnection later = new ScriptedConnection(port);
+    later.receive(large + large.substring(7).repeat(2));
+    assertFalse(later.replies().contains("-ERR"));
+  }
+
+  @Test
+  void aConnectionKeepsItsCursorWhenOthersFloodTheTable() {
+    client.receive("SCAN 0 COUNT 1\r\n");
+    ByteBuffer page = ByteBuffer.allocate(23).putLong(1).put((byte) 0).putInt(1);
+    client.answer(
+        ClientAnswer.PAGE, page.putInt(1).put((byte) 'a').putInt(1).put((byte) 'b').array());
+    String cursor = client.replies().split("\r\n")[2];
+    for (int i = 0; i < ScanCursors.BYTES / 4096; i++) {
+      port.cursors.add(0, new byte[4096]);
+    }
+    ScriptedConnection other = new ScriptedConnection(port);
+    other.receive("SCAN " + cursor + "\r\n");
+    assertTrue(other.replies().startsWith("-ERR invalid cursor: "));
+    client.receive("SCAN " + cursor + "\r\n");
+    assertEquals(List.of(ClientCommand.SCAN), pending());
+  }
+
+  @Test
+  void aLongScanDoesNotPushOutTheCursorsOfOthers() {
+    ScanCursors cursors = new ScanCursors(7, 1_000);
+    ScanCursors.Cursor slow = cursors.add(0, new byte[1]);
+    ScanCursors.Cursor fast = cursors.add(0, new byte[1]);
+    for (int i = 0; i < 100; i++) {
+      assertEquals(fast, cursors.use(fast.number()));
+      fast = cursors.add(0, new byte[1]);
+    }
+    assertEquals(slow, cursors.use(slow.number()));
+  }
+}

@@ -1,0 +1,76 @@
+package io.apexkv.server.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster in this process. All its groups have leaders when the constructor returns. */
+final class RedisNodes implements AutoCloseable {
+
+  private final List<RunningNode> nodes = new ArrayList<>();
+  private final List<Integer> ports = new ArrayList<>();
+
+  RedisNodes(Path folder, int servers, int groups) throws Exception {
+    List<Member> members = RunningNode.members(servers);
+    for (int node = 1; node <= servers; node++) {
+      Path directory = folder.resolve("node" + node);
+      DataDirectory.format(directory, RunningNode.CLUSTER, node, groups);
+      NodeSettings settings = RunningNode.settings(node, members, directory);
+      nodes.add(RunningNode.start(settings));
+      ports.add(settings.port());
+    }
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    for (int node = 1; node <= servers; node++) {
+      while (!serves(node)) {
+        assertTrue(System.nanoTime() - end < 0, "the cluster has leaders");
+      }
+    }
+  }
+
+  private boolean serves(int node) throws IOException {
+    try (RedisSocket client = connect(node)) {
+      return client.call("DBSIZE").equals(":0");
+    }
+  }
+
+  int port(int node) {
+    return ports.get(node - 1);
+  }
+
+  RedisSocket connect(int node) throws IOException {
+    return new RedisSocket(port(node));
+  }
+
+  /** Sets the keys {@code prefix0} and so on. */
+  void fill(String prefix, int keys) throws IOException {
+    try (RedisSocket client = connect(1)) {
+      for (int first = 0; first < keys; first += 1000) {
+        int end = Math.min(keys, first + 1000);
+        StringBuilder commands = new StringBuilder();
+        for (int key = first; key < end; key++) {
+          commands.append(RedisSocket.array("SET", prefix + key, "v"));
+        }
+        client.send(commands.toString());
+        for (int key = first; key < end; key++) {
+          assertEquals("+OK", client.reply());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() throws Exception {
+    for (RunningNode node : nodes) {
+      node.close();
+    }
+  }
+}

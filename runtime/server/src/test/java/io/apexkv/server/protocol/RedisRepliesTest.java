@@ -1,0 +1,220 @@
+package io.apexkv.server.protocol;
+
+import static io.apexkv.server.protocol.RedisSocket.array;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.server.node.KeyValueClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The replies of a real node with one group. */
+class RedisRepliesTest {
+
+  private static RedisNodes nodes;
+  private RedisSocket client;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    nodes = new RedisNodes(folder, 1, 1);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    client = nodes.connect(1);
+    assertEquals("+OK", client.call("FLUSHALL"));
+  }
+
+  @AfterEach
+  void disconnect() throws IOException {
+    client.close();
+  }
+
+  /** {@code -Dredis.port=6379} checks the file against a real Redis, and deletes all its keys. */
+  @ParameterizedTest
+  @ValueSource(strings = {"one by one", "pipelined", "inline"})
+  void theRepliesAreThoseOfRedis(String how) throws IOException {
+    for (List<String[]> story : stories()) {
+      try (RedisSocket redis = new RedisSocket(Integer.getInteger("redis.port", nodes.port(1)))) {
+        redis.call("FLUSHALL");
+        boolean waits = how.equals("one by one");
+        for (String[] step : waits ? List.<String[]>of() : story) {
+          redis.send(how.equals("inline") ? step[0] + "\r\n" : array(step[0].split(" ")));
+        }
+        for (String[] step : story) {
+          check(step[0], step[1], waits ? redis.call(step[0]) : redis.reply());
+        }
+      }
+    }
+  }
+
+  private static void check(String command, String expected, String reply) {
+    if (expected.endsWith("~")) {
+      Pattern pattern = Pattern.compile(expected.replaceFirst("~$", ""), Pattern.DOTALL);
+      assertTrue(pattern.matcher(reply).matches(), command + " => " + reply);
+    } else {
+      assertEquals(expected, reply, command);
+    }
+  }
+
+  private static List<List<String[]>> stories() throws IOException {
+    List<List<String[]>> stories = new ArrayList<>();
+    try (InputStream file = RedisRepliesTest.class.getResourceAsStream("like-redis.txt")) {
+      for (String text : new String(file.readAllBytes(), StandardCharsets.UTF_8).split("\n\n")) {
+        stories.add(
+            text.lines().filter(l -> !l.startsWith("#")).map(l -> l.split(" => ")).toList());
+      }
+    }
+    return stories;
+  }
+
+  @Test
+  void allProtocolsSeeOneStore() throws Exception {
+    client.send("PING\nSET k hello  world \nget k\nGET none\nSET k2 \nGET k2\n\nKEYS\nKEYS k2\n");
+    for (String line :
+        List.of(
+            "PONG",
+            "OK",
+            "VALUE hello  world ",
+            "NOT_FOUND",
+            "OK",
+            "VALUE ",
+            "KEYS k k2",
+            "KEYS k2")) {
+      assertEquals(line, client.line());
+    }
+    assertEquals("\"hello  world \"", client.call("GET k"));
+    try (KeyValueClient binary = new KeyValueClient(nodes.port(1))) {
+      assertEquals("hello  world ", binary.get("k"));
+    }
+    client.send("DEL k\nDEL k\nKEYS x\nGET\nSET k\n");
+    assertEquals("DELETED", client.line());
+    assertEquals("NOT_FOUND", client.line());
+    assertEquals("KEYS", client.line());
+    assertTrue(client.line().startsWith("ERROR expected PING, GET key, "));
+    assertTrue(client.line().startsWith("ERROR expected PING, GET key, "));
+  }
+
+  @Test
+  void noKeyAndNoValueBreaksALineOfText() throws IOException {
+    client.send(array("SET", "a b\n\\", "1") + array("SET", "k", "two\nlines") + "KEYS\nGET k\n");
+    client.reply();
+    client.reply();
+    assertEquals("KEYS a\\x20b\\x0a\\x5c k", client.line());
+    assertTrue(client.line().startsWith("ERROR the value has several lines"));
+  }
+
+  @Test
+  void aClientThatEndsItsSideGetsAllReplies() throws IOException {
+    client.send("SET a 1\nAPPEND a 2\r\nKEYS\nGET a\n");
+    client.socket.shutdownOutput();
+    assertEquals("OK\n:2\r\nKEYS a\nVALUE 12\n", client.rest());
+  }
+
+  @Test
+  void nothingRunsAfterQuit() throws IOException {
+    client.send("SET a 1\r\nQUIT\r\nSET a 2\r\n");
+    assertEquals("+OK\r\n+OK\r\n", client.rest());
+    try (RedisSocket other = nodes.connect(1)) {
+      assertEquals("\"1\"", other.call("GET a"));
+    }
+  }
+
+  @Test
+  void inlineCommandsHaveQuotesAndEscapes() throws IOException {
+    client.send("SET 'it\\'s' \"a\\x41\\n\\\" \"\r\n" + array("GET", "it's") + "ECHO \"a\"b\r\n");
+    assertEquals(
+        "+OK\r\n$5\r\naA\n\" \r\n-ERR Protocol error: unbalanced quotes in request\r\n",
+        client.rest());
+  }
+
+  @Test
+  void theLargestValueFitsAndALargerOneIsRefused() throws IOException {
+    String value = "\r\n\0\u00ff".repeat(1 << 18);
+    client.send(array("SET", "a", value) + array("SET", "a", value + "x") + array("GET", "a"));
+    assertEquals("+OK", client.reply());
+    assertTrue(client.reply().startsWith("-ERR TOO_LARGE: a value has at most 1048576 bytes"));
+    assertEquals("\"" + value + "\"", client.reply());
+    client.send(array("GET", "") + array("SET", "k".repeat(1 << 20), "v", "NX", "GET"));
+    assertEquals("-ERR a key has 1 to 4096 bytes, this one has 0", client.reply());
+    assertEquals("-ERR a key has 1 to 4096 bytes, this one has 1048576", client.reply());
+  }
+
+  @Test
+  void anMgetOfMoreThanATransactionHoldsIsAnsweredKeyByKey() throws IOException {
+    String value = "v".repeat(600_000);
+    client.call("SET a " + value);
+    assertEquals("*[\"" + value + "\", $-1, \"" + value + "\"]", client.call("MGET a b a"));
+  }
+
+  @Test
+  void manyKeysAreReadAndDeletedButNotSetInParts() throws IOException {
+    nodes.fill("k", 100);
+    String keys = IntStream.range(0, 101).mapToObj(i -> " k" + i).collect(Collectors.joining());
+    assertEquals("*[" + "\"v\", ".repeat(100) + "$-1]", client.call("MGET" + keys));
+    assertEquals(":100", client.call("EXISTS" + keys));
+    assertEquals(":100", client.call("DEL" + keys));
+    assertEquals("+OK", client.call("MSET" + " a 1".repeat(64)));
+    assertTrue(client.call("MSET" + " b 1".repeat(65)).startsWith("-ERR TOO_LARGE: one atomic"));
+    assertEquals(":1", client.call("DBSIZE"));
+  }
+
+  @Test
+  void aTransactionThatCannotRunWholeChangesNothing() throws IOException {
+    client.call("SET text abc");
+    client.send("MULTI\r\nSET a 1\r\nINCR text\r\nEXEC\r\n");
+    assertEquals(
+        "-EXECABORT Transaction discarded because of: value is not an integer or out of range",
+        lastOf(4));
+    client.send("MULTI\r\n" + "SET a 1\r\n".repeat(65) + "EXEC\r\n");
+    assertEquals("-EXECABORT Transaction discarded because of previous errors.", lastOf(67));
+    client.send("MULTI\r\nSET a 1\r\nKEYS *\r\nEXEC\r\n");
+    assertEquals("-EXECABORT Transaction discarded because of previous errors.", lastOf(4));
+    client.send("MULTI\r\n" + "GETSET a 1\r\n".repeat(33) + "EXEC\r\n");
+    assertTrue(lastOf(35).startsWith("-ERR TOO_LARGE: one atomic step"));
+    assertEquals("$-1", client.call("GET a"));
+  }
+
+  private String lastOf(int replies) throws IOException {
+    for (int i = 1; i < replies; i++) {
+      client.reply();
+    }
+    return client.reply();
+  }
+
+  @Test
+  void optionsThatWouldNotBeAtomicAreRefused() throws IOException {
+    assertEquals("-ERR Unsupported option KEEPTTL", client.call("SET a 1 KEEPTTL"));
+    assertEquals("-ERR Unsupported option GT", client.call("EXPIRE a 1 GT"));
+  }
+
+  @Test
+  void aKeyExpires() throws IOException {
+    client.call("SET a 1 PX 20");
+    long end = System.nanoTime() + 30_000_000_000L;
+    while (!client.call("GET a").equals("$-1")) {
+      assertTrue(System.nanoTime() - end < 0);
+    }
+    assertEquals(":0", client.call("DBSIZE"));
+  }
+}
