@@ -3,6 +3,7 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.ApexWire;
 import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.RedisWire;
 import io.apexkv.bench.load.Target;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.cli.ExitCodes;
@@ -31,27 +32,26 @@ final class ApexTarget implements Target {
   private final @Nullable ScratchCluster own;
   private final List<InetSocketAddress> addresses = new ArrayList<>();
   private final boolean spread;
-  private final boolean ordered;
+  private final LoadProtocol protocol;
   private final @Nullable AcknowledgedWrites writes;
   private final int leader;
 
   /**
    * @param servers addresses "host:port", at least one
    * @param own the cluster if this command started it: its processes are on this machine
-   * @param ordered whether answers are to come in order in any case
    * @param writes where acknowledged writes are noted, or null
    */
   private ApexTarget(
       List<String> servers,
       @Nullable ScratchCluster own,
-      boolean ordered,
+      LoadProtocol protocol,
       @Nullable AcknowledgedWrites writes) {
     this.writes = writes;
     this.servers = servers;
     this.own = own;
     ClusterView view = view(servers);
     spread = view.groups() > 1;
-    this.ordered = ordered;
+    this.protocol = protocol;
     leader = view.leaderOf(GROUP);
     for (NodeView node : view.nodes()) {
       if (spread || node.node() == leader) {
@@ -72,12 +72,12 @@ final class ApexTarget implements Target {
   static ApexTarget await(
       List<String> servers,
       @Nullable ScratchCluster own,
-      boolean ordered,
+      LoadProtocol protocol,
       @Nullable AcknowledgedWrites writes) {
     long end = System.nanoTime() + PATIENCE_NANOS;
     while (true) {
       try {
-        return new ApexTarget(servers, own, ordered, writes);
+        return new ApexTarget(servers, own, protocol, writes);
       } catch (UserMistake notYet) {
         if (System.nanoTime() - end > 0) {
           throw notYet;
@@ -131,13 +131,15 @@ final class ApexTarget implements Target {
 
   @Override
   public Wire wire(Load load) {
-    return new ApexWire(load, load.sessions(), ordered || spread);
+    return protocol == LoadProtocol.RESP
+        ? new RedisWire(load)
+        : new ApexWire(load, load.sessions(), protocol == LoadProtocol.ORDERED || spread);
   }
 
   /** With noted writes each key belongs to one connection, whichever node leads it. */
   @Override
   public Target routed(Load load) {
-    return spread && !ordered && writes == null
+    return spread && protocol == LoadProtocol.BINARY && writes == null
         ? RoutedTarget.orElse(this, view(servers), load)
         : this;
   }

@@ -63,6 +63,7 @@ import picocli.CommandLine.Spec;
       "  ./apex bench put-32 get-32 --seconds 60 --png bench.png",
       "  ./apex bench --connections 4 --depth 16 --read-share 90 --zipf 0.99",
       "  ./apex bench put-many get-many",
+      "  ./apex bench put-32 get-32 --resp",
       "  ./apex bench put-32 --rate 50000",
       "  ./apex bench put-32 --keys 1000000 --scan --no-floors",
       "  ./apex bench --servers 127.0.0.1:7001 --json",
@@ -105,6 +106,13 @@ public final class BenchCommand implements Callable<Integer> {
       description =
           "Send requests without flags, so that the answers come in the order of the requests.")
   private boolean ordered;
+
+  @Option(
+      names = "--resp",
+      description =
+          "Send SET and GET in the protocol of Redis. The floors stay those of the binary"
+              + " protocol.")
+  private boolean resp;
 
   @Option(
       names = "--verify",
@@ -178,6 +186,11 @@ public final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
     Map<String, Load> loads = loads();
+    if (resp && (sessions || ordered || verify)) {
+      throw new UserMistake(
+          "--sessions, --ordered and --verify are for the binary protocol.",
+          "Leave them out, or leave out --resp.");
+    }
     if (verify) {
       loads.values().forEach(BenchCommand::checkVerified);
     }
@@ -214,6 +227,13 @@ public final class BenchCommand implements Callable<Integer> {
       good = isAsExpected(screen, expected, ratios) && good;
     }
     return good ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private LoadProtocol protocol() {
+    if (resp) {
+      return LoadProtocol.RESP;
+    }
+    return ordered ? LoadProtocol.ORDERED : LoadProtocol.BINARY;
   }
 
   private Map<String, Load> loads() {
@@ -281,14 +301,14 @@ public final class BenchCommand implements Callable<Integer> {
       @Nullable Path directory, int ownNodes, Collection<Load> loads, Consumer<String> said)
       throws IOException {
     return directory == null
-        ? BenchRun.onServers(servers, ordered, said)
-        : BenchRun.onNewCluster(directory, ownNodes, loads, ordered, said);
+        ? BenchRun.onServers(servers, protocol(), said)
+        : BenchRun.onNewCluster(directory, ownNodes, loads, protocol(), said);
   }
 
   private List<BenchResult> measure(BenchRun run, Map<String, Load> loads) throws IOException {
     List<BenchResult> results = new ArrayList<>();
     for (Map.Entry<String, Load> load : loads.entrySet()) {
-      String name = ordered ? load.getKey() + " ordered" : load.getKey();
+      String name = load.getKey() + protocol().suffix;
       results.add(
           noFloors ? run.run(name, load.getValue()) : run.runWithFloors(name, load.getValue()));
       if (scan) {

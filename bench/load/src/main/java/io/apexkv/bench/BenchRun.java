@@ -41,7 +41,7 @@ final class BenchRun implements AutoCloseable {
   private final @Nullable Path directory;
 
   private final Consumer<String> progress;
-  private final boolean ordered;
+  private final LoadProtocol protocol;
   private final Preparation preparation = new Preparation();
 
   /** Set if acknowledged writes are to be read back after each load. */
@@ -56,9 +56,9 @@ final class BenchRun implements AutoCloseable {
       @Nullable ScratchCluster own,
       List<String> servers,
       @Nullable Path directory,
-      boolean ordered,
+      LoadProtocol protocol,
       Consumer<String> progress) {
-    this.ordered = ordered;
+    this.protocol = protocol;
     this.own = own;
     this.servers = servers;
     this.directory = directory;
@@ -69,10 +69,13 @@ final class BenchRun implements AutoCloseable {
    * Starts a cluster of this run's own, and nothing of a load yet.
    *
    * @param loads what the nodes must have memory for
-   * @param ordered whether answers are to come in the order of requests
    */
   static BenchRun onNewCluster(
-      Path directory, int nodes, Collection<Load> loads, boolean ordered, Consumer<String> progress)
+      Path directory,
+      int nodes,
+      Collection<Load> loads,
+      LoadProtocol protocol,
+      Consumer<String> progress)
       throws IOException {
     Files.createDirectories(directory);
     long share = Files.getFileStore(directory).getUsableSpace() / (2L * nodes);
@@ -81,7 +84,7 @@ final class BenchRun implements AutoCloseable {
     Map<String, String> options =
         Map.of("log-budget", Long.toString(budget), "memory", Long.toString(memory(loads)));
     ScratchCluster cluster = ScratchCluster.start(directory, nodes, options);
-    return new BenchRun(cluster, cluster.addresses(), cluster.directory(), ordered, progress);
+    return new BenchRun(cluster, cluster.addresses(), cluster.directory(), protocol, progress);
   }
 
   /** Twice what the keys and values of the largest load take. */
@@ -97,12 +100,12 @@ final class BenchRun implements AutoCloseable {
   /**
    * On a cluster that runs already.
    *
-   * @param ordered whether answers are to come in the order of requests
    * @throws UserMistake if nobody answers there
    */
-  static BenchRun onServers(List<String> servers, boolean ordered, Consumer<String> progress) {
+  static BenchRun onServers(
+      List<String> servers, LoadProtocol protocol, Consumer<String> progress) {
     ApexTarget.view(servers);
-    return new BenchRun(null, servers, null, ordered, progress);
+    return new BenchRun(null, servers, null, protocol, progress);
   }
 
   /**
@@ -197,7 +200,7 @@ final class BenchRun implements AutoCloseable {
 
   /** The current leader. */
   private ApexTarget target() {
-    return ApexTarget.await(servers, own, ordered, writes);
+    return ApexTarget.await(servers, own, protocol, writes);
   }
 
   @Override

@@ -156,7 +156,8 @@ final class CompareCommand implements Callable<Integer> {
       throws IOException {
     Consumer<String> said = new BenchCommand.Said(progress);
     Map<String, Rival> rivals = new LinkedHashMap<>();
-    try (BenchRun apex = BenchRun.onNewCluster(directory, NODES, loads.values(), false, said)) {
+    try (BenchRun apex =
+        BenchRun.onNewCluster(directory, NODES, loads.values(), LoadProtocol.BINARY, said)) {
       Turns turns =
           new Turns(apex::run, (system, failed) -> drop(progress, rivals, system, failed));
       for (Rival.Kind kind : kinds) {

@@ -70,7 +70,7 @@ final class VerifyWritesCommand implements Callable<Integer> {
     try (ProgressLine progress = new ProgressLine(screen)) {
       read =
           BenchRun.readBack(
-              () -> ApexTarget.await(servers, null, false, writes),
+              () -> ApexTarget.await(servers, null, LoadProtocol.BINARY, writes),
               writes.reads(),
               new BenchCommand.Said(progress));
     }

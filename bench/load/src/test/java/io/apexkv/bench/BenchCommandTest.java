@@ -64,6 +64,15 @@ class BenchCommandTest {
   }
 
   @Test
+  void aLoadCanSpeakTheProtocolOfRedis() {
+    String line = "--depth 4 --nodes 1 --keys 50 --seconds 1 --warm-up 0 --resp --no-floors";
+    ApexRun run = bench(line.split(" ", -1));
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.out().contains("custom resp"), run::toString);
+    refused("are for the binary protocol", "--resp", "--sessions");
+  }
+
+  @Test
   void aProgramGetsOneObject() {
     ApexRun run =
         bench(

@@ -1,6 +1,7 @@
 package io.apexkv.bench.rivals;
 
 import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.RedisWire;
 import io.apexkv.bench.load.Wire;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;

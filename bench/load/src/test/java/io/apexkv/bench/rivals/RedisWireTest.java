@@ -3,6 +3,7 @@ package io.apexkv.bench.rivals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.bench.load.Loads;
+import io.apexkv.bench.load.RedisWire;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

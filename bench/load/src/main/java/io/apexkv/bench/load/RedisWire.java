@@ -1,14 +1,12 @@
-package io.apexkv.bench.rivals;
+package io.apexkv.bench.load;
 
-import io.apexkv.bench.load.Load;
-import io.apexkv.bench.load.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /** RESP, Redis's protocol: answers come in the order of their requests. */
-final class RedisWire implements Wire {
+public final class RedisWire implements Wire {
 
   private static final byte[] SET = ascii("*3\r\n$3\r\nSET\r\n$8\r\n");
   private static final byte[] GET = ascii("*2\r\n$3\r\nGET\r\n$8\r\n");
@@ -23,7 +21,7 @@ final class RedisWire implements Wire {
   private int oldest;
   private int count;
 
-  RedisWire(Load load) {
+  public RedisWire(Load load) {
     filler = new byte[load.valueBytes() - Load.KEY_BYTES];
     valueHead = ascii("\r\n$" + load.valueBytes() + "\r\n");
     waiting = new int[load.depth()];

@@ -1,0 +1,18 @@
+package io.apexkv.bench;
+
+/** How a load talks to ApexKV. */
+enum LoadProtocol {
+  /** Binary frames that go to the leader, with answers in any order. */
+  BINARY(""),
+  /** Binary frames without flags. */
+  ORDERED(" ordered"),
+  /** SET and GET of Redis. */
+  RESP(" resp");
+
+  /** What follows a load's name in a report. */
+  final String suffix;
+
+  LoadProtocol(String suffix) {
+    this.suffix = suffix;
+  }
+}
