@@ -80,7 +80,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     boolean anew = frameBytes == 0;
     boolean postponed = false;
     int ownSteps = 0;
-    while (!finishing && !isHeld() && link.in.size() > 0) {
+    while (!finishing && !isHeld() && hasWork()) {
       if (!clients.mayDeliver() || ownSteps == MOST_OWN_STEPS) {
         postponed = true;
         clients.deliverLater(link);
@@ -203,7 +203,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private void proceed() {
     frameNanos = clients.nowNanos(); // we made it wait, not it us
     link.updateInterest();
-    if (link.in.size() > 0 || link.isOver()) {
+    if (hasWork() || link.isOver()) {
       clients.deliverLater(link);
     }
   }
@@ -223,7 +223,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   @Override
   public boolean isIdle() {
-    return owed <= 0 && link.in.size() == 0 && link.pendingBytes() == 0;
+    return owed <= 0 && !hasWork() && link.pendingBytes() == 0;
   }
 
   /**
@@ -232,6 +232,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
    */
   private long frameMostNanos() {
     return bounds.patienceNanos() + link.in.size() * 1_000_000_000L / FRAME_BYTES_A_SECOND;
+  }
+
+  private boolean hasWork() {
+    return link.in.size() > 0 || codec.isInCommand();
   }
 
   /** Whether requests have to wait, whatever the reason. */

@@ -20,12 +20,16 @@ public interface Codec {
 
   /**
    * Takes the next request from what was received, and gives it to the kernel. One call gives at
-   * most one request, because the transport may have to stop after any. If a client's command needs
-   * several, the codec takes its bytes with the last one.
+   * most one request, because the transport may have to stop after any.
    *
    * @return false if more bytes have to come, or these were refused
    */
   boolean next(Received in, RequestSink to);
+
+  /** Whether it has taken a command that needs more calls of {@link #next}, also without bytes. */
+  default boolean isInCommand() {
+    return false;
+  }
 
   /**
    * Whether {@link #next} must not be called before more answers have come. Meanwhile nothing is

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  *
  * <p>A command that needs one request, once, is sent as it comes. The request's sequence tells the
  * form of its reply, so nothing is kept or allocated for it. Every other command <em>takes its
- * turn</em>: it stays in the input until all earlier commands are answered, and until it has ended.
- * So no command overtakes another.
+ * turn</em>: it stays in the input until all earlier commands are answered. Later ones stay there
+ * until it has ended. So no command overtakes another.
  */
 final class RedisCodec implements Codec {
 
@@ -50,7 +50,7 @@ final class RedisCodec implements Codec {
   public boolean next(Received in, RequestSink to) {
     talk.use(to);
     port.out.begin(to, talk.isResp3);
-    boolean goesOn = errand == null ? takeCommand(in, to) : step(errand, in);
+    boolean goesOn = errand == null ? takeCommand(in, to) : step(errand);
     port.out.flush();
     return goesOn;
   }
@@ -64,13 +64,15 @@ final class RedisCodec implements Codec {
       to.refuse(ErrorWord.MALFORMED, invalid.sentence());
       return false;
     }
-    if (port.words.count() == 0 || request(port.words)) {
-      finishCommand(in);
-    } else if (talk.isOwed()) {
-      isWaiting = true;
-    } else {
-      begin(port.words, in);
+    if (port.words.count() > 0 && !request(port.words)) {
+      if (talk.isOwed()) {
+        isWaiting = true;
+        return true;
+      }
+      begin(port.words);
     }
+    in.consume(commandBytes);
+    framer.reset();
     return true;
   }
 
@@ -116,14 +118,14 @@ final class RedisCodec implements Codec {
     return isText ? TextCommands.request(words, talk) : RedisCommands.request(words, talk);
   }
 
-  private void begin(RedisWords words, Received in) {
+  private void begin(RedisWords words) {
     try {
       errand = isText ? beginText(words) : RedisCommands.begin(words, talk);
     } catch (RedisError refused) {
       write(refused, isText);
     }
     if (errand == null) {
-      finishCommand(in);
+      talk.releaseErrand();
     }
   }
 
@@ -139,7 +141,7 @@ final class RedisCodec implements Codec {
     return TextCommands.keys(words, talk);
   }
 
-  private boolean step(Errand current, Received in) {
+  private boolean step(Errand current) {
     try {
       if (failure == null && current.step()) {
         return true;
@@ -156,14 +158,13 @@ final class RedisCodec implements Codec {
       failure = null;
     }
     errand = null;
-    finishCommand(in);
+    talk.releaseErrand();
     return true;
   }
 
-  private void finishCommand(Received in) {
-    talk.releaseErrand();
-    in.consume(commandBytes);
-    framer.reset();
+  @Override
+  public boolean isInCommand() {
+    return errand != null;
   }
 
   @Override

@@ -131,6 +131,16 @@ class ClientConnectionsTest {
     assertEquals(0, node.kernel.count(line -> line.startsWith("request")));
   }
 
+  @Test
+  void commandsThatNeedNoKernelLeaveRoomForOthers() throws Exception {
+    try (RawSocketClient redis = new RawSocketClient(node.port)) {
+      long before = node.kernel.flushes.get();
+      redis.send(("\n".repeat(20_000) + "QUIT\r\n").getBytes(StandardCharsets.US_ASCII));
+      assertEquals(5, redis.stream().readAllBytes().length);
+      assertTrue(node.kernel.flushes.get() - before >= 20_000 / 128, "the loop went on in between");
+    }
+  }
+
   private String answerTo(String text) throws IOException {
     try (RawSocketClient stranger = new RawSocketClient(node.port)) {
       stranger.send(text.getBytes(StandardCharsets.US_ASCII));

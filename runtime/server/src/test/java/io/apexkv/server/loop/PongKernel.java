@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -39,6 +40,8 @@ final class PongKernel implements Inputs {
   private long now;
 
   private int requestsOfBatch;
+
+  final AtomicLong flushes = new AtomicLong();
 
   /** Most requests that came between two flushes. */
   volatile int largestBatch;
@@ -174,6 +177,7 @@ final class PongKernel implements Inputs {
   @Override
   public void flush(long nowNanos) {
     requestsOfBatch = 0;
+    flushes.incrementAndGet();
     Host effects = host;
     if (effects == null) {
       throw new IllegalStateException("a kernel has a host");

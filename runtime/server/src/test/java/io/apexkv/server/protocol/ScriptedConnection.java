@@ -35,7 +35,10 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
   }
 
   private void deliver() {
-    while (ending.isEmpty() && !codec.isWaiting() && size() > 0 && codec.next(this, this)) {
+    while (ending.isEmpty()
+        && !codec.isWaiting()
+        && (size() > 0 || codec.isInCommand())
+        && codec.next(this, this)) {
       // As the transport does.
     }
   }
