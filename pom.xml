@@ -62,10 +62,12 @@
     <google-java-format.version>1.37.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
+    <jedis.version>8.0.2</jedis.version>
     <jline.version>4.4.8</jline.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.5.38</logback.version>
     <logstash-encoder.version>9.0</logstash-encoder.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -220,6 +222,18 @@
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.lettuce</groupId>
+        <artifactId>lettuce-core</artifactId>
+        <version>${lettuce.version}</version>
         <scope>test</scope>
       </dependency>
       <!-- TLC, the model checker of TLA+, as the ProB project packages it -->
