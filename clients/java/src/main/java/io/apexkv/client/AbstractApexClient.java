@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.MergedScan;
 import io.apexkv.client.core.NodeMetrics;
@@ -13,14 +14,19 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchCore;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -54,6 +60,27 @@ public abstract class AbstractApexClient implements ApexClient {
    * @throws IllegalStateException if the answer can't come while this thread waits
    */
   protected void requireMayWait() {}
+
+  /** Runs an action that does not wait, after some time. */
+  protected void later(Duration delay, Runnable action) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(action);
+  }
+
+  /** A future that completes after some time. */
+  final CompletableFuture<Void> after(Duration delay) {
+    CompletableFuture<Void> over = newFuture();
+    later(delay, () -> over.complete(null));
+    return over;
+  }
+
+  /** Lets the thread that drives the core give its watches an input, with the time in ns. */
+  protected abstract void withWatches(ObjLongConsumer<WatchCore> input);
+
+  @Override
+  public Watch watch(WatchRequest request) {
+    return Watch.open(this, request);
+  }
 
   @Override
   public Optional<byte[]> get(byte[] key) {
@@ -200,6 +227,33 @@ public abstract class AbstractApexClient implements ApexClient {
   }
 
   @Override
+  public Lease lease(String name, Duration timeToLive) {
+    return new Lease(this, name, timeToLive);
+  }
+
+  @Override
+  public Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience) {
+    return LockWait.acquire(this, name, timeToLive, patience);
+  }
+
+  @Override
+  public ApexClient fenced(String lock, long token) {
+    return new FencedClient(this, new Fence(lock, token), readFrom);
+  }
+
+  /**
+   * Ends a lease or a ticket, and waits for that if this thread may. Both also end by themselves.
+   */
+  final void release(Transaction transaction) {
+    CompletableFuture<TransactionResult> released = transactAsync(transaction);
+    try {
+      await(released, true);
+    } catch (ApexException | IllegalStateException _) {
+      // Nothing is left to do: it has ended before, is on its way, or will expire.
+    }
+  }
+
+  @Override
   public Stream<KeyValue> scan(Scan scan) {
     MergedScan merged = new MergedScan(scan, groups(scan), this::askForPage);
     int traits = Spliterator.ORDERED | Spliterator.NONNULL;
@@ -287,7 +341,7 @@ public abstract class AbstractApexClient implements ApexClient {
         outcome -> {
           switch (outcome) {
             case Outcome.Failed failed ->
-                future.completeExceptionally(new FailedException(failed.message()));
+                future.completeExceptionally(FailedException.of(failed.message()));
             case Outcome.Unknown unknown ->
                 future.completeExceptionally(new UnknownOutcomeException(unknown.message()));
             default -> future.complete(result.apply(outcome));
@@ -330,6 +384,7 @@ public abstract class AbstractApexClient implements ApexClient {
   /** The same with the caller's stack, which is what helps to find it. */
   private static RuntimeException rethrown(@Nullable Throwable cause) {
     return switch (cause) {
+      case FencedException e -> new FencedException(String.valueOf(e.getMessage()), e);
       case FailedException e -> new FailedException(String.valueOf(e.getMessage()), e);
       case UnknownOutcomeException e ->
           new UnknownOutcomeException(String.valueOf(e.getMessage()), e);

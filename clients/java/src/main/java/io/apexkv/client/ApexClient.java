@@ -13,6 +13,7 @@ import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -248,6 +249,43 @@ public interface ApexClient extends AutoCloseable {
   }
 
   /**
+   * Begins a lease, and renews it until it is closed. Its name is a key. If that key exists it is
+   * replaced, and an earlier lease with this name cannot be renewed any more.
+   *
+   * @param timeToLive how long its keys outlive the last renewal: 100 ms to a day
+   */
+  Lease lease(String name, Duration timeToLive);
+
+  /** Waits for a lock with a time to live of 10 seconds; see {@link #tryLock}. */
+  default Lock lock(String name) {
+    return lock(name, Lock.USUAL_TIME_TO_LIVE);
+  }
+
+  /** Waits for a lock as long as it takes; see {@link #tryLock}. */
+  default Lock lock(String name, Duration timeToLive) {
+    return tryLock(name, timeToLive, FOREVER).orElseThrow();
+  }
+
+  /**
+   * Waits for a lock. Clients get it in the order of their requests. Its name is a key that nothing
+   * else uses.
+   *
+   * @param timeToLive how long the lock outlives the last renewal: 100 ms to a day
+   * @param patience how long to wait for earlier clients; zero: not at all
+   * @return empty if they took longer
+   * @throws ApexException if the cluster does not take the request, if 256 clients want the lock
+   *     already, or if the thread is interrupted. The caller then does not hold the lock.
+   */
+  Optional<Lock> tryLock(String name, Duration timeToLive, Duration patience);
+
+  /**
+   * This client with a fencing token on all its writes and transactions. They fail with {@link
+   * FencedException} unless the token holds the lock when they are applied. The lock and their keys
+   * must be in one group. Closing the result does nothing.
+   */
+  ApexClient fenced(String lock, long token);
+
+  /**
    * The keys of a scan in all groups, in one order. The stream reads pages as it needs them, and
    * needs no closing. Each page is linearizable, but the stream is no snapshot: it has each key at
    * most once, and every key that exists for the whole time.
@@ -286,6 +324,21 @@ public interface ApexClient extends AutoCloseable {
 
   /** See {@link #scanPage}. */
   CompletableFuture<Page> scanPageAsync(long group, Scan scan);
+
+  /**
+   * Begins a watch, and returns when all its groups have taken it. A watch from now sees every
+   * write that begins after this returns, and none that was acknowledged before this call. So to
+   * follow keys, watch first and then read them.
+   *
+   * @throws HistoryGoneException if it is to begin after a version that is too old
+   * @throws FailedException if it could not begin within the time of a request
+   */
+  Watch watch(WatchRequest request);
+
+  /** Watches one key from now; see {@link #watch(WatchRequest)}. */
+  default Watch watch(String key) {
+    return watch(WatchRequest.key(key));
+  }
 
   /** What some node knows of the cluster. */
   ClusterDescription describe();

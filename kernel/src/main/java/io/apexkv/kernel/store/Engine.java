@@ -149,6 +149,21 @@ public interface Engine {
    */
   boolean nextToExpire(ValueRef value);
 
+  /** Points {@code value} at the first item of a lease; false if no key belongs to it. */
+  boolean firstOfLease(long lease, ValueRef value);
+
+  /**
+   * Moves {@code value} on to the next item of its lease; false if there is none. Equal contents
+   * have the same order, and {@link #replaceExpiry} does not change it.
+   */
+  boolean nextOfLease(ValueRef value);
+
+  /** How many keys belong to a lease. Its time grows with their number. */
+  int keysOfLease(long lease);
+
+  /** Gives a key that has an expiry time another one. Needs no room, and moves no item. */
+  void replaceExpiry(long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis);
+
   /**
    * Points {@code value} at the item with the lowest key that is at least this one; false if there
    * is none. Keys are ordered as {@link io.apexkv.kernel.base.Bytes#compare} orders them.

@@ -200,7 +200,7 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean prepare() {
     // An empty table's first page must not be one that was promised to others.
-    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare();
+    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare() && reserveKeys(0);
   }
 
   @Override
@@ -267,6 +267,29 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean nextToExpire(ValueRef value) {
     return pointAt(expiring.after(value.buffer(), value.item()), value);
+  }
+
+  @Override
+  public boolean firstOfLease(long lease, ValueRef value) {
+    return pointAt(expiring.firstOf(lease), value);
+  }
+
+  @Override
+  public boolean nextOfLease(ValueRef value) {
+    return pointAt(expiring.nextOfLease(value.buffer(), value.item()), value);
+  }
+
+  @Override
+  public int keysOfLease(long lease) {
+    return expiring.countOf(lease);
+  }
+
+  @Override
+  public void replaceExpiry(
+      long keyHash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    long location = locate(keyHash, key, keyOffset, keyLength);
+    sweep.beforeChange(location);
+    expiring.replaceExpiry(addressAt(location), expiresAtMillis);
   }
 
   @Override

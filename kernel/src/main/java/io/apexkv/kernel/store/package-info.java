@@ -15,7 +15,8 @@
  *   <li>{@code OrderedKeys}: the items in the order of their keys, a B+ tree. {@code KeyPages}: its
  *       pages. {@code KeyNames}: how it refers to items. {@code KeySpread}: how it changes its
  *       shape. {@code KeyPageStock}: its memory.
- *   <li>{@code ExpiryOrder}: the items that have an expiry time, in the order of these times.
+ *   <li>{@code ExpiryOrder}: the items that have an expiry time, in the order of these times, and
+ *       of their leases. Each order is an {@code ItemTreap}.
  *   <li>{@code Sweep}: gives all items to an {@link io.apexkv.kernel.store.ItemSink} as they are at
  *       one moment, while the engine goes on: what snapshots are made of.
  *   <li>{@link io.apexkv.kernel.store.Slabs}: the memory of all engines of a node. A <em>slot</em>

@@ -16,6 +16,7 @@ public sealed interface Outcome
         TransactionResult,
         Page,
         Outcome.Pong,
+        Outcome.Index,
         Outcome.Measured,
         Outcome.Described,
         Outcome.Failed,
@@ -57,6 +58,9 @@ public sealed interface Outcome
   /** A PING was answered. */
   record Pong() implements Outcome {}
 
+  /** A READ_INDEX was answered. Only watches send it. */
+  record Index(long index) implements Outcome {}
+
   /** A METRICS was answered. */
   record Measured(NodeMetrics metrics) implements Outcome {}
 
@@ -67,7 +71,7 @@ public sealed interface Outcome
    * Certainly not applied, now and ever.
    *
    * @param message {@code WORD: sentence}; the word is an {@link io.apexkv.kernel.wire.ErrorWord}
-   *     or TIMEOUT, CLOSED, NOT_A_NUMBER, OVERFLOW
+   *     or TIMEOUT, CLOSED, or the status of a transaction that changed nothing, such as FENCED
    */
   record Failed(String message) implements Outcome {}
 

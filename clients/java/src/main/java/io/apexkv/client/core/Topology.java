@@ -63,6 +63,12 @@ final class Topology {
     return placement != null;
   }
 
+  /** Null while it is not known. */
+  @Nullable
+  Placement placement() {
+    return placement;
+  }
+
   /** A node said that a key is in another group: requests wait for the next description. */
   void misplaced() {
     placement = null;
@@ -78,7 +84,7 @@ final class Topology {
     if (placement == null || call.group == 0) {
       return false;
     }
-    return call.request.isOperation() && !call.request.namesGroup()
+    return (call.request.isOperation() && !call.request.namesGroup())
         ? groupOf(call.request) != call.group
         : routes.get(call.group) == null;
   }

@@ -28,6 +28,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
       case TransactionResult result -> fine(result.succeeded() ? "THEN" : "ELSE");
       case Page page -> fine(page.items().toString());
       case Outcome.Pong() -> fine("PONG");
+      case Outcome.Index(long index) -> fine(Long.toString(index));
       case Outcome.Measured measured -> fine(measured.metrics().toString());
       case Outcome.Described described -> fine(described.description().toString());
       case Outcome.Value value ->

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.Watch;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +80,33 @@ class ExamplesTest {
   }
 
   @Test
+  void locks() throws Exception {
+    assertPageIsTrue("locks.md", "Report.java");
+    String token = cli("LOCK l 2s").out().strip();
+    assertEquals("OK\n", cli("FENCED l " + token + " PUT k a b").out());
+    assertTrue(cli("FENCED l " + token + " CAS k a c").out().startsWith("(not swapped"));
+    assertEquals("OK\n", cli("RELOCK l " + token).out());
+    String next = cli("LOCK l 30s").out().strip(); // when the first has expired
+    assertTrue(Long.parseLong(next) > Long.parseLong(token));
+    assertTrue(
+        cli("FENCED l " + token + " INCR n").out().startsWith("FAILED, not applied. FENCED"));
+    assertEquals("(not found)\n", cli("UNLOCK l " + token).out());
+    assertEquals("OK\n", cli("UNLOCK l " + next).out());
+    assertTrue(cli("LOCK k 1s").out().contains("NOT_A_LOCK"));
+    assertTrue(cli("FENCED l 1 GET k").err().contains("expected a write after the token"));
+  }
+
+  @Test
+  void leases() throws Exception {
+    assertPageIsTrue("leases.md", "Worker.java");
+    assertTrue(cli("LEASE w 30s").out().matches("[0-9]+\n"));
+    assertEquals("OK\nOK\n", cli("PUTIN w k a b").out() + cli("RENEW w 1h").out());
+    assertTrue(cli("TTL k").out().startsWith("35"));
+    assertEquals("OK\n(not found)\n", cli("REVOKE w").out() + cli("GET k").out());
+    assertTrue(cli("PUTIN w k a").out().contains("LEASE_ENDED"));
+  }
+
+  @Test
   void scans() throws Exception {
     assertPageIsTrue("scan.md", "Orders.java");
     cli("PUT x:1 a\nb");
@@ -89,6 +119,35 @@ class ExamplesTest {
     assertTrue(cli("SCAN a b").err().contains("expected --from key, --to key, --limit number"));
     assertTrue(cli("SCAN --limit 0").err().contains("a limit is 1 or more"));
     assertTrue(cli("SCAN --to").err().contains("something is missing after SCAN"));
+  }
+
+  @Test
+  void watches() throws Exception {
+    assertPageIsTrue("watches.md", "Follow.java");
+  }
+
+  @Test
+  void theWatchOfTheCommandLine() {
+    try (ApexClient client = ApexClient.connect(address);
+        Watch watch = client.watch("k")) {
+      client.put("k", "a");
+      client.put("k", "b\n");
+      client.delete("k");
+      long first = watch.next(Duration.ofSeconds(10)).orElseThrow().version();
+      assertEquals(
+          "PUT k \"b\\n\"  (version %d, was a)\nDELETED k  (version %d, was \"b\\n\")\n"
+              .formatted(first + 1, first + 2),
+          cli("WATCH k --previous --count 2 --after " + first).out());
+      String json = cli("--json WATCH k --prefix --count 1 --after 1:" + (first + 1)).out();
+      String expected =
+          "{'command':'WATCH','change':'DELETED','key':'k','version':%d,'position':'1:";
+      assertTrue(json.replace('"', '\'').startsWith(expected.formatted(first + 2)), json);
+    }
+    assertTrue(cli("WATCH k --after 999999").out().contains("999999 is not of this cluster"));
+    assertTrue(cli("WATCH k --prefix --after 7").err().contains("needs a position such as"));
+    assertTrue(cli("WATCH k --prefix --after 2:7").out().contains("the position lacks group 1"));
+    assertTrue(cli("WATCH --prefix k").err().contains("the key comes before the options"));
+    assertTrue(cli("WATCH k now").err().contains("expected --prefix, --previous, --after"));
   }
 
   private ApexRun cli(String command) {

@@ -93,6 +93,7 @@ public final class Caller {
       case TransactionResult result -> throw unasked(result);
       case Page page -> throw unasked(page);
       case Outcome.Pong pong -> throw unasked(pong);
+      case Outcome.Index index -> throw unasked(index);
       case Outcome.Item item -> throw unasked(item);
       case Outcome.Measured measured -> throw unasked(measured);
       case Outcome.Described described -> throw unasked(described);

@@ -130,6 +130,8 @@ public final class SessionClient implements SimClient {
           throw new Violation("client-protocol", "nobody asked for " + result);
       case Page page -> throw new Violation("client-protocol", "nobody asked for " + page);
       case Outcome.Pong pong -> throw new Violation("client-protocol", "nobody asked for " + pong);
+      case Outcome.Index index ->
+          throw new Violation("client-protocol", "nobody asked for " + index);
       case Outcome.Item item -> throw new Violation("client-protocol", "nobody asked for " + item);
       case Outcome.Measured measured ->
           throw new Violation("client-protocol", "nobody asked for " + measured);

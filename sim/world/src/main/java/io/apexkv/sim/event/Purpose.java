@@ -63,7 +63,9 @@ public enum Purpose {
   /** What a client of transactions does. */
   TRANSACTIONS,
   /** What the client of scans does. */
-  SCANS;
+  SCANS,
+  /** What a watching client does. */
+  WATCHES;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -28,8 +28,10 @@ public final class Mutants {
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,
+              LockMutants.ALL,
               TransactionMutants.ALL,
               ScanMutants.ALL,
+              WatchMutants.ALL,
               ExpiryMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -29,7 +29,8 @@ public final class Checks {
           "serializable",
           "sessions-in-use",
           "snapshot-image",
-          "state-digest");
+          "state-digest",
+          "watches");
 
   private Checks() {}
 }

@@ -46,6 +46,7 @@ class ChecksTest {
               World.CLUSTER, 1, NO_DISKS, new StateDigests(), DURABILITY, CONFIGURATIONS),
           new ScanPages(),
           new StrictlySerializable(),
+          new WatchedChanges(1),
           new StateDigests());
 
   @Test
