@@ -26,6 +26,7 @@ final class ApexTarget implements Target {
 
   private static final long GROUP = 1;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int TRANSACTION_KEYS = 4;
   private static final int POLL_MILLIS = 20;
 
   private final List<String> servers;
@@ -117,6 +118,11 @@ final class ApexTarget implements Target {
    * @throws UserMistake if this cluster can't take it
    */
   void require(Load load) {
+    if (protocol == LoadProtocol.TRANSACTIONS && spread) {
+      throw new UserMistake(
+          "this cluster has several groups, but the keys of a transaction must be in one.",
+          "Leave out --transactions, or use a cluster with one group.");
+    }
     if (load.sessions() && spread) {
       throw new UserMistake(
           "this cluster has several groups, but a session belongs to one group.",
@@ -131,9 +137,12 @@ final class ApexTarget implements Target {
 
   @Override
   public Wire wire(Load load) {
-    return protocol == LoadProtocol.RESP
-        ? new RedisWire(load)
-        : new ApexWire(load, load.sessions(), protocol == LoadProtocol.ORDERED || spread);
+    return switch (protocol) {
+      case BINARY -> new ApexWire(load, load.sessions(), spread);
+      case ORDERED -> new ApexWire(load, load.sessions(), true);
+      case TRANSACTIONS -> new ApexWire(load, load.sessions(), false, TRANSACTION_KEYS);
+      case RESP -> new RedisWire(load);
+    };
   }
 
   /** With noted writes each key belongs to one connection, whichever node leads it. */

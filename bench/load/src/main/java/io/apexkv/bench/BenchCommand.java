@@ -121,6 +121,12 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean resp;
 
   @Option(
+      names = "--transactions",
+      description =
+          "Make each write a transaction that sets four keys. It counts as one operation.")
+  private boolean transactions;
+
+  @Option(
       names = "--verify",
       description =
           "Read every key after each load, and fail if one is older than its last acknowledged"
@@ -192,6 +198,10 @@ public final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
     Map<String, Load> loads = loads();
+    if (transactions && (resp || ordered || verify)) {
+      throw new UserMistake(
+          "--transactions does not go with --resp, --ordered or --verify.", "Leave them out.");
+    }
     if (resp && (sessions || ordered || verify)) {
       throw new UserMistake(
           "--sessions, --ordered and --verify are for the binary protocol.",
@@ -238,6 +248,9 @@ public final class BenchCommand implements Callable<Integer> {
   private LoadProtocol protocol() {
     if (resp) {
       return LoadProtocol.RESP;
+    }
+    if (transactions) {
+      return LoadProtocol.TRANSACTIONS;
     }
     return ordered ? LoadProtocol.ORDERED : LoadProtocol.BINARY;
   }

@@ -6,6 +6,8 @@ enum LoadProtocol {
   BINARY(""),
   /** Binary frames without flags. */
   ORDERED(" ordered"),
+  /** Like {@link #BINARY}, but each write is a transaction that sets four keys. */
+  TRANSACTIONS(" txn"),
   /** SET and GET of Redis. */
   RESP(" resp");
 

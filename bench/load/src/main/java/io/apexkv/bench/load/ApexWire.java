@@ -2,9 +2,12 @@ package io.apexkv.bench.load;
 
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ResultCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -26,6 +29,8 @@ public final class ApexWire implements Wire {
   private final byte[] filler;
   private final boolean sessions;
   private final int flags;
+  private final int keysOfWrite;
+  private final int keys;
   private final CommandNumbers numbers;
 
   /** By slot: the sequence of its last request. */
@@ -45,6 +50,16 @@ public final class ApexWire implements Wire {
    *     that know an answer by its place alone
    */
   public ApexWire(Load load, boolean sessions, boolean ordered) {
+    this(load, sessions, ordered, 1);
+  }
+
+  /**
+   * @param keysOfWrite if more than 1, a write is a transaction that also sets keys far from the
+   *     drawn one
+   */
+  public ApexWire(Load load, boolean sessions, boolean ordered, int keysOfWrite) {
+    this.keysOfWrite = keysOfWrite;
+    this.keys = load.keys();
     this.filler = new byte[load.valueBytes() - Load.KEY_BYTES];
     this.sessions = sessions;
     this.flags = ordered ? 0 : ClientFrame.FLAG_REDIRECT;
@@ -62,7 +77,14 @@ public final class ApexWire implements Wire {
 
   @Override
   public int requestBytes() {
-    return COMMAND_HEAD_BYTES + putBytes(filler.length + Load.KEY_BYTES);
+    return ClientFrame.HEADER_BYTES + COMMAND_HEAD_BYTES + partsBytes();
+  }
+
+  private int partsBytes() {
+    int bytes = 2 * Load.KEY_BYTES + filler.length;
+    return keysOfWrite == 1
+        ? bytes + 2 * Integer.BYTES
+        : keysOfWrite * (bytes + Clauses.FIXED_BYTES);
   }
 
   @Override
@@ -106,15 +128,24 @@ public final class ApexWire implements Wire {
   @Override
   public void put(ByteBuffer out, int slot, long key) {
     int valueBytes = filler.length + Load.KEY_BYTES;
-    int parts = 4 + Load.KEY_BYTES + 4 + valueBytes;
+    int command = keysOfWrite == 1 ? ClientCommand.PUT : ClientCommand.TXN;
     if (sessions) {
-      header(out, ClientCommand.COMMAND, COMMAND_HEAD_BYTES + parts, slot);
+      header(out, ClientCommand.COMMAND, COMMAND_HEAD_BYTES + partsBytes(), slot);
       out.putLong(GROUP).putLong(session).putLong(numbers.take(slot)).putLong(numbers.lowest());
-      out.put((byte) ClientCommand.PUT);
+      out.put((byte) command);
     } else {
-      header(out, ClientCommand.PUT, parts, slot);
+      header(out, command, partsBytes(), slot);
     }
-    out.putInt(Load.KEY_BYTES).putLong(key).putInt(valueBytes).putLong(key).put(filler);
+    if (keysOfWrite == 1) {
+      out.putInt(Load.KEY_BYTES).putLong(key).putInt(valueBytes).putLong(key).put(filler);
+      return;
+    }
+    for (long i = 0; i < keysOfWrite; i++) {
+      long each = (key + i * keys / keysOfWrite) % keys;
+      out.putInt(Load.KEY_BYTES).putLong(each);
+      out.put((byte) Clauses.THEN).put((byte) ClauseKind.PUT.code()).putLong(0);
+      out.putInt(valueBytes).putLong(each).put(filler);
+    }
   }
 
   @Override
@@ -163,6 +194,13 @@ public final class ApexWire implements Wire {
     }
     switch (ClientFrame.command(in, at)) {
       case ClientAnswer.OK -> answers.done(slot);
+      case ClientAnswer.RESULTS -> {
+        if (keysOfWrite > 1 && in.get(at + ClientFrame.HEADER_BYTES) == ResultCodes.THEN_RAN) {
+          answers.done(slot);
+        } else {
+          answers.failed(slot, "the results of a transaction that did not set its keys");
+        }
+      }
       case ClientAnswer.VALUE -> {
         int payload = at + ClientFrame.HEADER_BYTES;
         answers.value(slot, in, payload + 4, in.getInt(payload));
