@@ -85,6 +85,16 @@ final class LocksTest {
   }
 
   @Test
+  void aGuardBehindAComparisonOfItsKeyDoesNotDependOnTheLastTransaction() {
+    assertEquals("LEASE_ENDED 1", run("PRESENT l; LEASE l"));
+    long token = lock(9000);
+    run("DEL other");
+    assertEquals("THEN", run("PRESENT l; FENCE l #" + token));
+    run("LOCK other #9000");
+    assertEquals("FENCED 1", run("PRESENT l; FENCE l #" + lastIndex()));
+  }
+
+  @Test
   void theNextLeaderKnowsTheQueueAndGivesHigherTokens() {
     long first = lock(9000);
     cluster.restart(leader);

@@ -97,6 +97,8 @@ final class Draft {
     int itemBytes = 0;
     for (int i = 0; i < clauses.count(); i++) {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      itemAfter[i] = UNCHANGED; // nothing of the last draft may count: replicas differ in that
+      writer[i] = i;
       itemBytes += clauses.kind(i).stores() ? promisedBytes(i) : 0;
     }
     items = atLeast(items, itemBytes);

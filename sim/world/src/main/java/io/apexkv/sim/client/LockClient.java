@@ -112,6 +112,8 @@ public final class LockClient implements SimClient {
       next.renewLock(LOCK, used);
     } else if (choice == 6) {
       next.ifAbsent(COUNTER).whileHolding(LOCK, used).get(COUNTER).otherwise().delete(COUNTER);
+    } else if (choice == 7) {
+      next.ifPresent(LOCK).whileHolding(LOCK, used).increment(COUNTER, 1);
     } else {
       next.whileHolding(LOCK, used).increment(COUNTER, 1);
     }
@@ -158,6 +160,9 @@ public final class LockClient implements SimClient {
     Transaction own = new Transaction();
     if (choice == 0) {
       return own.grant(leaseName, timeToLive());
+    }
+    if (choice % 2 == 0) {
+      own.ifPresent(leaseName);
     }
     own.inLease(leaseName, lease);
     Transaction plain = new Transaction();

@@ -93,6 +93,21 @@ final class LockMutants {
           Set.of(),
           Checker.SERIALIZABLE);
 
+  /** What the kernel did until a review found it. */
+  private static final Mutant GUARD_READS_THE_LAST_DRAFT =
+      new Mutant(
+          147,
+          "guard-reads-the-last-draft",
+          "A guard behind a comparison of the same key finds what an earlier transaction left.",
+          "An entry contains everything that its result depends on (disk-format.md).",
+          List.of(
+              new Edit(
+                  DRAFT,
+                  "itemAfter[i] = UNCHANGED;",
+                  "itemAfter[i] = itemAfter[i] == ABSENT ? ABSENT : UNCHANGED;")),
+          Set.of(),
+          Checker.SERIALIZABLE);
+
   static final List<Mutant> ALL =
       List.of(
           WAITER_PASSES_THE_FENCE,
@@ -101,7 +116,8 @@ final class LockMutants {
           LAST_TICKET_JUMPS_THE_QUEUE,
           RENEWAL_FORGETS_KEYS,
           LATER_LEASE_PASSES_FOR_EARLIER,
-          APPEND_LEAVES_ITS_LEASE);
+          APPEND_LEAVES_ITS_LEASE,
+          GUARD_READS_THE_LAST_DRAFT);
 
   private LockMutants() {}
 }
