@@ -61,9 +61,13 @@ public abstract class AbstractApexClient implements ApexClient {
    */
   protected void requireMayWait() {}
 
-  /** Runs an action that does not wait, after some time. */
+  /**
+   * Runs an action after some time. Here each has a thread of its own, so that a callback that
+   * waits holds up no other renewal.
+   */
   protected void later(Duration delay, Runnable action) {
-    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+    CompletableFuture.delayedExecutor(
+            delay.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
         .execute(action);
   }
 

@@ -70,7 +70,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Completes when the lease has ended without {@link #close}, or may have because no renewal was
-   * confirmed in time. It is then not renewed any more. Callbacks must not wait.
+   * confirmed in time. It is then not renewed any more. Callbacks may run on the client's own
+   * thread.
    */
   public CompletableFuture<Void> lost() {
     return renewals.lost();

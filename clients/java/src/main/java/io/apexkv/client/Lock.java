@@ -64,7 +64,8 @@ public final class Lock implements AutoCloseable {
 
   /**
    * Completes when the lock is gone without {@link #close}, or may be because no renewal was
-   * confirmed in time. It is then not renewed any more. Callbacks must not wait.
+   * confirmed in time. It is then not renewed any more. Callbacks may run on the client's own
+   * thread.
    */
   public CompletableFuture<Void> lost() {
     return renewals.lost();

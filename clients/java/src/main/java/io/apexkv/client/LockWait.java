@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One ticket's wait for its turn. A watch of the lock shows when the holder gives it up. If the
@@ -22,7 +22,9 @@ final class LockWait {
   private final AbstractApexClient client;
   private final String name;
   private final Duration timeToLive;
-  private final AtomicBoolean willAsk = new AtomicBoolean();
+
+  /** Counts the answers; only the timer of the last one asks again. */
+  private final AtomicLong answers = new AtomicLong();
 
   /** True when the ticket holds the lock; false if it is lost, or if patience ends first. */
   private final CompletableFuture<Boolean> turn;
@@ -74,11 +76,18 @@ final class LockWait {
     try (Watch watch = client.watch(name)) {
       var _ = turn.thenRun(watch::close);
       ask(token); // the holder may have left before the watch began
+      long knownEndMillis = Long.MAX_VALUE;
       for (WatchEvent event : watch) {
         byte[] value = event.value();
-        if (queue.read(ByteBuffer.wrap(value), 0, value.length, 0) && queue.holder() == token) {
+        int place =
+            queue.read(ByteBuffer.wrap(value), 0, value.length, 0) ? queue.placeOf(token) : -1;
+        long othersEndMillis = queue.waitMillis(place); // from log time 0
+        if (place == 0) {
           turn.complete(true);
+        } else if (othersEndMillis < knownEndMillis) {
+          ask(token); // a ticket with a long life has left, or this one is gone
         }
+        knownEndMillis = othersEndMillis;
       }
     } catch (HistoryGoneException _) {
       // The next watch begins with the present queue.
@@ -99,12 +108,14 @@ final class LockWait {
     Duration othersEnd = Duration.ofMillis(ticket.number());
     if (!ticket.found() || othersEnd.isZero()) {
       turn.complete(ticket.found());
-    } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0 && !willAsk.getAndSet(true)) {
+    } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0) {
+      long answer = answers.incrementAndGet();
       client.later(
           othersEnd,
           () -> {
-            willAsk.set(false);
-            ask(ticket.version());
+            if (answer == answers.get()) {
+              ask(ticket.version());
+            }
           });
     }
   }

@@ -50,7 +50,7 @@ final class Renewals {
 
   /** Completes when the server says that it has ended, or when it may have. */
   CompletableFuture<Void> lost() {
-    return lost;
+    return lost.copy(); // a caller's timeout must not end the renewals
   }
 
   /**

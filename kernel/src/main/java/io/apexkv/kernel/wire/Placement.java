@@ -2,6 +2,8 @@ package io.apexkv.kernel.wire;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.TreeSet;
 
 /**
  * Which Raft group has a key. A fixed hash of the key, modulo the number of partitions, gives its
@@ -80,6 +82,18 @@ public final class Placement {
     int open = indexOf((byte) '{', buffer, offset, end);
     int close = indexOf((byte) '}', buffer, open + 1, end);
     return close < end && close > open + 1;
+  }
+
+  /** The groups that can have keys with a prefix, ascending. The prefix fills its buffer. */
+  public List<Long> groupsOfPrefix(ByteBuffer prefix) {
+    if (hasTag(prefix, 0, prefix.limit())) {
+      return List.of(groupOf(prefix, 0, prefix.limit()));
+    }
+    TreeSet<Long> all = new TreeSet<>();
+    for (int partition = 0; partition < partitions(); partition++) {
+      all.add(groupAt(partition));
+    }
+    return List.copyOf(all);
   }
 
   private static int indexOf(byte wanted, ByteBuffer buffer, int from, int end) {

@@ -67,6 +67,30 @@ class LocksAndLeasesTest {
   }
 
   @ApexTest(seed = 1)
+  void aWaiterWakesSoonerIfALongLivedOneBeforeItLeaves(
+      ApexClient client, SimulatedCluster cluster) {
+    Duration hour = Duration.ofHours(1);
+    client.transact(new Transaction().lock("l", LIVES));
+    long startNanos = cluster.nowNanos();
+    long token = client.transact(new Transaction().lock("l", hour)).get(0).version();
+    cluster.later(
+        Duration.ofSeconds(2),
+        () -> {
+          var _ = client.transactAsync(new Transaction().unlock("l", token));
+        });
+    assertTrue(cluster.newClient().tryLock("l", hour, LIVES.multipliedBy(2)).isPresent());
+    assertEquals(6000, millisSince(startNanos, cluster), 600);
+  }
+
+  @ApexTest(seed = 1)
+  void whatACallerDoesWithTheFutureEndsNoRenewal(ApexClient client, SimulatedCluster cluster) {
+    Lock lock = client.lock("l", LIVES);
+    lock.lost().cancel(false);
+    cluster.advance(LIVES.multipliedBy(2));
+    lock.fenced().put("k", "1");
+  }
+
+  @ApexTest(seed = 1)
   void fencedWritesAnswerLikePlainOnes(ApexClient client) {
     ApexClient fenced = client.lock("l").fenced();
     assertFalse(fenced.delete("k"));

@@ -8,7 +8,6 @@ import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Which keys to read, and in which order. A scan is immutable; each method returns a new one.
@@ -121,27 +120,7 @@ public final class Scan {
    * is only one.
    */
   public List<Long> groups(Placement placement) {
-    if (hasTag()) {
-      return List.of(placement.groupOf(ByteBuffer.wrap(prefix), 0, prefix.length));
-    }
-    return IntStream.range(0, placement.partitions())
-        .mapToObj(placement::groupAt)
-        .distinct()
-        .toList();
-  }
-
-  private boolean hasTag() {
-    int open = indexOf('{', 0);
-    int close = indexOf('}', open + 1);
-    return close < prefix.length && close > open + 1;
-  }
-
-  private int indexOf(char wanted, int first) {
-    int at = first;
-    while (at < prefix.length && prefix[at] != wanted) {
-      at++;
-    }
-    return at;
+    return placement.groupsOfPrefix(ByteBuffer.wrap(prefix));
   }
 
   boolean isBackwards() {

@@ -9,7 +9,6 @@ import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * What to watch, and from when. Default: from now, without previous values. It is immutable, so
@@ -123,14 +122,9 @@ public final class WatchRequest {
 
   /** The groups that can have its keys, ascending. */
   List<Long> groups(Placement placement) {
-    if (isInOneGroup()) {
-      return List.of(placement.groupOf(ByteBuffer.wrap(key), 0, key.length));
-    }
-    return IntStream.range(0, placement.partitions())
-        .mapToObj(placement::groupAt)
-        .distinct()
-        .sorted()
-        .toList();
+    return (options & WatchFrames.PREFIX) == 0
+        ? List.of(placement.groupOf(ByteBuffer.wrap(key), 0, key.length))
+        : placement.groupsOfPrefix(ByteBuffer.wrap(key));
   }
 
   private boolean isInOneGroup() {
