@@ -224,7 +224,7 @@ final class ExpiryTest {
   @Test
   void keysExpireDuringASnapshotAndAfterItIsLoaded() {
     use(new MiniCluster(1, 1, Configs.SMALL.but().keptLogBytes(1L << 29).build()));
-    run("PUT late 1 #3000");
+    run("PUT late 1 #1900");
     for (int i = 0; i < 60; i++) {
       run("PUT k" + i + " " + "v".repeat(8000));
     }

@@ -32,6 +32,11 @@ final class ExpiryTicks {
    */
   private static final long LONGEST_GAP_MILLIS = 60_000;
 
+  /**
+   * They are a tenth of the time to the first expiry apart, if that is less, but no less than this.
+   */
+  private static final long SHORTEST_GAP_MILLIS = 2_000;
+
   /** Log time is at most a tenth faster than time. */
   private static final long LEAST_NANOS_PER_MILLI = 900_000;
 
@@ -112,7 +117,10 @@ final class ExpiryTicks {
     }
     long atMillis =
         firstMillis <= tickMillis ? nowMillis : Math.max(firstMillis, tickMillis + PAUSE_MILLIS);
-    atMillis = Math.min(atMillis, sessions.logTimeMillis() + LONGEST_GAP_MILLIS);
+    long lastMillis = sessions.logTimeMillis();
+    long gapMillis =
+        Math.clamp((firstMillis - lastMillis) / 10, SHORTEST_GAP_MILLIS, LONGEST_GAP_MILLIS);
+    atMillis = Math.min(atMillis, lastMillis + gapMillis);
     if (atMillis > nowMillis) {
       sleep(atMillis - nowMillis);
     } else if (!append(nowMillis)) {

@@ -303,7 +303,7 @@ class MemoryEngineTest {
   @Test
   void itemsThatDoNotFitInAChunkAreRefusedAtConstruction() {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 1));
-    int fits = CHUNK_BYTES - 4096 - 22 - 8;
+    int fits = CHUNK_BYTES - 4096 - 22 - 16; // with a lease and an expiry time
     byte[] key = new byte[4096];
     assertEquals(
         PutStatus.OK,
