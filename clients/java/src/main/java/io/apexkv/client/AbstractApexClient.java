@@ -62,19 +62,17 @@ public abstract class AbstractApexClient implements ApexClient {
   protected void requireMayWait() {}
 
   /**
-   * Runs an action after some time. Here each has a thread of its own, so that a callback that
-   * waits holds up no other renewal.
+   * A future that completes after some time; to cancel it frees its timer. Here each completes on a
+   * thread of its own, so that a callback that waits holds up no other renewal.
    */
-  protected void later(Duration delay, Runnable action) {
-    CompletableFuture.delayedExecutor(
-            delay.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
-        .execute(action);
-  }
-
-  /** A future that completes after some time. */
-  final CompletableFuture<Void> after(Duration delay) {
-    CompletableFuture<Void> over = newFuture();
-    later(delay, () -> over.complete(null));
+  protected CompletableFuture<Void> after(Duration delay) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    CompletableFuture<Boolean> timer = new CompletableFuture<>();
+    var _ = over.whenComplete((done, cancelled) -> timer.cancel(false));
+    var _ =
+        timer
+            .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)
+            .thenRun(() -> Thread.startVirtualThread(() -> over.complete(null)));
     return over;
   }
 
@@ -245,15 +243,12 @@ public abstract class AbstractApexClient implements ApexClient {
     return new FencedClient(this, new Fence(lock, token), readFrom);
   }
 
-  /**
-   * Ends a lease or a ticket, and waits for that if this thread may. Both also end by themselves.
-   */
-  final void release(Transaction transaction) {
-    CompletableFuture<TransactionResult> released = transactAsync(transaction);
+  /** Waits for a request if this thread may, however it ends. */
+  final void awaitEnd(CompletableFuture<?> request) {
     try {
-      await(released, true);
+      await(request, true);
     } catch (ApexException | IllegalStateException _) {
-      // Nothing is left to do: it has ended before, is on its way, or will expire.
+      // The caller has nothing to do about it.
     }
   }
 
@@ -372,7 +367,7 @@ public abstract class AbstractApexClient implements ApexClient {
     return new IllegalStateException("the core lets no other answer through, but got " + outcome);
   }
 
-  private <T> T await(CompletableFuture<T> future, boolean write) {
+  final <T> T await(CompletableFuture<T> future, boolean write) {
     requireMayWait();
     try {
       return future.get();

@@ -271,8 +271,8 @@ public interface ApexClient extends AutoCloseable {
    * else uses.
    *
    * @param timeToLive how long the lock outlives the last renewal: 100 ms to a day
-   * @param patience how long to wait for earlier clients; zero: not at all. A cluster that does not
-   *     answer can add the time of three requests.
+   * @param patience how long to wait for earlier clients; zero: not at all; over a year: for ever.
+   *     A cluster that does not answer can add the time of three requests.
    * @return empty if they took longer
    * @throws ApexException if the cluster does not take the request, if 256 clients want the lock
    *     already, or if the thread is interrupted. The caller then does not hold the lock.

@@ -48,8 +48,8 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
-  protected void later(Duration delay, Runnable action) {
-    client.later(delay, action);
+  protected CompletableFuture<Void> after(Duration delay) {
+    return client.after(delay);
   }
 
   @Override

@@ -77,10 +77,9 @@ public final class Lease implements AutoCloseable {
     return renewals.lost();
   }
 
-  /** Removes all its keys at once. If the cluster does not answer, they expire in their time. */
+  /** Removes all its keys at once. If the cluster does not answer, the client goes on trying. */
   @Override
   public void close() {
-    renewals.stop();
-    client.release(transaction().revoke(name));
+    client.awaitEnd(renewals.release(transaction().revoke(name)));
   }
 }

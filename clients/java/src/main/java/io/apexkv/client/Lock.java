@@ -1,10 +1,8 @@
 package io.apexkv.client;
 
-import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * A lock that this client holds. The client renews it until it is closed.
@@ -32,19 +30,12 @@ public final class Lock implements AutoCloseable {
   private final long token;
   private final Renewals renewals;
 
-  /** Takes a ticket; the listener hears its place in the queue now and after each renewal. */
-  Lock(
-      AbstractApexClient client,
-      String name,
-      Duration timeToLive,
-      Consumer<OperationResult> listener) {
+  /** A ticket, which may still wait. */
+  Lock(AbstractApexClient client, String name, long token, Renewals renewals) {
     this.client = client;
     this.name = name;
-    renewals = new Renewals(client, timeToLive);
-    OperationResult ticket = client.transact(new Transaction().lock(name, timeToLive)).get(0);
-    token = ticket.version();
-    renewals.begin(new Transaction().renewLock(name, token), listener);
-    listener.accept(ticket);
+    this.token = token;
+    this.renewals = renewals;
   }
 
   /** The key in which the server keeps the lock's queue. */
@@ -71,10 +62,11 @@ public final class Lock implements AutoCloseable {
     return renewals.lost();
   }
 
-  /** Gives the lock to the next in line. If the cluster does not answer, it expires in its time. */
+  /**
+   * Gives the lock to the next in line. If the cluster does not answer, the client goes on trying.
+   */
   @Override
   public void close() {
-    renewals.stop();
-    client.release(new Transaction().unlock(name, token));
+    client.awaitEnd(renewals.release(new Transaction().unlock(name, token)));
   }
 }

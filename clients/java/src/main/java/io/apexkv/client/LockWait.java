@@ -2,13 +2,14 @@ package io.apexkv.client;
 
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchEvent;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One ticket's wait for its turn. A watch of the lock shows when the holder gives it up. If the
@@ -16,15 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class LockWait {
 
-  /** Patience beyond this needs no timer. */
-  private static final Duration ENDLESS = Duration.ofDays(36_500);
-
   private final AbstractApexClient client;
   private final String name;
   private final Duration timeToLive;
 
-  /** Counts the answers; only the timer of the last one asks again. */
-  private final AtomicLong answers = new AtomicLong();
+  /** When to ask again, by the last answer. */
+  private final AtomicReference<CompletableFuture<Void>> timer;
 
   /** True when the ticket holds the lock; false if it is lost, or if patience ends first. */
   private final CompletableFuture<Boolean> turn;
@@ -34,26 +32,59 @@ final class LockWait {
     this.name = name;
     this.timeToLive = timeToLive;
     turn = client.newFuture();
+    timer = new AtomicReference<>(client.newFuture());
   }
 
   /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
   static Optional<Lock> acquire(
       AbstractApexClient client, String name, Duration timeToLive, Duration patience) {
-    CompletableFuture<Void> timeIsUp = client.newFuture();
-    if (!patience.isPositive()) {
-      timeIsUp.complete(null);
-    } else if (patience.compareTo(ENDLESS) < 0) {
-      timeIsUp = client.after(patience);
+    boolean waits = patience.isPositive();
+    boolean isEndless = patience.compareTo(Duration.ofDays(365)) > 0;
+    CompletableFuture<Void> timeIsUp =
+        waits && !isEndless ? client.after(patience) : client.newFuture();
+    try {
+      Optional<Lock> lock;
+      do {
+        LockWait wait = new LockWait(client, name, timeToLive);
+        lock = wait.takeTicket(waits).filter(ticket -> wait.awaitTurn(ticket, timeIsUp));
+      } while (lock.isEmpty() && waits && !timeIsUp.isDone());
+      return lock;
+    } finally {
+      timeIsUp.cancel(false);
     }
-    Optional<Lock> lock;
-    do {
-      lock = new LockWait(client, name, timeToLive).await(timeIsUp);
-    } while (lock.isEmpty() && !timeIsUp.isDone());
-    return lock;
   }
 
-  private Optional<Lock> await(CompletableFuture<Void> timeIsUp) {
-    Lock lock = new Lock(client, name, timeToLive, this::told);
+  /** One who does not wait takes a ticket only for a free lock: others would be in the way. */
+  private Optional<Lock> takeTicket(boolean waits) {
+    Transaction request = waits ? new Transaction() : new Transaction().ifAbsent(name);
+    request.lock(name, timeToLive);
+    request
+        .otherwise()
+        .renewLock(name, Long.MAX_VALUE); // finds nothing, but fails if it is no lock
+    Renewals renewals = new Renewals(client, timeToLive);
+    CompletableFuture<TransactionResult> asked = client.transactAsync(request);
+    TransactionResult result;
+    try {
+      result = client.await(asked, true);
+    } catch (ApexException failed) { // after an interrupt, the ticket may still come
+      renewals.stop();
+      var _ =
+          asked.thenCompose(
+              late -> renewals.release(new Transaction().unlock(name, late.get(0).version())));
+      throw failed;
+    }
+    if (!result.succeeded()) {
+      renewals.stop();
+      return Optional.empty();
+    }
+    long token = result.get(0).version();
+    renewals.begin(new Transaction().renewLock(name, token), this::told);
+    told(result.get(0));
+    return Optional.of(new Lock(client, name, token, renewals));
+  }
+
+  /** Gives the ticket up unless it gets the lock. */
+  private boolean awaitTurn(Lock lock, CompletableFuture<Void> timeIsUp) {
     boolean holds = false;
     try {
       var _ = CompletableFuture.anyOf(lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
@@ -61,9 +92,10 @@ final class LockWait {
         follow(lock.token());
       }
       holds = turn.join() && !lock.lost().isDone();
-      return holds ? Optional.of(lock) : Optional.empty();
+      return holds;
     } finally {
       turn.complete(false);
+      timer.get().cancel(false);
       if (!holds) {
         lock.close();
       }
@@ -109,14 +141,9 @@ final class LockWait {
     if (!ticket.found() || othersEnd.isZero()) {
       turn.complete(ticket.found());
     } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0) {
-      long answer = answers.incrementAndGet();
-      client.later(
-          othersEnd,
-          () -> {
-            if (answer == answers.get()) {
-              ask(ticket.version());
-            }
-          });
+      CompletableFuture<Void> next = client.after(othersEnd);
+      timer.getAndSet(next).cancel(false);
+      var _ = next.thenRun(() -> ask(ticket.version()));
     }
   }
 }

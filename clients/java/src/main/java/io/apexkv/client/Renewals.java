@@ -20,6 +20,7 @@ final class Renewals {
   private static final Duration LEAST = Duration.ofMillis(100);
 
   private static final Duration MOST = Duration.ofDays(1);
+  private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
 
   /**
    * A request that gives the thing its time to live.
@@ -27,13 +28,20 @@ final class Renewals {
    * @param nextIsDue completes when it is time for the next one
    * @param mayHaveEnded completes when that time may be over
    */
-  private record Attempt(CompletableFuture<Void> nextIsDue, CompletableFuture<Void> mayHaveEnded) {}
+  private record Attempt(CompletableFuture<Void> nextIsDue, CompletableFuture<Void> mayHaveEnded) {
+    void cancel() {
+      nextIsDue.cancel(false);
+      mayHaveEnded.cancel(false);
+    }
+  }
 
   private final AbstractApexClient client;
   private final Duration timeToLive;
   private final CompletableFuture<Void> lost;
-  private final Attempt first;
-  private volatile @Nullable Attempt confirmed;
+
+  /** The last one that was confirmed; before that, the first. */
+  private volatile Attempt last;
+
   private volatile boolean isStopped;
 
   /** Make it just before the first request is sent. */
@@ -45,7 +53,7 @@ final class Renewals {
     this.client = client;
     this.timeToLive = timeToLive;
     lost = client.newFuture();
-    first = attempt();
+    last = attempt();
   }
 
   /** Completes when the server says that it has ended, or when it may have. */
@@ -60,12 +68,40 @@ final class Renewals {
    * @param listener hears the result of each renewal that succeeds
    */
   void begin(Transaction renewal, Consumer<OperationResult> listener) {
-    confirm(first, renewal, listener);
+    startTimers(renewal, listener);
   }
 
   /** There are no more renewals, and nothing is lost any more. */
   void stop() {
     isStopped = true;
+    last.cancel();
+  }
+
+  /**
+   * Stops, and sends the request that ends the thing. While the cluster does not answer, it is sent
+   * again, once for each second of the time to live.
+   *
+   * @return completes when the first sending has ended
+   */
+  CompletableFuture<?> release(Transaction ending) {
+    stop();
+    return release(ending, (int) timeToLive.dividedBy(RELEASE_PAUSE));
+  }
+
+  private CompletableFuture<?> release(Transaction ending, int retries) {
+    return client
+        .transactAsync(ending)
+        .whenComplete(
+            (@Nullable TransactionResult result, @Nullable Throwable error) -> {
+              boolean isFinal =
+                  error == null
+                      || error instanceof FencedException
+                      || String.valueOf(error.getMessage()).startsWith("CLOSED");
+              if (!isFinal && retries > 0) {
+                var _ =
+                    client.after(RELEASE_PAUSE).thenCompose(over -> release(ending, retries - 1));
+              }
+            });
   }
 
   private Attempt attempt() {
@@ -74,11 +110,12 @@ final class Renewals {
         client.after(timeToLive.multipliedBy(9).dividedBy(10)));
   }
 
-  @SuppressWarnings("ReferenceEquality") // each attempt is one object
-  private void confirm(Attempt attempt, Transaction renewal, Consumer<OperationResult> listener) {
-    confirmed = attempt;
-    var _ = attempt.mayHaveEnded().thenRun(() -> loseIf(confirmed == attempt));
-    var _ = attempt.nextIsDue().thenRun(() -> renew(renewal, listener));
+  private void startTimers(Transaction renewal, Consumer<OperationResult> listener) {
+    var _ = last.mayHaveEnded().thenRun(() -> loseIf(true));
+    var _ = last.nextIsDue().thenRun(() -> renew(renewal, listener));
+    if (isStopped) {
+      last.cancel();
+    }
   }
 
   private void renew(Transaction renewal, Consumer<OperationResult> listener) {
@@ -92,11 +129,17 @@ final class Renewals {
             .whenComplete(
                 (@Nullable TransactionResult result, @Nullable Throwable error) -> {
                   if (result != null && result.get(0).found()) {
-                    confirm(attempt, renewal, listener);
+                    last.cancel();
+                    last = attempt;
+                    startTimers(renewal, listener);
                     listener.accept(result.get(0));
                   } else {
                     loseIf(result != null || error instanceof FencedException);
-                    client.later(timeToLive.dividedBy(20), () -> renew(renewal, listener));
+                    attempt.cancel();
+                    var _ =
+                        client
+                            .after(timeToLive.dividedBy(20))
+                            .thenRun(() -> renew(renewal, listener));
                   }
                 });
   }

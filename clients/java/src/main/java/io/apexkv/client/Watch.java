@@ -62,17 +62,19 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
    * @throws FailedException if the watch or its client is closed, or the thread is interrupted
    */
   public Optional<WatchEvent> next(Duration timeout) {
-    WatchEvent event = poll();
-    if (event == null && timeout.isPositive()) {
+    return Optional.ofNullable(awaitEvent(timeout) ? take() : null);
+  }
+
+  /** Whether an event waits, now or within a time. It stays before the {@link #position}. */
+  private boolean awaitEvent(Duration timeout) {
+    if (!hasEvent() && timeout.isPositive()) {
       client.requireMayWait();
       news = client.newFuture();
-      event = poll();
-      if (event == null) {
+      if (!hasEvent()) {
         awaitNews(Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_NANOS));
-        event = poll();
       }
     }
-    return Optional.ofNullable(event);
+    return hasEvent();
   }
 
   /**
@@ -82,13 +84,12 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
   @Override
   public Iterator<WatchEvent> iterator() {
     return new Iterator<>() {
-      private @Nullable WatchEvent found;
-
       @Override
       public boolean hasNext() {
         try {
-          while (found == null) {
-            found = Watch.this.next(ApexClient.FOREVER).orElse(null);
+          boolean isThere = false;
+          while (!isThere) {
+            isThere = awaitEvent(ApexClient.FOREVER);
           }
           return true;
         } catch (FailedException failed) {
@@ -101,11 +102,10 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
 
       @Override
       public WatchEvent next() {
-        WatchEvent event = hasNext() ? found : null;
+        WatchEvent event = inbox.hasEvent() || hasNext() ? take() : null;
         if (event == null) {
           throw new NoSuchElementException("the watch is closed");
         }
-        found = null;
         return event;
       }
     };
@@ -127,14 +127,20 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
     client.withWatches((watches, nowNanos) -> watches.cancel(nowNanos, inbox));
   }
 
-  private @Nullable WatchEvent poll() {
+  private boolean hasEvent() {
     if (isClosed) {
       throw new FailedException("CLOSED: this watch was closed");
     }
+    if (inbox.hasEvent()) {
+      return true;
+    }
+    throwIfEnded();
+    return false;
+  }
+
+  private @Nullable WatchEvent take() {
     WatchEvent event = inbox.poll();
-    if (event == null) {
-      throwIfEnded();
-    } else if (inbox.isTimeForCredit()) {
+    if (inbox.isTimeForCredit()) {
       client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));
     }
     return event;

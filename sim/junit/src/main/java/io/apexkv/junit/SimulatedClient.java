@@ -50,8 +50,10 @@ final class SimulatedClient extends AbstractApexClient {
   }
 
   @Override
-  protected void later(Duration delay, Runnable action) {
-    cluster.later(delay, action);
+  protected CompletableFuture<Void> after(Duration delay) {
+    CompletableFuture<Void> over = newFuture();
+    cluster.later(delay, () -> over.complete(null));
+    return over;
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.FencedException;
 import io.apexkv.client.Lease;
 import io.apexkv.client.Lock;
@@ -88,6 +89,35 @@ class LocksAndLeasesTest {
     lock.lost().cancel(false);
     cluster.advance(LIVES.multipliedBy(2));
     lock.fenced().put("k", "1");
+  }
+
+  @ApexTest(seed = 1)
+  void aTryWithoutPatienceTakesNoTicketThatCouldBeInTheWay(ApexClient client) {
+    client.lock("l");
+    long version = client.getItem("l").orElseThrow().version();
+    assertEquals(Optional.empty(), client.tryLock("l", LIVES, Duration.ZERO));
+    assertEquals(version, client.getItem("l").orElseThrow().version());
+    client.put("k", "text");
+    assertThrows(FailedException.class, () -> client.tryLock("k", LIVES, Duration.ZERO));
+  }
+
+  @ApexTest(seed = 1)
+  void aLockThatIsClosedDuringAnOutageIsFreeAfterIt(ApexClient client, SimulatedCluster cluster) {
+    Lock lock = client.lock("l", Duration.ofMinutes(10));
+    cluster.partitionClients(1, 2, 3);
+    lock.close();
+    cluster.heal();
+    assertTrue(cluster.newClient().tryLock("l", LIVES, LIVES).isPresent());
+  }
+
+  @ApexTest(seed = 1)
+  void restartsDoNotKeepALockAlive(ApexClient client, SimulatedCluster cluster) {
+    client.transact(new Transaction().lock("l", Duration.ofSeconds(30)));
+    for (int i = 0; i < 2; i++) {
+      cluster.advance(Duration.ofSeconds(20));
+      cluster.restartAll();
+    }
+    assertTrue(client.tryLock("l", LIVES, Duration.ZERO).isPresent());
   }
 
   @ApexTest(seed = 1)

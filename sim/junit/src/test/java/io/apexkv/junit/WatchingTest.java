@@ -109,7 +109,7 @@ class WatchingTest {
     writer.put("other", "1");
     cluster.advance(Duration.ofSeconds(2));
     long version = writer.getItem("other").orElseThrow().version();
-    assertEquals("1:" + version, watch.position().toString());
+    assertEquals("1:" + version, watch.position().toString().split("@", -1)[0]);
   }
 
   @Test
@@ -172,5 +172,23 @@ class WatchingTest {
     client.close();
     assertFalse(watch.iterator().hasNext());
     assertThrows(FailedException.class, () -> client.watch("k"));
+  }
+
+  @ApexTest(seed = 1)
+  void hasNextDoesNotMoveThePosition(ApexClient client) {
+    Watch first = client.watch("k");
+    client.put("k", "1");
+    assertTrue(first.iterator().hasNext());
+    first.close();
+    assertEquals("PUT k 1", next(client.watch(WatchRequest.key("k").after(first.position()))));
+  }
+
+  @ApexTest(seed = 1)
+  void aPositionOfAnotherClusterIsRefused(ApexClient client) {
+    WatchPosition own = WatchPosition.parse(client.watch("k").position().toString());
+    client.watch(WatchRequest.key("k").after(own)).close();
+    WatchPosition other = WatchPosition.parse(own.toString().replaceAll("@.*", "@0123abcd"));
+    assertThrows(
+        HistoryGoneException.class, () -> client.watch(WatchRequest.key("k").after(other)));
   }
 }

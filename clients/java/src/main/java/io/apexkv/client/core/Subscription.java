@@ -34,7 +34,12 @@ final class Subscription extends WatchCore.Sleeper {
     }
     wakeAt(deadlineNanos);
     Placement placement = watches.core.topology.placement();
-    if (placement != null) {
+    if (placement != null && !inbox.request.fits(watches.core.topology.clusterDigest())) {
+      String message =
+          "HISTORY_GONE: the position is of another cluster, or from before a restore; begin a new"
+              + " watch, and then read the keys again";
+      end(new End(message, inbox.request.groups(placement).getFirst(), 0));
+    } else if (placement != null) {
       inbox.request.groups(placement).forEach(this::addStream);
     } else {
       watches.refresh();
@@ -69,7 +74,7 @@ final class Subscription extends WatchCore.Sleeper {
   void streamBegan() {
     if (--unbegun == 0) {
       sleep();
-      inbox.begin();
+      inbox.begin(watches.core.topology.clusterDigest());
     }
   }
 

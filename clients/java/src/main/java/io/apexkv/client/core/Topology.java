@@ -1,6 +1,7 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayList;
@@ -146,6 +147,11 @@ final class Topology {
   @Nullable
   NodeLink toldOf(String address) {
     return links.to(address, tellsAddresses);
+  }
+
+  /** 32 bits of the known cluster's id; never 0. */
+  int clusterDigest() {
+    return (int) Mix.mix64(Mix.mix64(clusterHigh) ^ clusterLow) | 1;
   }
 
   /** Whether a description is of the cluster that is known. */

@@ -56,6 +56,7 @@ public final class WatchInbox {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final SortedMap<Long, Lane> lanes = new TreeMap<>();
   private long freedBytes;
+  private int cluster;
   private boolean hasBegun;
   private @Nullable End end;
 
@@ -91,6 +92,11 @@ public final class WatchInbox {
     return next.event;
   }
 
+  /** Whether an event waits. */
+  public synchronized boolean hasEvent() {
+    return !waiting.isEmpty();
+  }
+
   /** True once for each quarter of a window that was taken. Then call {@link WatchCore#taken}. */
   public synchronized boolean isTimeForCredit() {
     boolean isTime = freedBytes >= request.windowBytes() / 4;
@@ -103,7 +109,7 @@ public final class WatchInbox {
     SortedMap<Long, Place> places = new TreeMap<>();
     lanes.forEach(
         (group, lane) -> places.put(group, lane.waitingBytes == 0 ? lane.received : lane.taken));
-    return new WatchPosition(places);
+    return new WatchPosition(places, cluster);
   }
 
   synchronized void add(WatchEvent event, Place behind, int bytes) {
@@ -129,7 +135,8 @@ public final class WatchInbox {
     return lane == null ? 0 : lane.waitingBytes;
   }
 
-  synchronized void begin() {
+  synchronized void begin(int clusterDigest) {
+    cluster = clusterDigest;
     hasBegun = true;
     onNews.run();
   }

@@ -2,6 +2,7 @@ package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.Nullable;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -9,11 +10,13 @@ import java.util.TreeMap;
 /**
  * How far a watch is in each of its groups. You can save its text, and go on from there in another
  * process. {@code 1:57,2:13+2} means: in group 1 all up to version 57; in group 2 all up to version
- * 13, and the first two changes of version 14.
+ * 13, and the first two changes of version 14. A suffix such as {@code @9f3c2a1b} names the
+ * cluster, because a restored one gives the same versions again.
  *
  * @param places by group
+ * @param cluster a digest of the cluster's id; 0 if any cluster will do
  */
-public record WatchPosition(SortedMap<Long, Place> places) {
+public record WatchPosition(SortedMap<Long, Place> places, int cluster) {
   /**
    * How far a watch is in one group.
    *
@@ -44,7 +47,9 @@ public record WatchPosition(SortedMap<Long, Place> places) {
    */
   public static WatchPosition parse(String text) {
     SortedMap<Long, Place> places = new TreeMap<>();
-    for (String part : text.split(",", -1)) {
+    boolean namesCluster = text.matches(".*@\\p{XDigit}{8}");
+    int end = namesCluster ? text.lastIndexOf('@') : text.length();
+    for (String part : text.substring(0, end).split(",", -1)) {
       if (!part.matches("\\d{1,18}:\\d{1,18}(\\+\\d{1,9})?")) {
         throw new IllegalArgumentException(
             "a position has a version for each group, such as 1:57,2:13, but got '" + text + "'");
@@ -53,7 +58,8 @@ public record WatchPosition(SortedMap<Long, Place> places) {
       int seen = numbers.length > 2 ? Integer.parseInt(numbers[2]) : 0;
       places.put(Long.parseLong(numbers[0]), new Place(Long.parseLong(numbers[1]), seen));
     }
-    return new WatchPosition(places);
+    return new WatchPosition(
+        places, namesCluster ? HexFormat.fromHexDigits(text.substring(end + 1)) : 0);
   }
 
   @Nullable
@@ -67,6 +73,6 @@ public record WatchPosition(SortedMap<Long, Place> places) {
     places.forEach(
         (group, place) ->
             text.add(group + ":" + place.version + (place.seen == 0 ? "" : "+" + place.seen)));
-    return text.toString();
+    return text + (cluster == 0 ? "" : "@" + HexFormat.of().toHexDigits(cluster));
   }
 }

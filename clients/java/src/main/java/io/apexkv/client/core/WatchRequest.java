@@ -108,6 +108,11 @@ public final class WatchRequest {
     return (options & WatchFrames.PREVIOUS) != 0;
   }
 
+  /** False if its position is of another cluster. */
+  boolean fits(int clusterDigest) {
+    return position == null || position.cluster() == 0 || position.cluster() == clusterDigest;
+  }
+
   boolean isFromNow() {
     return version == NO_VERSION && position == null;
   }

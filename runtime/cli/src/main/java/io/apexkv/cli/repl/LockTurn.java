@@ -11,25 +11,51 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Waits for a lock by renewing its ticket. So the lock has its whole time to live when the token is
- * printed, and the ticket expires by itself if the user gives up.
+ * printed, and Ctrl-C gives the ticket up.
  */
 final class LockTurn {
 
   private static final long PAUSE_MILLIS = 100;
+  private static final String INTERRUPTED = "INTERRUPTED: the wait for the lock was given up";
 
   private LockTurn() {}
 
   /** Runs LOCK; the outcome is that of the last request. */
   static Outcome await(Statement.Transact lock, Interpreter.Target target) {
+    Outcome outcome = target.ask(lock.request());
+    if (!(outcome instanceof TransactionResult ticket) || ticket.get(0).number() == 0) {
+      return outcome;
+    }
     Transaction.Clause clause = lock.clauses().getFirst();
     String name = new String(clause.key(), UTF_8);
-    Outcome outcome = target.ask(lock.request());
-    while (outcome instanceof TransactionResult result && result.get(0).number() > 0) {
-      LockSupport.parkNanos(
-          TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, clause.number() / 3)));
-      Transaction renewal = new Transaction().renewLock(name, result.get(0).version());
-      outcome = target.ask(ClientRequest.transact(renewal));
+    long token = ticket.get(0).version();
+    Runnable giveUp =
+        () -> target.ask(ClientRequest.transact(new Transaction().unlock(name, token)));
+    Thread hook = new Thread(giveUp);
+    Runtime.getRuntime().addShutdownHook(hook);
+    outcome = renew(new Transaction().renewLock(name, token), clause.number(), target);
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException ending) {
+      return new Outcome.Failed(INTERRUPTED); // the hook is running
     }
+    if (!(outcome instanceof TransactionResult)) {
+      giveUp.run();
+    }
+    return outcome;
+  }
+
+  private static Outcome renew(
+      Transaction renewal, long timeToLiveMillis, Interpreter.Target target) {
+    Outcome outcome;
+    do {
+      long pauseMillis = Math.min(PAUSE_MILLIS, timeToLiveMillis / 3);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+      if (Thread.interrupted()) {
+        return new Outcome.Failed(INTERRUPTED);
+      }
+      outcome = target.ask(ClientRequest.transact(renewal));
+    } while (outcome instanceof TransactionResult result && result.get(0).number() > 0);
     return outcome instanceof TransactionResult last && !last.get(0).found()
         ? new Outcome.Failed("TIMEOUT: the ticket expired while it waited; give it a longer time")
         : outcome;

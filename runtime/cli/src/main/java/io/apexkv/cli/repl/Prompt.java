@@ -64,7 +64,8 @@ final class Prompt {
   private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
       Statement statement = Statement.parse(line);
-      return statement instanceof Statement.Follow
+      boolean isLock = statement instanceof Statement.Transact each && each.verb() == Verb.LOCK;
+      return isLock || statement instanceof Statement.Follow
           ? runUntilCtrlC(statement, terminal)
           : interpreter.run(statement);
     } catch (BadLine bad) {
