@@ -314,7 +314,7 @@ class MemoryEngineTest {
     IllegalArgumentException refusal =
         assertThrows(IllegalArgumentException.class, () -> new MemoryEngine(slabs, fits + 1, 0));
     assertEquals(
-        "values of up to 61411 bytes do not fit, with a key of 4096 bytes, in one chunk of 65536",
+        "values of up to 61403 bytes do not fit, with a key of 4096 bytes, in one chunk of 65536",
         refusal.getMessage());
     assertThrows(IllegalArgumentException.class, () -> new MemoryEngine(slabs, 1 << 20, 0));
   }
