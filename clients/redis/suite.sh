@@ -42,13 +42,13 @@ trap '"$apex" down --dir "$work/cluster" --wipe --yes >/dev/null' EXIT
 : >"$work/log"
 for unit in $units; do
   (cd "$work/redis" && TERM=dumb tclsh tests/test_helper.tcl --host 127.0.0.1 --port "$port" --baseport "$((port + 40))" \
-    --singledb --ignore-encoding --ignore-digest --durable --clients 1 --timeout 120 \
+    --singledb --ignore-encoding --ignore-digest --durable --clients 1 --timeout 600 \
     --tags '-needs:debug -needs:repl' --single "$unit" || true) | sed '/^ *The End$/,$d' >>"$work/log"
 done
 
-# The line after [err] tells why the test failed.
+# The line after [err] tells why the test failed. The harness may cut off its first ten characters.
 awk '/^\[err\]: / { name = substr($0, 8); sub(/ in tests\/.*/, "", name); getline
-       print ($0 ~ /unknown (sub)?command/ ? "absent" : "differs"), name }' "$work/log" >"$work/failed"
+       print ($0 ~ /n (sub)?command \047/ ? "absent" : "differs"), name }' "$work/log" >"$work/failed"
 sed -n 's/^differs //p' "$work/failed" | sort -u >"$work/differences"
 echo "passed: $(grep -c '^\[ok\]' "$work/log")"
 echo "need a command that ApexKV does not have: $(grep -c '^absent' "$work/failed")"

@@ -82,7 +82,7 @@ final class WatchBenchCommand implements Callable<Integer> {
                 options.directory(),
                 NODES,
                 loads.values(),
-                false,
+                LoadProtocol.BINARY,
                 new BenchCommand.Said(progress));
         FanOut fanOut = new FanOut(run.servers())) {
       run.prepare(load);
