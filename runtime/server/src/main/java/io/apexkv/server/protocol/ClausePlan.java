@@ -120,7 +120,7 @@ final class ClausePlan {
           case DEL, ABSENT -> {
             return false;
           }
-          case GET, EXPIRE, PERSIST, TTL -> {}
+          default -> {} // it neither tells nor changes that
         }
       }
     }

@@ -50,7 +50,7 @@ final class RedisNodes implements AutoCloseable {
     return new RedisSocket(port(node));
   }
 
-  /** Sets the keys {@code prefix0} and so on. */
+  /** Sets keys that end with the numbers from 0 on. */
   void fill(String prefix, int keys) throws IOException {
     try (RedisSocket client = connect(1)) {
       for (int first = 0; first < keys; first += 1000) {
