@@ -99,9 +99,12 @@ class RedisCodecTest {
     client.receive("WATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\n");
     client.error("NO_LEADER: none");
     assertEquals(
-        "-ERR NO_LEADER: none\r\n+OK\r\n+QUEUED\r\n"
-            + "-EXECABORT Transaction discarded because of previous errors.\r\n",
-        client.replies());
+        List.of(
+            "-ERR NO_LEADER: none",
+            "+OK",
+            "+QUEUED",
+            "-EXECABORT Transaction discarded because of previous errors."),
+        client.replies().lines().toList());
     assertEquals(List.of(), pending());
   }
 
