@@ -5,6 +5,7 @@ import static io.apexkv.kernel.MiniWatch.PLENTY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.MiniClient.Payload;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -181,6 +182,30 @@ final class WatchesTest {
     MiniWatch watch = watch(leader, "a", second, PLENTY);
     put("a", "3");
     assertEquals("a=3<2", watch.news());
+  }
+
+  @Test
+  void aWatchCanBeginAtTheIndexOfAPageForHalfAMinute() {
+    long index = put("a", "1");
+    client.send(
+        ClientCommand.SCAN, new Payload().u64(1).u8(0).u32(0).string("").string("").string(""));
+    client.frame();
+    put("a", "2");
+    cluster.run(25_000);
+    assertEquals("a=2<1", watch(leader, "a*", index, PLENTY).news());
+  }
+
+  @Test
+  void nestedPrefixesCannotMultiplyTheWorkOfAChangeWithoutBound() {
+    MiniWatch first = watch("k*");
+    for (int length = 2; length <= 128; length++) {
+      watch("k".repeat(length) + "*");
+    }
+    assertEquals("", watch("j".repeat(128) + "*").news());
+    assertTrue(watch("k".repeat(129) + "*").news().startsWith("BUSY: the watched prefixes"));
+    first.unwatch();
+    first.news();
+    assertEquals("", watch("k".repeat(129) + "*").news());
   }
 
   @Test

@@ -454,6 +454,7 @@ final class GroupService implements Applier.Results {
       return ClientFrame.HEADER_BYTES;
     }
     if (answering.command == ClientCommand.SCAN) {
+      context.onScan.accept(number);
       long logTimeMillis = sessions.logTimeMillis();
       return context.scans.answer(answering, slot, engine, applier.applied(), logTimeMillis);
     }

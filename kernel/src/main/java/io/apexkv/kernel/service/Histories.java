@@ -5,9 +5,9 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.ChangeRing;
-import io.apexkv.kernel.watch.CursorList;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.watch.RecordingEngine;
+import io.apexkv.kernel.watch.Turns;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -23,6 +23,9 @@ final class Histories {
   /** How long a group records after its last watch. */
   static final long LINGER_NANOS = 300_000_000_000L;
 
+  /** How long it records after a page of a scan, on the node that made it. */
+  private static final long SCAN_LINGER_NANOS = 30_000_000_000L;
+
   private static final long ROUND_NANOS = 1_000_000_000L;
   private static final int FRAME_BYTES = ClientFrame.HEADER_BYTES + 8;
 
@@ -35,7 +38,7 @@ final class Histories {
   }
 
   /** The watches that have something to send. */
-  final CursorList ready = new CursorList();
+  final Turns ready = new Turns();
 
   private final ServiceContext context;
   private final GroupServices groups;
@@ -81,7 +84,7 @@ final class Histories {
 
   /** A client wants to watch a group here. */
   void wantedHere(long group) {
-    Demand demand = demand(group);
+    Demand demand = demand(group, LINGER_NANOS);
     if (!demand.isLocal) {
       demand.isLocal = true;
       tellOthers(group);
@@ -90,18 +93,24 @@ final class Histories {
 
   /** Another server says that it has a watch of a group. */
   void wantedElsewhere(long group) {
-    demand(group);
+    demand(group, LINGER_NANOS);
   }
 
-  private Demand demand(long group) {
+  /** A client gets a page of a group here, and may want to watch from its index on. */
+  void scanned(long group) {
+    demand(group, SCAN_LINGER_NANOS);
+  }
+
+  private Demand demand(long group, long nanos) {
     Demand demand = demands.get(group);
     if (demand == null) {
       demand = new Demand();
+      demand.untilNanos = context.nowNanos;
       demands.put(group, demand);
       context.history(group).startRecording();
       roundAtNanos = Math.min(roundAtNanos, context.nowNanos + ROUND_NANOS);
     }
-    demand.untilNanos = context.nowNanos + LINGER_NANOS;
+    demand.untilNanos = Math.max(demand.untilNanos, context.nowNanos + nanos);
     return demand;
   }
 

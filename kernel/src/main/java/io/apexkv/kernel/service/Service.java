@@ -115,6 +115,7 @@ public final class Service implements PeerReceiver {
     Descriptions descriptions = new Descriptions(context, groups, maps);
     RescueRequests rescue = new RescueRequests(context, groups, maps);
     histories = new Histories(context, groups, pools.memory(), forwards, link, outbox);
+    context.onScan = histories::scanned;
     watches = new WatchService(context, replies, routes, histories);
     requests =
         new Requests(context, routes, replicaReads, descriptions, backups, maps, rescue, watches);

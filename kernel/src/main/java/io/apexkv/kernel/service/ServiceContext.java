@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.Placement;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /** What all groups' services on a node share. */
 final class ServiceContext {
@@ -33,6 +34,9 @@ final class ServiceContext {
 
   /** By group. */
   final LongMap<GroupHistory> histories = new LongMap<>();
+
+  /** Hears the group of each page of a scan, before it is made. */
+  LongConsumer onScan = group -> {};
 
   /** Times of the input being handled. */
   long nowNanos;

@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -118,8 +119,11 @@ final class WatchService {
     if (refusal != null) {
       return refusal;
     }
-    histories.wantedHere(number);
     GroupHistory history = context.history(number);
+    if (isPrefix && !history.takesPrefix(key.limit())) {
+      return "BUSY: the watched prefixes of a group have at most 128 different lengths on a node";
+    }
+    histories.wantedHere(number);
     long after = frame.getLong(payload + WatchFrames.AFTER);
     if (after < group.applied()) {
       if ((options & WatchFrames.FROM_NOW) != 0) {
@@ -258,10 +262,8 @@ final class WatchService {
   void flush() {
     histories.flush();
     int budgetBytes = FLUSH_BUDGET_BYTES;
-    WatchCursor watch = histories.ready.first();
-    while (watch != null && budgetBytes > 0 && replies.hasRoom(ROWS + TURN_BYTES)) {
-      budgetBytes -= TURN_COST_BYTES + turn(watch);
-      watch = histories.ready.first();
+    while (budgetBytes > 0 && !histories.ready.isEmpty() && replies.hasRoom(ROWS + TURN_BYTES)) {
+      budgetBytes -= TURN_COST_BYTES + turn(Objects.requireNonNull(histories.ready.next()));
     }
   }
 
@@ -306,6 +308,6 @@ final class WatchService {
 
   /** When {@link #flush} must run at the latest. */
   long nextDeadlineNanos() {
-    return histories.ready.first() == null ? histories.nextDeadlineNanos() : context.nowNanos;
+    return histories.ready.isEmpty() ? histories.nextDeadlineNanos() : context.nowNanos;
   }
 }

@@ -23,7 +23,7 @@ public final class GroupHistory {
   }
 
   final ChangeRing ring;
-  final CursorList ready;
+  final Turns ready;
   private final long group;
   private final Clock clock;
   private final Topics topics = new Topics();
@@ -45,7 +45,7 @@ public final class GroupHistory {
    *
    * @param ready the node's watches that have something to do
    */
-  public GroupHistory(long group, ChangeRing ring, CursorList ready, Clock clock) {
+  public GroupHistory(long group, ChangeRing ring, Turns ready, Clock clock) {
     this.group = group;
     this.ring = ring;
     this.ready = ready;
@@ -113,6 +113,11 @@ public final class GroupHistory {
       }
     }
     return ChangeRing.NONE;
+  }
+
+  /** Whether a prefix of this length may be watched: see {@link Topics#MOST_PREFIX_LENGTHS}. */
+  public boolean takesPrefix(int length) {
+    return topics.takesPrefix(length);
   }
 
   /** Whether anybody watches here. */

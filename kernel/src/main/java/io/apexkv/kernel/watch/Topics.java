@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * The topics of a group, in a compressed trie (Morrison, <i>PATRICIA</i>, JACM 15(4), 1968). To
@@ -13,6 +14,9 @@ import java.util.List;
  * topic.
  */
 final class Topics {
+  /** A key matches one prefix of each length at most. So this bounds the work of one change. */
+  static final int MOST_PREFIX_LENGTHS = 128;
+
   /** It stands for the first {@code depth} bytes of {@code text}. */
   private static final class Node {
     final ByteBuffer text;
@@ -75,6 +79,13 @@ final class Topics {
 
   private final Node root = new Node(ByteBuffer.allocate(0), 0);
 
+  /** By length: how many prefixes have it. */
+  private final TreeMap<Integer, Integer> prefixLengths = new TreeMap<>();
+
+  boolean takesPrefix(int length) {
+    return prefixLengths.size() < MOST_PREFIX_LENGTHS || prefixLengths.containsKey(length);
+  }
+
   /** Adds the topics that match a key to a list. */
   void find(ByteBuffer key, int offset, int length, List<Topic> found) {
     for (Node node = root; node != null; node = node.below(key, offset, length)) {
@@ -122,9 +133,11 @@ final class Topics {
     }
   }
 
-  private static void set(Node node, boolean isPrefix, @Nullable Topic topic) {
+  private void set(Node node, boolean isPrefix, @Nullable Topic topic) {
     if (isPrefix) {
       node.prefix = topic;
+      prefixLengths.merge(node.depth, topic == null ? -1 : 1, Integer::sum);
+      prefixLengths.remove(node.depth, 0);
     } else {
       node.key = topic;
     }

@@ -108,7 +108,7 @@ public final class WatchCursor {
   public void grant(int bytes) {
     creditBytes = Math.min(creditBytes + bytes, WatchFrames.MOST_CREDIT_BYTES);
     if (list == null) {
-      history.ready.addLast(this);
+      history.ready.behind.addLast(this);
     }
   }
 
@@ -122,12 +122,12 @@ public final class WatchCursor {
     complete = Math.max(complete, version - 1);
     ownChain = null;
     link = changeLink;
-    history.ready.addLast(this);
+    history.ready.woken.addLast(this);
   }
 
   void replace() {
     end = End.REPLACED;
-    history.ready.addLast(this);
+    history.ready.behind.addLast(this);
   }
 
   /**
@@ -219,7 +219,7 @@ public final class WatchCursor {
     if (link == ChangeRing.NONE) {
       topic.idle.addLast(this);
     } else if (creditBytes > 0) {
-      history.ready.addLast(this);
+      history.ready.behind.addLast(this);
     } else {
       CursorList.remove(this);
     }

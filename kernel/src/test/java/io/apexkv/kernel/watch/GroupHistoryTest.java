@@ -33,7 +33,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
   private final List<Reader> readers = new ArrayList<>();
   private final List<ByteBuffer> taken = new ArrayList<>();
   private SpareMemory memory = new SpareMemory(new HeapMemory(CHUNKS), CHUNKS);
-  private CursorList ready = new CursorList();
+  private Turns ready = new Turns();
   private GroupHistory history = new GroupHistory(1, new ChangeRing(memory), ready, this);
   private long applied;
 
@@ -72,7 +72,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
         150,
         random -> {
           memory = new SpareMemory(new HeapMemory(CHUNKS), CHUNKS);
-          ready = new CursorList();
+          ready = new Turns();
           history = new GroupHistory(1, new ChangeRing(memory), ready, this);
           rows.clear();
           readers.clear();
@@ -108,7 +108,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
         cursor.grant(random.nextInt(30_000));
       }
     } else {
-      WatchCursor cursor = ready.first();
+      WatchCursor cursor = ready.next();
       if (cursor != null) {
         turn(readers.get(cursor.reader().sequence()), 1 + random.nextInt(buffer.capacity()));
       }
@@ -161,7 +161,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
     cursor.grant(1000);
     assertEquals(0, cursor.read(buffer, 0, 1000));
     record("b", new byte[0]);
-    assertNull(ready.first());
+    assertNull(ready.next());
     record("a", new byte[0]);
     for (int i = 0; i < 1000; i++) {
       record("b", new byte[0]);

@@ -109,7 +109,11 @@ final class WatchStream extends WatchCore.Sleeper {
     long nowNanos = watches.nowNanos();
     NodeLink link = watches.choose(group, tried);
     if (link == null && goneFloor != UNKNOWN) {
-      gone("the nodes have the changes of group " + group + " only after version ", goneFloor);
+      gone(
+          "nodes keep only recent changes, while a group is watched; those of group "
+              + group
+              + " begin after version ",
+          goneFloor);
     } else if (link == null) {
       tried.clear();
       wakeAt(nowNanos + watches.backoffNanos(this, ++rounds));
