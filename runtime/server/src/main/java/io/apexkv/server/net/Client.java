@@ -20,9 +20,6 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** So much of what waits for it a client takes while our patience lasts. */
   private static final int LEAST_TAKEN_BYTES = 64 << 10;
 
-  /** Others get their turn after so many steps of the codec that make no request. */
-  private static final int MOST_OWN_STEPS = 128;
-
   final long id;
   private final Link link;
   private final Codec codec;
@@ -79,9 +76,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
     boolean anew = frameBytes == 0;
     boolean postponed = false;
-    int ownSteps = 0;
     while (!finishing && !isHeld() && hasWork()) {
-      if (!clients.mayDeliver() || ownSteps == MOST_OWN_STEPS) {
+      if (!clients.mayDeliver()) {
         postponed = true;
         clients.deliverLater(link);
         break;
@@ -90,7 +86,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       if (!codec.next(link.in, this)) {
         break;
       }
-      ownSteps += owed == owedBefore ? 1 : 0;
+      if (owed == owedBefore) {
+        clients.ownStep();
+      }
       anew = true;
     }
     if (anew) {

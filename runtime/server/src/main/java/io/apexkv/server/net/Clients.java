@@ -16,6 +16,9 @@ final class Clients {
 
   private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
 
+  /** Of all codecs together, in one batch. */
+  private static final int MOST_OWN_STEPS = 128;
+
   private final LongMap<Client> byId = new LongMap<>();
   private final ServerTransport transport;
   private final NetBounds bounds;
@@ -48,6 +51,11 @@ final class Clients {
   void request(long client, ByteBuffer frame, int offset, int length) {
     left--;
     Objects.requireNonNull(kernel).request(transport.nowNanos(), client, frame, offset, length);
+  }
+
+  /** A codec has done a step without a request, such as CONFIG GET. Some take 200 us. */
+  void ownStep() {
+    left -= Math.max(1, bounds.batchRequests() / MOST_OWN_STEPS);
   }
 
   long nowNanos() {

@@ -22,6 +22,8 @@ final class ServerFacts {
   /** A longer pattern is taken to match no setting. */
   private static final int MOST_PATTERN_BYTES = 32;
 
+  private static final int MOST_PATTERNS = 6;
+
   private record Fact(String name, String text) {}
 
   private static final List<Fact> SECTIONS =
@@ -88,6 +90,9 @@ final class ServerFacts {
     if (!LocalCommands.isSubcommand(words, "GET", -3)) {
       LocalCommands.help(words, out, "GET <pattern> [<pattern> ...]");
       return;
+    }
+    if (words.count() - 2 > MOST_PATTERNS) {
+      throw RedisError.failed("CONFIG GET takes at most " + MOST_PATTERNS + " patterns");
     }
     List<KeyPattern> patterns =
         IntStream.range(2, words.count())
