@@ -31,7 +31,7 @@
 (defn unlock
   "Gives a lock up, and returns the outcome."
   [^ApexClient client ^Lock lock]
-  (outcome (.transact client (.unlock (Transaction.) (.name lock) (.token lock)))))
+  (outcome (.transact client (.dropTicket (Transaction.) (.name lock) (.token lock)))))
 
 (defrecord ApexStore [^ApexClient client]
   store/Store

@@ -76,6 +76,15 @@ final class LeasesTest {
   }
 
   @Test
+  void theNameOfALeaseDestroysNoValue() {
+    run("PUT a 1");
+    run("GRANT l - #9000");
+    run("LEASE l; PUT_LEASED b 2");
+    assertEquals("NAME_TAKEN 0NAME_TAKEN 0", run("GRANT a - #5") + run("GRANT b - #5"));
+    assertEquals("THEN 1 2", run("GET a; GET b"));
+  }
+
+  @Test
   void aFullLeaseTakesNoFurtherKeyButNewValues() {
     run("GRANT l - #90000");
     for (int i = 1; i < ResultCodes.LEASE_KEYS; i++) {

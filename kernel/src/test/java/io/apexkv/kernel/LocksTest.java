@@ -60,7 +60,7 @@ final class LocksTest {
     long second = lock(9000);
     cluster.run(60);
     assertEquals("THEN #0", run("RENEW_LOCK l #" + first));
-    assertEquals("THEN", run("VERSION l #" + second), "a renewal wakes nobody");
+    assertEquals("THEN", run("VERSION l #" + lastIndex()), "another value has another version");
     cluster.run(60);
     assertEquals("THEN #1", write(first));
     cluster.run(60);

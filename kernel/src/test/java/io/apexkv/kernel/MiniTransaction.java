@@ -25,7 +25,8 @@ final class MiniTransaction {
           "LEASE_ENDED",
           "LEASE_FULL",
           "NOT_A_LOCK",
-          "LOCK_FULL");
+          "LOCK_FULL",
+          "NAME_TAKEN");
 
   private MiniTransaction() {}
 

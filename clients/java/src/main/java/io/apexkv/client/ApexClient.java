@@ -249,10 +249,11 @@ public interface ApexClient extends AutoCloseable {
   }
 
   /**
-   * Begins a lease, and renews it until it is closed. Its name is a key. If that key exists it is
-   * replaced, and an earlier lease with this name cannot be renewed any more.
+   * Begins a lease, and renews it until it is closed. Its name is a key. An earlier lease with this
+   * name cannot be renewed any more.
    *
    * @param timeToLive how long its keys outlive the last renewal: 100 ms to a day
+   * @throws FailedException also if a key with this name is no lease
    */
   Lease lease(String name, Duration timeToLive);
 

@@ -67,6 +67,6 @@ public final class Lock implements AutoCloseable {
    */
   @Override
   public void close() {
-    client.awaitEnd(renewals.release(new Transaction().unlock(name, token)));
+    client.awaitEnd(renewals.release(new Transaction().dropTicket(name, token)));
   }
 }

@@ -57,10 +57,10 @@ final class LockWait {
   /** One who does not wait takes a ticket only for a free lock: others would be in the way. */
   private Optional<Lock> takeTicket(boolean waits) {
     Transaction request = waits ? new Transaction() : new Transaction().ifAbsent(name);
-    request.lock(name, timeToLive);
+    request.takeTicket(name, timeToLive);
     request
         .otherwise()
-        .renewLock(name, Long.MAX_VALUE); // finds nothing, but fails if it is no lock
+        .renewTicket(name, Long.MAX_VALUE); // finds nothing, but fails if it is no lock
     Renewals renewals = new Renewals(client, timeToLive);
     CompletableFuture<TransactionResult> asked = client.transactAsync(request);
     TransactionResult result;
@@ -70,7 +70,7 @@ final class LockWait {
       renewals.stop();
       var _ =
           asked.thenCompose(
-              late -> renewals.release(new Transaction().unlock(name, late.get(0).version())));
+              late -> renewals.release(new Transaction().dropTicket(name, late.get(0).version())));
       throw failed;
     }
     if (!result.succeeded()) {
@@ -78,7 +78,7 @@ final class LockWait {
       return Optional.empty();
     }
     long token = result.get(0).version();
-    renewals.begin(new Transaction().renewLock(name, token), this::told);
+    renewals.begin(new Transaction().renewTicket(name, token), this::told);
     told(result.get(0));
     return Optional.of(new Lock(client, name, token, renewals));
   }
@@ -131,7 +131,7 @@ final class LockWait {
     if (!turn.isDone()) {
       var _ =
           client
-              .transactAsync(new Transaction().renewLock(name, token))
+              .transactAsync(new Transaction().renewTicket(name, token))
               .thenAccept(result -> told(result.get(0)));
     }
   }

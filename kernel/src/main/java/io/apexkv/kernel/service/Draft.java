@@ -179,7 +179,10 @@ final class Draft {
         int keptBytes = isPresent ? current.length() : 0;
         yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
       }
-      case GRANT -> write(clause, isPresent, 0, newExpiry(clause), index);
+      case GRANT ->
+          isPresent && current.lease() != current.changed()
+              ? abort(ResultCodes.NAME_TAKEN, clause)
+              : write(clause, isPresent, 0, newExpiry(clause), index);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
       case RENEW -> changeLease(isPresent, newExpiry(clause));
       case REVOKE -> changeLease(isPresent, REVOKED);
@@ -267,7 +270,6 @@ final class Draft {
     return writeQueue(clause, isPresent) && addNumber(token, queue.waitMillis(place));
   }
 
-  /** If the same tickets stay, so does the version: renewals must not wake all who wait. */
   private boolean writeQueue(int clause, boolean isPresent) {
     if (queue.isEmpty()) {
       change(clause, ABSENT);
@@ -275,9 +277,6 @@ final class Draft {
     }
     if (!newItem(clause, isPresent, queue.bytes(), queue.expiresAtMillis(), Items.NO_LEASE)) {
       return false;
-    }
-    if (clauses.kind(clause) == ClauseKind.RENEW_LOCK && queue.bytes() == current.length()) {
-      Items.setHistory(items, itemAfter[clause], current.created(), current.changed());
     }
     queue.write(items, Items.valueOffset(items, itemAfter[clause]));
     return true;

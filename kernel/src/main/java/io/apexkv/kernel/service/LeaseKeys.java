@@ -10,14 +10,26 @@ import java.nio.ByteBuffer;
  */
 final class LeaseKeys {
 
-  /** To renew or remove a key takes about as long as to apply an entry of this size. */
-  static final int WORK_BYTES = 128;
+  /**
+   * To renew or remove a key takes about as long as to apply an entry of this size, and its own.
+   */
+  private static final int WORK_BYTES = 128;
 
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
   LeaseKeys(Engine engine) {
     this.engine = engine;
+  }
+
+  /** What {@link #renew} would return now. It moves {@code item}. */
+  static int workBytes(Engine engine, long lease, ValueRef item) {
+    int workBytes = 0;
+    boolean isFound = engine.firstOfLease(lease, item);
+    for (; isFound; isFound = engine.nextOfLease(item)) {
+      workBytes += WORK_BYTES + item.keyLength();
+    }
+    return workBytes;
   }
 
   /** Gives a snapshot the keys of a lease; false if it has no room for all of them yet. */

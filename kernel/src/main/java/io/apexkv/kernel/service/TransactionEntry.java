@@ -58,8 +58,8 @@ final class TransactionEntry {
   private int clausesBytes;
   private int resultsBound;
 
-  /** How many keys a RENEW would change now. */
-  private int renewedKeys;
+  /** The work that a RENEW would do now. */
+  private int renewalBytes;
 
   /** The sizes of the slots that the transaction may need. */
   private final int[] slotBytes = new int[Clauses.MOST + 1];
@@ -153,7 +153,7 @@ final class TransactionEntry {
     }
     int last = clauses.count() - 1;
     boolean renews = clauses.kind(last) == ClauseKind.RENEW && find(engine, last);
-    renewedKeys = renews ? engine.keysOfLease(value.lease()) : 0;
+    renewalBytes = renews ? LeaseKeys.workBytes(engine, value.lease(), value) : 0;
     long leastBytes = measure(false);
     for (int i = 0; i < clauses.count(); i++) {
       if (bounds[i] > maxValueBytes) {
@@ -299,7 +299,7 @@ final class TransactionEntry {
       payload.putInt(boundAt(end, i), bounds[i]);
     }
     payload.putInt(end - LAST_FIELDS_BYTES, resultsBound).putInt(end - 4, clausesBytes);
-    int paddedBytes = Math.max(growthBytes(), renewedKeys * LeaseKeys.WORK_BYTES);
+    int paddedBytes = Math.max(growthBytes(), renewalBytes);
     int zeros = Math.clamp(paddedBytes, end, mostPayloadBytes()) - end;
     proposal
         .set(EntryCodec.COMMAND, payload, 0, end)

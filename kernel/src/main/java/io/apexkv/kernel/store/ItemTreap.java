@@ -146,7 +146,14 @@ final class ItemTreap {
     if (order == 0) {
       order = Integer.compare(keyLength, Items.keyLength(others, other));
     }
-    for (int at = Items.HEADER_BYTES; order == 0 && at < Items.HEADER_BYTES + keyLength; at++) {
+    int at = Items.HEADER_BYTES;
+    int end = at + keyLength;
+    while (order == 0
+        && at + Long.BYTES <= end
+        && buffer.getLong(item + at) == others.getLong(other + at)) {
+      at += Long.BYTES;
+    }
+    for (; order == 0 && at < end; at++) {
       order = Byte.compare(buffer.get(item + at), others.get(other + at));
     }
     return order;

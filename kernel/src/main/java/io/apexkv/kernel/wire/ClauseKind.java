@@ -123,7 +123,12 @@ public enum ClauseKind {
   public @Nullable String numberProblem(long number) {
     return switch (this) {
       case INCR -> null;
-      case VERSION -> number > 0 ? null : "a version is 1 or more, not " + number;
+      case VERSION ->
+          number > 0
+              ? null
+              : "a version is 1 or more, not "
+                  + number
+                  + (number == 0 ? "; for a key that does not exist, use ABSENT" : "");
       case PUT -> number == 0 ? null : EXPIRE.numberProblem(number);
       case LEASE -> number >= 0 ? null : "a lease is 1 or more, not " + number;
       case FENCE, RENEW_LOCK, UNLOCK -> number > 0 ? null : "a token is 1 or more, not " + number;

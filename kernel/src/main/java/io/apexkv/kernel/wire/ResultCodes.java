@@ -33,6 +33,9 @@ public final class ResultCodes {
   /** Status: nothing was changed, because a lock would have more than {@link #LOCK_TICKETS}. */
   public static final int LOCK_FULL = 8;
 
+  /** Status: nothing was changed, because the key of a GRANT has a value that no GRANT has set. */
+  public static final int NAME_TAKEN = 9;
+
   /** Most keys of a lease. One entry renews or removes all of them. */
   public static final int LEASE_KEYS = 1024;
 

@@ -38,11 +38,11 @@ class LocksAndLeasesTest {
 
   @ApexTest(seeds = 3)
   void theNextInLineHearsAtOnceOfAnUnlock(ApexClient client, SimulatedCluster cluster) {
-    long token = client.transact(new Transaction().lock("l", LIVES)).get(0).version();
+    long token = client.transact(new Transaction().takeTicket("l", LIVES)).get(0).version();
     cluster.later(
         Duration.ofMillis(500),
         () -> {
-          var _ = client.transactAsync(new Transaction().unlock("l", token));
+          var _ = client.transactAsync(new Transaction().dropTicket("l", token));
         });
     long startNanos = cluster.nowNanos();
     assertTrue(cluster.newClient().lock("l", LIVES).token() > token);
@@ -71,13 +71,13 @@ class LocksAndLeasesTest {
   void aWaiterWakesSoonerIfALongLivedOneBeforeItLeaves(
       ApexClient client, SimulatedCluster cluster) {
     Duration hour = Duration.ofHours(1);
-    client.transact(new Transaction().lock("l", LIVES));
+    client.transact(new Transaction().takeTicket("l", LIVES));
     long startNanos = cluster.nowNanos();
-    long token = client.transact(new Transaction().lock("l", hour)).get(0).version();
+    long token = client.transact(new Transaction().takeTicket("l", hour)).get(0).version();
     cluster.later(
         Duration.ofSeconds(2),
         () -> {
-          var _ = client.transactAsync(new Transaction().unlock("l", token));
+          var _ = client.transactAsync(new Transaction().dropTicket("l", token));
         });
     assertTrue(cluster.newClient().tryLock("l", hour, LIVES.multipliedBy(2)).isPresent());
     assertEquals(6000, millisSince(startNanos, cluster), 600);
@@ -112,7 +112,7 @@ class LocksAndLeasesTest {
 
   @ApexTest(seed = 1)
   void restartsDoNotKeepALockAlive(ApexClient client, SimulatedCluster cluster) {
-    client.transact(new Transaction().lock("l", Duration.ofSeconds(30)));
+    client.transact(new Transaction().takeTicket("l", Duration.ofSeconds(30)));
     for (int i = 0; i < 2; i++) {
       cluster.advance(Duration.ofSeconds(20));
       cluster.restartAll();

@@ -21,4 +21,10 @@ public record OperationResult(
   public Optional<String> text() {
     return Optional.ofNullable(value).map(bytes -> new String(bytes, UTF_8));
   }
+
+  @Override
+  public String toString() {
+    String what = text().orElse(version == 0 ? "done" : Long.toString(number));
+    return !found ? "not found" : what + (version == 0 ? "" : " (version " + version + ")");
+  }
 }

@@ -32,6 +32,9 @@ final class ResultsCodec {
       case ResultCodes.NOT_A_LOCK ->
           aborted(
               "NOT_A_LOCK: a key with this name has another value; choose a free name", payload);
+      case ResultCodes.NAME_TAKEN ->
+          aborted(
+              "NAME_TAKEN: a key with this name has another value; choose a free name", payload);
       case ResultCodes.LOCK_FULL ->
           aborted("LOCK_FULL: 256 clients hold or want this lock; try again later", payload);
       default -> null;

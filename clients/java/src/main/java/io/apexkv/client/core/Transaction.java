@@ -228,21 +228,25 @@ public final class Transaction {
   }
 
   /**
-   * Joins the queue of a lock with a ticket, and does not wait. The version of the result is the
-   * ticket's token. Its number is 0 if the ticket holds the lock. Otherwise it tells after how many
-   * milliseconds all earlier tickets expire, unless they are renewed.
+   * Joins the queue of a lock with a ticket, and does not wait. So it guards no other operation:
+   * see {@link #whileHolding}. The version of the result is the ticket's token. Its number is 0 if
+   * the ticket holds the lock. Otherwise it tells after how many milliseconds all earlier tickets
+   * expire, unless they are renewed.
    */
-  public Transaction lock(String name, Duration timeToLive) {
+  public Transaction takeTicket(String name, Duration timeToLive) {
     return add(ClauseKind.LOCK, name.getBytes(UTF_8), millis(timeToLive), EMPTY);
   }
 
-  /** Lets a ticket live for its whole time again. The result is that of {@link #lock}, if found. */
-  public Transaction renewLock(String name, long token) {
+  /**
+   * Lets a ticket live for its whole time again. The result is that of {@link #takeTicket}, if
+   * found.
+   */
+  public Transaction renewTicket(String name, long token) {
     return add(ClauseKind.RENEW_LOCK, name.getBytes(UTF_8), token, EMPTY);
   }
 
   /** Removes a ticket, whether it holds or waits. The result tells whether it was found. */
-  public Transaction unlock(String name, long token) {
+  public Transaction dropTicket(String name, long token) {
     return add(ClauseKind.UNLOCK, name.getBytes(UTF_8), token, EMPTY);
   }
 

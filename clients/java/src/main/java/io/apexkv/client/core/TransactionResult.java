@@ -14,6 +14,18 @@ public record TransactionResult(boolean succeeded, List<OperationResult> results
 
   /** The result of an operation that ran, from 0. */
   public OperationResult get(int operation) {
+    if (operation >= results.size()) {
+      String branch =
+          succeeded ? "the then-branch ran" : "a comparison failed, so the else-branch ran";
+      throw new IndexOutOfBoundsException(
+          "there is no result "
+              + operation
+              + ": "
+              + branch
+              + ", with "
+              + results.size()
+              + " operations");
+    }
     return results.get(operation);
   }
 }

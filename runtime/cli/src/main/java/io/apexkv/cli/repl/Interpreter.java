@@ -109,7 +109,7 @@ final class Interpreter {
     long began = System.nanoTime();
     Outcome outcome =
         statement.verb() == Verb.LOCK
-            ? LockTurn.await(statement, target)
+            ? LockTurn.await(statement, target, screen)
             : target.ask(statement.request());
     long took = System.nanoTime() - began;
     OutcomeText text = TransactionText.of(statement, outcome, screen.terminal());

@@ -2,6 +2,7 @@ package io.apexkv.cli.repl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
@@ -21,19 +22,23 @@ final class LockTurn {
   private LockTurn() {}
 
   /** Runs LOCK; the outcome is that of the last request. */
-  static Outcome await(Statement.Transact lock, Interpreter.Target target) {
+  static Outcome await(Statement.Transact lock, Interpreter.Target target, Screen screen) {
     Outcome outcome = target.ask(lock.request());
     if (!(outcome instanceof TransactionResult ticket) || ticket.get(0).number() == 0) {
       return outcome;
+    }
+    if (screen.terminal()) {
+      screen.err().println("Waiting for the lock. Ctrl-C gives up.");
+      screen.err().flush();
     }
     Transaction.Clause clause = lock.clauses().getFirst();
     String name = new String(clause.key(), UTF_8);
     long token = ticket.get(0).version();
     Runnable giveUp =
-        () -> target.ask(ClientRequest.transact(new Transaction().unlock(name, token)));
+        () -> target.ask(ClientRequest.transact(new Transaction().dropTicket(name, token)));
     Thread hook = new Thread(giveUp);
     Runtime.getRuntime().addShutdownHook(hook);
-    outcome = renew(new Transaction().renewLock(name, token), clause.number(), target);
+    outcome = renew(new Transaction().renewTicket(name, token), clause.number(), target);
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException ending) {

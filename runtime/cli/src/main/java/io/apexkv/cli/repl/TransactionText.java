@@ -107,7 +107,8 @@ final class TransactionText {
       json.writeNumberProperty("number", result.number());
     }
     if (result.version() > 0) {
-      json.writeNumberProperty("version", result.version());
+      boolean isTicket = clause.kind() == ClauseKind.LOCK || clause.kind() == ClauseKind.RENEW_LOCK;
+      json.writeNumberProperty(isTicket ? "token" : "version", result.version());
     }
     json.writeEndObject();
   }

@@ -42,16 +42,16 @@ final class TransactionWords {
       }
       case APPEND -> transaction.append(next().bytes(), Statement.rest(verb, words));
       case PUTEX -> putExpiring(true);
-      case LEASE -> transaction.grant(next().text(), timeToLive(next()));
+      case LEASE -> transaction.grant(leaseName(next()), timeToLive(next()));
       case PUTIN ->
           transaction
               .inLease(next().text(), 0)
               .putLeased(next().bytes(), Statement.rest(verb, words));
       case RENEW -> transaction.renew(next().text(), timeToLive(next()));
       case REVOKE -> transaction.revoke(next().text());
-      case LOCK -> transaction.lock(next().text(), timeToLive(next()));
-      case RELOCK -> transaction.renewLock(next().text(), Statement.token(next()));
-      case UNLOCK -> transaction.unlock(next().text(), Statement.token(next()));
+      case LOCK -> transaction.takeTicket(next().text(), timeToLive(next()));
+      case RELOCK -> transaction.renewTicket(next().text(), Statement.token(next()));
+      case UNLOCK -> transaction.dropTicket(next().text(), Statement.token(next()));
       default -> operation(verb.name());
     }
     Word more = peek();
@@ -59,6 +59,14 @@ final class TransactionWords {
       throw unexpected(more, verb == Verb.TXN ? "AND, THEN, ELSE or the end" : "the end");
     }
     return transaction;
+  }
+
+  /** In etcdctl, a subcommand stands here. */
+  private String leaseName(Word word) throws BadLine {
+    if (keyword(word).equals("GRANT")) {
+      throw unexpected(word, "the name of a lease");
+    }
+    return word.text();
   }
 
   private void compareAndDelete() throws BadLine {

@@ -16,6 +16,9 @@ final class WatchWords {
     if (!key.quoted() && key.text().matches("--(prefix|previous|after|count)")) {
       throw new BadLine("the key comes before the options: WATCH user: --prefix.");
     }
+    if (!key.quoted() && key.text().endsWith("*")) {
+      throw new BadLine("a key is no pattern: leave out the *, and add --prefix.");
+    }
     boolean isPrefix = false;
     boolean wantsPrevious = false;
     Word after = null;

@@ -37,6 +37,11 @@ record KeyState(
     return !tickets.isEmpty();
   }
 
+  /** Whether the GRANT of its lease has set its value. */
+  boolean namesLease() {
+    return lease < 0 || (lease > 0 && lease == version);
+  }
+
   KeyState withHistory(long newVersion, long newCreated) {
     return new KeyState(value, newVersion, newCreated, 0, lifetime, lease, tickets);
   }

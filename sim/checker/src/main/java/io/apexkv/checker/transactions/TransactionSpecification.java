@@ -129,7 +129,11 @@ final class TransactionSpecification {
                   ? NOT_FOUND
                   : new Seen(true, key.version(), key.created(), 0, key.value()));
       case DEL -> Optional.of(keys.remove(term.key()) == null ? NOT_FOUND : FOUND);
-      case PUT, GRANT -> Optional.of(set(term, term.value(), term.value().length()));
+      case PUT -> Optional.of(set(term, term.value(), term.value().length()));
+      case GRANT ->
+          key == null || key.namesLease()
+              ? Optional.of(set(term, term.value(), term.value().length()))
+              : Optional.empty();
       case EXPIRE, PERSIST -> {
         keys.computeIfPresent(
             term.key(), (name, old) -> old.with(Lifetime.of(term.number(), submission), 0));

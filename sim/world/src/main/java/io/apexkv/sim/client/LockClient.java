@@ -104,12 +104,12 @@ public final class LockClient implements SimClient {
     long used = token;
     long choice = used == 0 ? 0 : prng.below(12);
     if (choice == 0) {
-      next.lock(LOCK, timeToLive());
+      next.takeTicket(LOCK, timeToLive());
     } else if (choice <= 2) {
-      next.unlock(LOCK, used);
+      next.dropTicket(LOCK, used);
       token = choice == 1 ? 0 : token;
     } else if (choice <= 5) {
-      next.renewLock(LOCK, used);
+      next.renewTicket(LOCK, used);
     } else if (choice == 6) {
       next.ifAbsent(COUNTER).whileHolding(LOCK, used).get(COUNTER).otherwise().delete(COUNTER);
     } else if (choice == 7) {

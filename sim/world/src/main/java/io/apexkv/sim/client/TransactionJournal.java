@@ -36,7 +36,8 @@ public final class TransactionJournal {
           "LEASE_ENDED",
           "LEASE_FULL",
           "NOT_A_LOCK",
-          "LOCK_FULL");
+          "LOCK_FULL",
+          "NAME_TAKEN");
 
   /** Null where one has certainly failed. */
   private final List<@Nullable Submission> submissions = new ArrayList<>();
