@@ -180,7 +180,7 @@ final class Draft {
         yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
       }
       case GRANT ->
-          isPresent && current.lease() != current.changed()
+          (isPresent && current.lease() != current.changed())
               ? abort(ResultCodes.NAME_TAKEN, clause)
               : write(clause, isPresent, 0, newExpiry(clause), index);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
