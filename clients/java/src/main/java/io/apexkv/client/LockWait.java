@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One ticket's wait for its turn. A watch of the lock shows when the holder gives it up. If the
@@ -22,7 +21,7 @@ final class LockWait {
   private final Duration timeToLive;
 
   /** When to ask again, by the last answer. */
-  private final AtomicReference<CompletableFuture<Void>> timer;
+  private CompletableFuture<Void> timer;
 
   /** True when the ticket holds the lock; false if it is lost, or if patience ends first. */
   private final CompletableFuture<Boolean> turn;
@@ -32,7 +31,7 @@ final class LockWait {
     this.name = name;
     this.timeToLive = timeToLive;
     turn = client.newFuture();
-    timer = new AtomicReference<>(client.newFuture());
+    timer = client.newFuture();
   }
 
   /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
@@ -95,7 +94,7 @@ final class LockWait {
       return holds;
     } finally {
       turn.complete(false);
-      timer.get().cancel(false);
+      replaceTimer(client.newFuture());
       if (!holds) {
         lock.close();
       }
@@ -136,13 +135,18 @@ final class LockWait {
     }
   }
 
+  private synchronized void replaceTimer(CompletableFuture<Void> next) {
+    timer.cancel(false);
+    timer = next;
+  }
+
   private void told(OperationResult ticket) {
     Duration othersEnd = Duration.ofMillis(ticket.number());
     if (!ticket.found() || othersEnd.isZero()) {
       turn.complete(ticket.found());
     } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0) {
       CompletableFuture<Void> next = client.after(othersEnd);
-      timer.getAndSet(next).cancel(false);
+      replaceTimer(next);
       var _ = next.thenRun(() -> ask(ticket.version()));
     }
   }
