@@ -64,10 +64,10 @@ final class Prompt {
   private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
       Statement statement = Statement.parse(line);
-      boolean isLock = statement instanceof Statement.Transact each && each.verb() == Verb.LOCK;
-      return isLock || statement instanceof Statement.Follow
-          ? runUntilCtrlC(statement, terminal)
-          : interpreter.run(statement);
+      boolean waits =
+          statement instanceof Statement.Follow
+              || (statement instanceof Statement.Transact each && each.verb() == Verb.LOCK);
+      return waits ? runUntilCtrlC(statement, terminal) : interpreter.run(statement);
     } catch (BadLine bad) {
       screen.say(screen.paint(Style.WARNING, bad.sentence()));
       screen.out().flush();
