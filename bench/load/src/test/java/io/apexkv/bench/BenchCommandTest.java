@@ -64,6 +64,15 @@ class BenchCommandTest {
   }
 
   @Test
+  void writesCanBeTransactions() {
+    String line = "--depth 4 --nodes 1 --keys 50 --seconds 1 --warm-up 0 --no-floors";
+    ApexRun run = bench((line + " --transactions --sessions").split(" ", -1));
+    assertEquals(0, run.exitCode(), run::toString);
+    assertTrue(run.out().contains("custom txn"), run::toString);
+    refused("--transactions does not go with", "--transactions", "--verify");
+  }
+
+  @Test
   void aLoadCanSpeakTheProtocolOfRedis() {
     String line = "--depth 4 --nodes 1 --keys 50 --seconds 1 --warm-up 0 --resp --no-floors";
     ApexRun run = bench(line.split(" ", -1));
