@@ -106,7 +106,7 @@ class MergedScanTest {
       assertEquals(
           LongStream.rangeClosed(1, 5).boxed().toList(), Scan.prefix(prefix).groups(placement));
     }
-    assertEquals(List.of(7L, 3L), Scan.all().groups(new Placement(new long[] {7, 3, 7})));
+    assertEquals(List.of(3L, 7L), Scan.all().groups(new Placement(new long[] {7, 3, 7})));
   }
 
   @Test
