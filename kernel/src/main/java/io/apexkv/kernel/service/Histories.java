@@ -6,8 +6,8 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.ChangeRing;
 import io.apexkv.kernel.watch.GroupHistory;
+import io.apexkv.kernel.watch.ReadyWatches;
 import io.apexkv.kernel.watch.RecordingEngine;
-import io.apexkv.kernel.watch.Turns;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ final class Histories {
   }
 
   /** The watches that have something to send. */
-  final Turns ready = new Turns();
+  final ReadyWatches ready = new ReadyWatches();
 
   private final ServiceContext context;
   private final GroupServices groups;

@@ -23,7 +23,7 @@ public final class GroupHistory {
   }
 
   final ChangeRing ring;
-  final Turns ready;
+  final ReadyWatches ready;
   private final long group;
   private final Clock clock;
   private final Topics topics = new Topics();
@@ -45,7 +45,7 @@ public final class GroupHistory {
    *
    * @param ready the node's watches that have something to do
    */
-  public GroupHistory(long group, ChangeRing ring, Turns ready, Clock clock) {
+  public GroupHistory(long group, ChangeRing ring, ReadyWatches ready, Clock clock) {
     this.group = group;
     this.ring = ring;
     this.ready = ready;

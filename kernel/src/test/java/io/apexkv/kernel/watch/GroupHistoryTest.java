@@ -33,7 +33,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
   private final List<Reader> readers = new ArrayList<>();
   private final List<ByteBuffer> taken = new ArrayList<>();
   private SpareMemory memory = new SpareMemory(new HeapMemory(CHUNKS), CHUNKS);
-  private Turns ready = new Turns();
+  private ReadyWatches ready = new ReadyWatches();
   private GroupHistory history = new GroupHistory(1, new ChangeRing(memory), ready, this);
   private long applied;
 
@@ -72,7 +72,7 @@ final class GroupHistoryTest implements GroupHistory.Clock {
         150,
         random -> {
           memory = new SpareMemory(new HeapMemory(CHUNKS), CHUNKS);
-          ready = new Turns();
+          ready = new ReadyWatches();
           history = new GroupHistory(1, new ChangeRing(memory), ready, this);
           rows.clear();
           readers.clear();

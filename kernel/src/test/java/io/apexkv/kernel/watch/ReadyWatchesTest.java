@@ -8,9 +8,9 @@ import io.apexkv.kernel.wire.ChangeRow;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-final class TurnsTest implements GroupHistory.Clock {
+final class ReadyWatchesTest implements GroupHistory.Clock {
 
-  private final Turns turns = new Turns();
+  private final ReadyWatches turns = new ReadyWatches();
   private final GroupHistory history =
       new GroupHistory(
           1, new ChangeRing(new SpareMemory(new HeapMemory(64 << 10, 2), 2)), turns, this);

@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.Nullable;
  * A node's watches that have something to do. Those that were up to date and those that catch up
  * take turns. So however many catch up, they take at most every second turn from the others.
  */
-public final class Turns {
+public final class ReadyWatches {
   /** They had sent everything, and a change has come. */
   final CursorList woken = new CursorList();
 
@@ -16,7 +16,7 @@ public final class Turns {
   private boolean isTurnOfWoken;
 
   /** No watch waits. */
-  public Turns() {}
+  public ReadyWatches() {}
 
   /** Whether no watch waits. */
   public boolean isEmpty() {
