@@ -102,6 +102,7 @@ class ClusterTest {
   }
 
   private void startClients(Router router, List<String> nodes) {
+    history.explainWith(router::logs);
     for (int i = 1; i <= CLIENTS; i++) {
       clients.add(Thread.ofVirtual().start(new LinKvClient("c" + i, router, nodes, history)));
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** What all clients of a run saw, in the order in which they saw it. */
 final class SharedHistory {
@@ -19,6 +20,7 @@ final class SharedHistory {
   private final Map<String, Integer> errors = new TreeMap<>();
   private int process;
   private int unanswered;
+  private Supplier<String> logs = () -> "";
   private boolean over;
 
   synchronized int invokeRead(int key) {
@@ -98,6 +100,11 @@ final class SharedHistory {
     notifyAll();
   }
 
+  /** What the nodes have logged, for the message if one does not serve. */
+  synchronized void explainWith(Supplier<String> nodeLogs) {
+    logs = nodeLogs;
+  }
+
   /** Returns when each of these nodes has served so many more requests. */
   synchronized void awaitDone(List<String> nodes, int more) throws InterruptedException {
     Map<String, Integer> before = Map.copyOf(doneAt);
@@ -106,7 +113,7 @@ final class SharedHistory {
         .allMatch(node -> doneAt.getOrDefault(node, 0) - before.getOrDefault(node, 0) >= more)) {
       long millis = (deadline - System.nanoTime()) / 1_000_000;
       if (millis <= 0 || !broken.isEmpty()) {
-        throw new AssertionError("not served: " + before + ", now " + this);
+        throw new AssertionError("not served: " + before + ", now " + this + "\n" + logs.get());
       }
       wait(millis);
     }

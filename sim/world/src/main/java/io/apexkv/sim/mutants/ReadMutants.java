@@ -32,8 +32,11 @@ final class ReadMutants {
           "Raft, section 8; thesis, 6.2 and 6.4, step 3: a leader makes sure that no newer one"
               + " exists before it answers a read.",
           List.of(
+              // In an hour, and not never: a group at rest sets its timer to this.
               new Edit(
-                  "io.apexkv.kernel.raft.Leadership", "return replicas.isAlone()", "return true"),
+                  "io.apexkv.kernel.raft.Leadership",
+                  ": replication.majorityHeardNanos(nowNanos) + electionTimeoutNanos",
+                  ": nowNanos + 3_600_000_000_000L"),
               ASKS_NOBODY),
           Set.of(PARTITION, PAUSE, NOISE, FaultFamily.CLIENT_RETRY),
           Checker.LINEARIZABLE);
