@@ -235,16 +235,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** Runs an action when so much simulated time has passed. */
   synchronized void later(Duration delay, Runnable action) {
-    world
-        .queue()
-        .after(
-            delay.toNanos(),
-            new Event() {
-              @Override
-              protected void happen() {
-                action.run();
-              }
-            });
+    world.queue().after(delay.toNanos(), Event.of(action));
   }
 
   long nowNanos() {

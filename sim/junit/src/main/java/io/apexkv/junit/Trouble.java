@@ -92,15 +92,6 @@ final class Trouble {
   }
 
   private void after(long nanos, Runnable action) {
-    world
-        .queue()
-        .after(
-            nanos,
-            new Event() {
-              @Override
-              protected void happen() {
-                action.run();
-              }
-            });
+    world.queue().after(nanos, Event.of(action));
   }
 }

@@ -89,14 +89,12 @@ public final class LockClient implements SimClient {
         .queue()
         .after(
             1 + prng.below(2 * MEAN_THINK_NANOS),
-            new Event() {
-              @Override
-              protected void happen() {
-                if (!stopped) {
-                  action.run();
-                }
-              }
-            });
+            Event.of(
+                () -> {
+                  if (!stopped) {
+                    action.run();
+                  }
+                }));
   }
 
   private void useLock() {

@@ -267,14 +267,12 @@ public final class ScanClient implements SimClient {
         .queue()
         .after(
             delayNanos,
-            new Event() {
-              @Override
-              protected void happen() {
-                if (!stopped) {
-                  action.run();
-                }
-              }
-            });
+            Event.of(
+                () -> {
+                  if (!stopped) {
+                    action.run();
+                  }
+                }));
   }
 
   private static byte[] bytes(String text) {

@@ -103,14 +103,12 @@ public final class TransactionClient implements SimClient {
         .queue()
         .after(
             delayNanos,
-            new Event() {
-              @Override
-              protected void happen() {
-                if (!stopped) {
-                  action.run();
-                }
-              }
-            });
+            Event.of(
+                () -> {
+                  if (!stopped) {
+                    action.run();
+                  }
+                }));
   }
 
   private void act() {

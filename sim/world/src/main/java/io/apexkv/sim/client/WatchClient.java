@@ -175,13 +175,11 @@ final class WatchClient {
         .queue()
         .after(
             delayNanos,
-            new Event() {
-              @Override
-              protected void happen() {
-                if (!isStopped) {
-                  action.run();
-                }
-              }
-            });
+            Event.of(
+                () -> {
+                  if (!isStopped) {
+                    action.run();
+                  }
+                }));
   }
 }

@@ -9,6 +9,16 @@ public abstract class Event {
   /** Breaks ties in the order in which events were scheduled; set by the queue. */
   long sequence;
 
+  /** An event that runs an action. */
+  public static Event of(Runnable action) {
+    return new Event() {
+      @Override
+      protected void happen() {
+        action.run();
+      }
+    };
+  }
+
   /** Makes it happen; called by the queue, whose time is then this event's. */
   protected abstract void happen();
 }

@@ -27,7 +27,7 @@ final class Agenda {
   }
 
   void at(long timeNanos, Runnable action) {
-    queue.at(timeNanos, new Action(action));
+    queue.at(timeNanos, Event.of(action));
   }
 
   /** Something that happens only if the safety phase is not over by then. */
@@ -44,19 +44,6 @@ final class Agenda {
   /** Something that happens when a condition holds, or at the latest moment. */
   void asSoonAs(BooleanSupplier condition, long latestNanos, Runnable action) {
     queue.at(queue.nowNanos(), new Vigil(condition, latestNanos, action));
-  }
-
-  private static final class Action extends Event {
-    private final Runnable action;
-
-    Action(Runnable action) {
-      this.action = action;
-    }
-
-    @Override
-    protected void happen() {
-      action.run();
-    }
   }
 
   private final class Vigil extends Event {
