@@ -17,6 +17,16 @@
       <url>https://opensource.org/license/mit</url>
     </license>
   </licenses>
+  <url>https://github.com/apexkv/apexkv</url>
+  <scm>
+    <url>https://github.com/apexkv/apexkv</url>
+    <connection>scm:git:https://github.com/apexkv/apexkv.git</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The ApexKV authors</name>
+    </developer>
+  </developers>
 
   <modules>
     <!-- in layers: each knows only modules above it in this list -->

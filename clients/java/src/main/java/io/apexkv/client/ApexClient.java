@@ -90,6 +90,11 @@ public interface ApexClient extends AutoCloseable {
   /** See {@link #getItem(byte[])}. */
   CompletableFuture<Optional<Item>> getItemAsync(byte[] key);
 
+  /** See {@link #getItem(byte[])}. */
+  default CompletableFuture<Optional<Item>> getItemAsync(String key) {
+    return getItemAsync(key.getBytes(UTF_8));
+  }
+
   /** Sets a key to a value. It then does not expire. */
   void put(byte[] key, byte[] value);
 
@@ -145,6 +150,11 @@ public interface ApexClient extends AutoCloseable {
 
   /** See {@link #compareAndSet(byte[], long, byte[])}. */
   CompletableFuture<Boolean> compareAndSetAsync(byte[] key, long version, byte[] value);
+
+  /** See {@link #compareAndSet(byte[], long, byte[])}. */
+  default CompletableFuture<Boolean> compareAndSetAsync(String key, long version, String value) {
+    return compareAndSetAsync(key.getBytes(UTF_8), version, value.getBytes(UTF_8));
+  }
 
   /**
    * Runs a transaction, atomically and at most once.

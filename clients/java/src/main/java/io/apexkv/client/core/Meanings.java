@@ -1,7 +1,6 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.wire.ClauseKind;
-import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
@@ -37,16 +36,11 @@ final class Meanings {
   }
 
   private static Transaction clauses(Transaction transaction, ByteBuffer parts) {
-    int previous = Clauses.IF;
     while (parts.hasRemaining()) {
       byte[] key = string(parts);
       int section = parts.get();
-      if (section == Clauses.ELSE && previous != Clauses.ELSE) {
-        transaction.otherwise();
-      }
-      previous = section;
       ClauseKind kind = Objects.requireNonNull(ClauseKind.of(parts.get()));
-      transaction.add(kind, key, parts.getLong(), string(parts));
+      transaction.add(new Transaction.Clause(section, kind, key, parts.getLong(), string(parts)));
     }
     return transaction;
   }

@@ -253,12 +253,7 @@ public final class Transaction {
   /** A copy that begins with the guard {@link #whileHolding}. */
   public Transaction fenced(String lock, long token) {
     Transaction fenced = new Transaction().whileHolding(lock, token);
-    for (Clause clause : clauses) {
-      if (clause.section() == Clauses.ELSE && fenced.section != Clauses.ELSE) {
-        fenced.otherwise();
-      }
-      fenced.add(clause.kind(), clause.key(), clause.number(), clause.value());
-    }
+    clauses.forEach(fenced::add);
     return fenced;
   }
 
@@ -281,7 +276,13 @@ public final class Transaction {
     return this;
   }
 
-  Transaction add(ClauseKind kind, byte[] key, long number, byte[] value) {
+  /** Adds a clause of another transaction, to the same section. */
+  void add(Clause clause) {
+    section = clause.section() == Clauses.ELSE ? Clauses.ELSE : section;
+    add(clause.kind(), clause.key(), clause.number(), clause.value());
+  }
+
+  private Transaction add(ClauseKind kind, byte[] key, long number, byte[] value) {
     ClientRequest.checkKey(key);
     ClientRequest.checkValue(value, "a value");
     String problem = kind.numberProblem(number);
