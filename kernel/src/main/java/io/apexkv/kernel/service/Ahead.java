@@ -2,6 +2,8 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -27,13 +29,27 @@ final class Ahead {
     hashes[count++] = hash;
   }
 
-  /** The key of a log entry, if it has one. */
+  /** The keys of a log entry. */
   void add(EntryRef entry) {
     ByteBuffer buffer = entry.buffer();
-    if (EntryCodec.kind(buffer, entry.offset()) == EntryCodec.COMMAND) {
-      int key = entry.offset() + EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
-      add(engine.hash(buffer, key + 4, buffer.getInt(key)));
+    if (EntryCodec.kind(buffer, entry.offset()) != EntryCodec.COMMAND) {
+      return;
     }
+    int payload = entry.offset() + EntryCodec.HEADER_BYTES;
+    int first = payload + LogEntry.OPERATION_PARTS;
+    if (LogEntry.operation(buffer, payload) != ClientCommand.TXN) {
+      addKey(buffer, first);
+      return;
+    }
+    int entryEnd = payload + EntryCodec.payloadBytes(buffer, entry.offset());
+    int end = first + TransactionEntry.clausesBytes(buffer, entryEnd);
+    for (int clause = first; clause < end; clause = Clauses.end(buffer, clause)) {
+      addKey(buffer, clause);
+    }
+  }
+
+  private void addKey(ByteBuffer buffer, int key) {
+    add(engine.hash(buffer, key + Integer.BYTES, buffer.getInt(key)));
   }
 
   /** Touches what was added since. */
