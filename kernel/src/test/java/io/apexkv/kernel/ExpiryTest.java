@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ExpiryCondition;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,33 @@ final class ExpiryTest {
     assertEquals("THEN 2 2 2 absent", run("GET a; GET b; GET c; GET d"));
     assertTrue(run("EXPIRE a #0").endsWith("a time to live is 1 ms to 100 years, not 0 ms"));
     assertTrue(run("PUT a 1 #" + Long.MAX_VALUE).startsWith("MALFORMED: "));
+  }
+
+  @Test
+  void putKeepTtlKeepsIt() {
+    assertEquals(
+        "THEN #1 #-1 done #2 #70 22",
+        run("PUT_KEEP_TTL a 1; TTL a; EXPIRE a #70; PUT_KEEP_TTL a 22; TTL a; GET a"));
+  }
+
+  @Test
+  void expireIfActsInItsCasesOnly() {
+    int[] cases = {
+      ExpiryCondition.NEVER, ExpiryCondition.SOONER, ExpiryCondition.SAME, ExpiryCondition.LATER
+    };
+    long[] oldMillis = {0, 499, 500, 501};
+    for (int i = 0; i < cases.length; i++) {
+      String before = "PUT a 1 #" + oldMillis[i] + "; EXPIRE_IF a #";
+      long others = ExpiryCondition.of(ExpiryCondition.ALWAYS - cases[i], 500);
+      assertEquals(
+          "THEN #1 absent #" + (i == 0 ? -1 : oldMillis[i]), run(before + others + "; TTL a"));
+      assertEquals(
+          "THEN #1 done #500", run(before + ExpiryCondition.of(cases[i], 500) + "; TTL a"));
+    }
+    long remove = ExpiryCondition.of(ExpiryCondition.LATER, 0);
+    assertEquals("THEN done absent", run("EXPIRE_IF a #" + remove + "; GET a"));
+    assertTrue(run("EXPIRE_IF a #-1").startsWith("MALFORMED: "));
+    assertTrue(run("EXPIRE_IF a #" + (1L << 55)).startsWith("MALFORMED: "));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
@@ -175,6 +176,7 @@ final class Draft {
     return switch (clauses.kind(clause)) {
       case GET -> isPresent ? addItem() : addFound(false);
       case PUT -> write(clause, isPresent, 0, newExpiry(clause), Items.NO_LEASE);
+      case PUT_KEEP_TTL -> write(clause, isPresent, 0, keptExpiry(isPresent), keptLease(isPresent));
       case APPEND -> {
         int keptBytes = isPresent ? current.length() : 0;
         yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
@@ -190,13 +192,11 @@ final class Draft {
           readQueue(isPresent)
               ? changeLock(clause, isPresent)
               : abort(ResultCodes.NOT_A_LOCK, clause);
-      case EXPIRE, PERSIST -> isPresent ? setExpiry(clause) : addFound(false);
+      case EXPIRE, PERSIST -> isPresent ? setExpiry(clause, newExpiry(clause)) : addFound(false);
+      case EXPIRE_IF -> isPresent ? expireIf(clause) : addFound(false);
       case TTL -> isPresent ? addTimeToLive() : addFound(false);
       case INCR -> increment(clause, isPresent);
-      case DEL -> {
-        change(clause, ABSENT);
-        yield addFound(isPresent);
-      }
+      case DEL -> delete(clause, isPresent);
       default -> throw new IllegalStateException("clause " + clause + " is no operation");
     };
   }
@@ -282,9 +282,27 @@ final class Draft {
     return true;
   }
 
+  private boolean delete(int clause, boolean isPresent) {
+    change(clause, ABSENT);
+    return addFound(isPresent);
+  }
+
+  private boolean expireIf(int clause) {
+    long oldMillis = current.expiresAtMillis();
+    long newMillis = logTimeMillis + ExpiryCondition.timeToLiveMillis(clauses.number(clause));
+    int keysCase =
+        oldMillis == Items.NEVER
+            ? ExpiryCondition.NEVER
+            : ExpiryCondition.caseOf(oldMillis, newMillis);
+    if ((ExpiryCondition.cases(clauses.number(clause)) & keysCase) == 0) {
+      return addFound(false);
+    }
+    return newMillis == logTimeMillis ? delete(clause, true) : setExpiry(clause, newMillis);
+  }
+
   /** The value and its version stay. The key leaves its lease. */
-  private boolean setExpiry(int clause) {
-    if (!newItem(clause, true, current.length(), newExpiry(clause), Items.NO_LEASE)) {
+  private boolean setExpiry(int clause, long expiresAtMillis) {
+    if (!newItem(clause, true, current.length(), expiresAtMillis, Items.NO_LEASE)) {
       return false;
     }
     int item = itemAfter[clause];

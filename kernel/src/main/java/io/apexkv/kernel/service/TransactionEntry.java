@@ -229,8 +229,9 @@ final class TransactionEntry {
     return switch (clauses.kind(clause)) {
       case ABSENT, VALUE, VERSION, PRESENT, FENCE, LEASE -> 0;
       case GET -> ResultCodes.ITEM_BYTES + bounds[clause];
-      case DEL, EXPIRE, PERSIST, RENEW, REVOKE, UNLOCK -> 1;
-      case PUT, INCR, APPEND, TTL, GRANT, PUT_LEASED, LOCK, RENEW_LOCK -> ResultCodes.NUMBER_BYTES;
+      case DEL, EXPIRE, EXPIRE_IF, PERSIST, RENEW, REVOKE, UNLOCK -> 1;
+      case PUT, PUT_KEEP_TTL, INCR, APPEND, TTL, GRANT, PUT_LEASED, LOCK, RENEW_LOCK ->
+          ResultCodes.NUMBER_BYTES;
     };
   }
 

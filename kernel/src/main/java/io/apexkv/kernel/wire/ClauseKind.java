@@ -45,12 +45,22 @@ public enum ClauseKind {
   /** Renews the ticket whose token is the clause's number. */
   RENEW_LOCK(0x1D),
   /** Removes the ticket whose token is the clause's number. */
-  UNLOCK(0x1E);
+  UNLOCK(0x1E),
+  /** Sets the key to the clause's value. It keeps its time to live and its lease. */
+  PUT_KEEP_TTL(0x1F),
+  /** An EXPIRE that depends on the key's time to live: see {@link ExpiryCondition}. */
+  EXPIRE_IF(0x20);
 
   /** The longest time to live: a hundred years. */
   public static final long MOST_TIME_TO_LIVE_MILLIS = 36_525L * 86_400_000;
 
-  private static final ClauseKind[] ALL = values();
+  private static final ClauseKind[] BY_CODE = new ClauseKind[EXPIRE_IF.code + 1];
+
+  static {
+    for (ClauseKind kind : values()) {
+      BY_CODE[kind.code] = kind;
+    }
+  }
 
   private final int code;
 
@@ -60,12 +70,7 @@ public enum ClauseKind {
 
   /** The kind with this code; null if there is none. */
   public static @Nullable ClauseKind of(int code) {
-    for (ClauseKind kind : ALL) {
-      if (kind.code == code) {
-        return kind;
-      }
-    }
-    return null;
+    return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
   }
 
   /** Its code on the wire. */
@@ -92,6 +97,7 @@ public enum ClauseKind {
   public boolean stores() {
     return switch (this) {
       case PUT, INCR, APPEND, EXPIRE, PERSIST, GRANT, PUT_LEASED, LOCK, RENEW_LOCK, UNLOCK -> true;
+      case PUT_KEEP_TTL, EXPIRE_IF -> true;
       case ABSENT, VALUE, VERSION, PRESENT, FENCE, LEASE, GET, DEL, TTL, RENEW, REVOKE -> false;
     };
   }
@@ -104,19 +110,25 @@ public enum ClauseKind {
   /** Whether the value that it leaves or returns is made of the value before it. */
   public boolean keepsValue() {
     return switch (this) {
-      case GET, APPEND, EXPIRE, PERSIST, TTL, LOCK, RENEW_LOCK, UNLOCK -> true;
+      case GET, APPEND, EXPIRE, EXPIRE_IF, PERSIST, TTL, LOCK, RENEW_LOCK, UNLOCK -> true;
       default -> false;
     };
   }
 
   /** Whether its key may belong to a lease afterwards. */
   public boolean mayLease() {
-    return this == GRANT || this == PUT_LEASED || this == INCR || this == APPEND;
+    return switch (this) {
+      case GRANT, PUT_LEASED, PUT_KEEP_TTL, INCR, APPEND -> true;
+      default -> false;
+    };
   }
 
   /** Whether its clause may have a value. */
   public boolean hasValue() {
-    return this == VALUE || this == PUT || this == APPEND || this == GRANT || this == PUT_LEASED;
+    return switch (this) {
+      case VALUE, PUT, PUT_KEEP_TTL, APPEND, GRANT, PUT_LEASED -> true;
+      default -> false;
+    };
   }
 
   /** What is wrong with this number in its clause; null if nothing is. */
@@ -136,7 +148,22 @@ public enum ClauseKind {
           number > 0 && number <= MOST_TIME_TO_LIVE_MILLIS
               ? null
               : "a time to live is 1 ms to 100 years, not " + number + " ms";
-      case ABSENT, VALUE, PRESENT, GET, DEL, APPEND, PERSIST, TTL, PUT_LEASED, REVOKE ->
+      case EXPIRE_IF ->
+          ExpiryCondition.isValid(number)
+              ? null
+              : "EXPIRE_IF takes cases up to 0x0f and a time to live up to 100 years, not 0x"
+                  + Long.toHexString(number);
+      case ABSENT,
+          VALUE,
+          PRESENT,
+          GET,
+          DEL,
+          APPEND,
+          PERSIST,
+          TTL,
+          PUT_LEASED,
+          PUT_KEEP_TTL,
+          REVOKE ->
           number == 0 ? null : "the number of " + name() + " is 0, not " + number;
     };
   }

@@ -114,7 +114,7 @@ final class ClausePlan {
     for (int i = count - 1; i >= 0; i--) {
       if (words.isSame(key, commands[i], keys[i])) {
         switch (kinds[i]) {
-          case PUT, INCR, APPEND, PRESENT, VERSION, VALUE -> {
+          case PUT, PUT_KEEP_TTL, INCR, APPEND, PRESENT, VERSION, VALUE -> {
             return true;
           }
           case DEL, ABSENT -> {

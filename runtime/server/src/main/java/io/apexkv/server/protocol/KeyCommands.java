@@ -2,6 +2,7 @@ package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.ExpiryCondition;
 import java.util.function.LongSupplier;
 
 /** Turns the commands about named keys into clauses. It allocates nothing, except for errors. */
@@ -13,6 +14,9 @@ final class KeyCommands {
 
   /** In the place of a time to live: the time is over already. */
   private static final long OVER = Long.MIN_VALUE;
+
+  /** In the place of a time to live: the key keeps the one that it has. */
+  private static final long KEPT = -1;
 
   /** The ways to say when a key expires. */
   private enum Expiry {
@@ -165,13 +169,10 @@ final class KeyCommands {
     if (time == words.count()) {
       throw RedisError.syntax();
     }
-    if (keepsExpiry) {
-      throw RedisError.failed("Unsupported option KEEPTTL");
+    long millis = keepsExpiry ? KEPT : NO_EXPIRY;
+    if (expiry != null) {
+      millis = positiveTimeToLive(RedisCommand.SET, words.number(time), expiry);
     }
-    long millis =
-        expiry == null
-            ? NO_EXPIRY
-            : positiveTimeToLive(RedisCommand.SET, words.number(time), expiry);
     if (gets) {
       plan.getInAnyCase(words, KEY);
     }
@@ -193,19 +194,23 @@ final class KeyCommands {
   private void put(RedisWords words, int value, long timeToLiveMillis) {
     if (timeToLiveMillis == OVER) {
       plan.then(ClauseKind.DEL, words, KEY);
+    } else if (timeToLiveMillis == KEPT) {
+      plan.then(ClauseKind.PUT_KEEP_TTL, words, KEY, 0, value);
     } else {
       plan.then(ClauseKind.PUT, words, KEY, timeToLiveMillis, value);
     }
   }
 
-  /** No clause compares a time to live, so NX, XX, GT and LT would not be atomic. */
   private ReplyForm expire(RedisCommand command, RedisWords words, Expiry expiry) {
-    if (words.count() > FIRST_OPTION) {
-      String option = words.text(FIRST_OPTION, RedisCommand.QUOTED_BYTES);
-      throw RedisError.failed("Unsupported option " + option);
-    }
+    int cases = ExpireOptions.cases(words, FIRST_OPTION);
     long millis = timeToLive(command, words.number(KEY + 1), expiry);
-    if (millis == OVER) {
+    if (cases != ExpiryCondition.ALWAYS) {
+      if (millis == OVER && !plan.isAlone()) { // the plan would not know whether the key is left
+        throw RedisError.failed("after MULTI, NX, XX, GT and LT need a time in the future");
+      }
+      long number = ExpiryCondition.of(cases, millis == OVER ? 0 : millis);
+      plan.then(ClauseKind.EXPIRE_IF, words, KEY, number, ClausePlan.NO_VALUE);
+    } else if (millis == OVER) {
       plan.then(ClauseKind.DEL, words, KEY);
     } else {
       plan.then(ClauseKind.EXPIRE, words, KEY, millis, ClausePlan.NO_VALUE);

@@ -23,8 +23,9 @@ class RedisFuzzTest {
 
   private static final List<String> ARGUMENTS =
       List.of(
-          ("0 1 2 3 -1 100000 9223372036854775807 -9223372036854775808 NX XX GET EX PXAT KEEPTTL"
-                  + " MATCH COUNT TYPE INFO HELP SETNAME AUTH * [ [^ [a- \\ ?* \" \r\n \0 \u00ff ")
+          ("0 1 2 3 -1 100000 9223372036854775807 -9223372036854775808 NX XX GET EX PXAT KEEPTTL GT"
+                  + " LT MATCH COUNT TYPE INFO HELP SETNAME AUTH * [ [^ [a- \\ ?* \" \r\n"
+                  + " \0 \u00ff ")
               .split(" ", -1));
 
   private static RedisNodes nodes;

@@ -203,9 +203,12 @@ class RedisRepliesTest {
   }
 
   @Test
-  void optionsThatWouldNotBeAtomicAreRefused() throws IOException {
-    assertEquals("-ERR Unsupported option KEEPTTL", client.call("SET a 1 KEEPTTL"));
-    assertEquals("-ERR Unsupported option GT", client.call("EXPIRE a 1 GT"));
+  void afterMultiAnExpireWithAConditionMustNotDelete() throws IOException {
+    client.call("SET a 1");
+    client.call("MULTI");
+    client.call("EXPIRE a -1 NX");
+    assertTrue(client.call("EXEC").contains("need a time in the future"));
+    assertEquals(":1", client.call("EXISTS a"));
   }
 
   @Test
