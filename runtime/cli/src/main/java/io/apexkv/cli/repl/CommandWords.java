@@ -1,7 +1,10 @@
 package io.apexkv.cli.repl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
+import java.util.Arrays;
 
 /** The words of one command, one after the other. They are bytes, since keys and values are. */
 interface CommandWords {
@@ -23,6 +26,14 @@ interface CommandWords {
 
     String text() {
       return ByteText.of(bytes);
+    }
+
+    /** As the name of a lock or a lease. */
+    String name() throws BadLine {
+      if (!Arrays.equals(text().getBytes(UTF_8), bytes)) {
+        throw new BadLine("the name of a lock or lease is UTF-8 text, but this one is not.");
+      }
+      return text();
     }
 
     /** Whether it is this word, without quotes. */

@@ -146,7 +146,7 @@ sealed interface Statement {
       }
       case CAD, GETSET, INCR, APPEND, PUTEX, EXPIRE, PERSIST, TTL, TXN -> transact(verb, words);
       case LEASE, PUTIN, RENEW, REVOKE, LOCK, RELOCK, UNLOCK -> transact(verb, words);
-      case FENCED -> fenced(next(verb, words).text(), token(next(verb, words)), parse(words));
+      case FENCED -> fenced(next(verb, words).name(), token(next(verb, words)), parse(words));
       case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
       case WATCH -> WatchWords.read(words);
       case PING -> new Ping();
@@ -177,11 +177,7 @@ sealed interface Statement {
 
   /** The token that a word says. */
   static long token(Word word) throws BadLine {
-    try {
-      return Long.parseLong(word.text());
-    } catch (NumberFormatException notANumber) {
-      throw new BadLine("a token is a number, as LOCK prints it, but got '" + word.text() + "'.");
-    }
+    return number(word, "a token is a number, as LOCK prints it");
   }
 
   /** What may follow the key of a read. */
@@ -209,10 +205,14 @@ sealed interface Statement {
 
   /** The version that a word says. */
   static long version(Word word) throws BadLine {
+    return number(word, "a version is a number, as ITEM shows it");
+  }
+
+  private static long number(Word word, String expected) throws BadLine {
     try {
       return Long.parseLong(word.text());
     } catch (NumberFormatException notANumber) {
-      throw new BadLine("a version is a number, as ITEM shows it, but got '" + word.text() + "'.");
+      throw new BadLine(expected + ", but got '" + word.text() + "'.");
     }
   }
 

@@ -45,13 +45,13 @@ final class TransactionWords {
       case LEASE -> transaction.grant(leaseName(next()), timeToLive(next()));
       case PUTIN ->
           transaction
-              .inLease(next().text(), 0)
+              .inLease(next().name(), 0)
               .putLeased(next().bytes(), Statement.rest(verb, words));
-      case RENEW -> transaction.renew(next().text(), timeToLive(next()));
-      case REVOKE -> transaction.revoke(next().text());
-      case LOCK -> transaction.takeTicket(next().text(), timeToLive(next()));
-      case RELOCK -> transaction.renewTicket(next().text(), Statement.token(next()));
-      case UNLOCK -> transaction.dropTicket(next().text(), Statement.token(next()));
+      case RENEW -> transaction.renew(next().name(), timeToLive(next()));
+      case REVOKE -> transaction.revoke(next().name());
+      case LOCK -> transaction.takeTicket(next().name(), timeToLive(next()));
+      case RELOCK -> transaction.renewTicket(next().name(), Statement.token(next()));
+      case UNLOCK -> transaction.dropTicket(next().name(), Statement.token(next()));
       default -> operation(verb.name());
     }
     Word more = peek();
@@ -66,7 +66,7 @@ final class TransactionWords {
     if (keyword(word).equals("GRANT")) {
       throw unexpected(word, "the name of a lease");
     }
-    return word.text();
+    return word.name();
   }
 
   private void compareAndDelete() throws BadLine {

@@ -50,6 +50,16 @@ class LineWordsTest {
   }
 
   @Test
+  void aNameThatIsNoTextIsRefusedAndNotChanged() throws BadLine {
+    assertEquals("ä", new CommandWords.Word("ä".getBytes(UTF_8), false).name());
+    for (String line : List.of("LOCK %s 1", "LEASE %s 1", "REVOKE %s", "FENCED %s 1 DEL a")) {
+      BadLine bad = assertThrows(BadLine.class, () -> Statement.parse(line.formatted("\"\\xff\"")));
+      assertEquals(
+          "the name of a lock or lease is UTF-8 text, but this one is not.", bad.getMessage());
+    }
+  }
+
+  @Test
   void aQuotedWordIsNeverAnOption() throws BadLine {
     assertTrue(words("--absent").getFirst().isBare("--absent"));
     assertFalse(words("'--absent'").getFirst().isBare("--absent"));
