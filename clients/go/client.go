@@ -1,194 +1,187 @@
-// Package apexkv is a client of ApexKV, a distributed, linearizable key-value store.
-//
-//	client, err := apexkv.New("127.0.0.1:7001")
-//	if err != nil {
-//		return err
-//	}
-//	defer client.Close()
-//	err = client.Put("greeting", "hello")
-//	value, err := client.Get("greeting") // "hello"
-//
-// Any number of goroutines may share a client; their requests are pipelined. A write that is tried again is applied
-// once. A request that gets no definite answer ends with a *FailedError (not applied) or an *UnknownOutcomeError
-// (perhaps applied).
 package apexkv
 
 import (
 	"context"
-	"encoding/binary"
-	"errors"
-	"fmt"
+	"net"
+	"strconv"
 	"strings"
 	"time"
 )
 
-// Timeout is how long a request may take, with all its tries, if its context has no deadline.
-const Timeout = 5 * time.Second
-
-// ErrNotFound says that a key is absent.
-var ErrNotFound = errors.New("apexkv: the key is absent")
-
-// A FailedError says that a request was not applied, and never will be. It is safe to send it again.
-type FailedError struct{ Message string }
-
-func (e *FailedError) Error() string { return "apexkv: failed: " + e.Message }
-
-// An UnknownOutcomeError says that nobody knows whether a write was applied: read the key before you write it again.
-type UnknownOutcomeError struct{ Message string }
-
-func (e *UnknownOutcomeError) Error() string { return "apexkv: outcome unknown: " + e.Message }
-
-// Metrics is what one node counted since it was started.
-type Metrics struct {
-	Gets, Puts     uint64
-	P99Get, P99Put time.Duration
-}
-
-// A Client is a client of one cluster.
+// A Client is a client of one cluster. Any number of goroutines may share it.
 type Client struct {
-	tasks chan func()
-	core  *core
+	cluster  *cluster
+	readFrom ReadFrom
+	fences   []fence // guards of all its writes and transactions
 }
 
-// New makes a client that knows one or more addresses, "host:port,host:port". It connects with the first request.
-func New(addresses string) (*Client, error) {
+// A fence is the name of a lock, and a token.
+type fence struct {
+	lock  string
+	token uint64
+}
+
+type settings struct {
+	timeout        time.Duration
+	attemptTimeout time.Duration
+}
+
+// An Option changes a setting of New.
+type Option func(*settings)
+
+// WithTimeout sets how long a request may take with all its tries, if its context has no deadline. Default: 5 s.
+func WithTimeout(timeout time.Duration) Option {
+	return func(s *settings) { s.timeout = timeout }
+}
+
+// WithAttemptTimeout sets how long the client waits for a silent node before it asks another one. Default: 1.5 s.
+func WithAttemptTimeout(timeout time.Duration) Option {
+	return func(s *settings) { s.attemptTimeout = timeout }
+}
+
+// New makes a client that knows one or more addresses, "host:port,host:port". It connects with the first request, and
+// learns the other nodes by itself.
+func New(addresses string, options ...Option) (*Client, error) {
 	seeds := strings.Split(addresses, ",")
-	for i, seed := range seeds {
-		seeds[i] = strings.TrimSpace(seed)
-		if !addressPattern.MatchString(seeds[i]) {
-			return nil, fmt.Errorf("apexkv: %q is not an address: expected host:port, for example 127.0.0.1:7001", seed)
+	for i := range seeds {
+		seeds[i] = strings.TrimSpace(seeds[i])
+		if err := checkAddress(seeds[i]); err != nil {
+			return nil, err
 		}
 	}
-	client := &Client{tasks: make(chan func(), 1024)}
-	client.core = newCore(seeds, func(task func()) { client.tasks <- task })
-	go func() {
-		for task := range client.tasks {
-			task()
+	s := settings{timeout: 5 * time.Second, attemptTimeout: 1500 * time.Millisecond}
+	for _, option := range options {
+		option(&s)
+	}
+	for _, timeout := range []time.Duration{s.timeout, s.attemptTimeout} {
+		if timeout < time.Millisecond {
+			return nil, invalid("a timeout is at least 1 ms, not %v", timeout)
 		}
-	}()
-	return client, nil
-}
-
-// Close ends what is pending and closes the connections. Later requests fail.
-func (c *Client) Close() {
-	closed := make(chan struct{})
-	c.tasks <- func() {
-		c.core.close()
-		close(closed)
 	}
-	<-closed
+	return &Client{cluster: newCluster(seeds, s)}, nil
 }
 
-// Get returns the value of a key, or ErrNotFound.
-func (c *Client) Get(key string) (string, error) {
-	return c.GetContext(context.Background(), key)
-}
-
-// GetContext is Get with a context.
-func (c *Client) GetContext(ctx context.Context, key string) (string, error) {
-	a, err := c.operate(ctx, cmdGet, key, nil)
-	if err != nil {
-		return "", err
+func checkAddress(address string) error {
+	host, port, _ := net.SplitHostPort(address)
+	if number, err := strconv.ParseUint(port, 10, 16); err != nil || number == 0 || host == "" {
+		return invalid("%q is not an address: expected host:port, for example 127.0.0.1:7001", address)
 	}
-	if a.code == ansNotFound {
-		return "", ErrNotFound
+	return nil
+}
+
+// Close ends all requests and watches, and closes the connections. Later requests fail with ErrClosed. Locks and leases
+// are not renewed any more, so close them first. The error is always nil. On a fenced client, Close does nothing.
+func (c *Client) Close() error {
+	if len(c.fences) == 0 {
+		c.cluster.close()
 	}
-	value, err := oneString(a.payload)
-	return string(value), err
+	return nil
 }
 
-// Put sets a key to a value.
-func (c *Client) Put(key, value string) error {
-	return c.PutContext(context.Background(), key, value)
+// ReadFrom says who answers Get and GetItem. Except for Leader, the client sends reads to the addresses of New, in turn.
+// So name the nearest server to save time, or all servers to spread the load.
+type ReadFrom byte
+
+const (
+	// Leader is the leader of the key's group. The read is linearizable. This is the default.
+	Leader ReadFrom = 0
+
+	// AnyReplica answers after it has asked the leader how far the log is committed. The read is linearizable.
+	AnyReplica ReadFrom = 4
+
+	// Stale is any voting replica, at once, also without a leader. The read is not linearizable: the value may be of any
+	// age, and older than one that was read before.
+	Stale ReadFrom = 8
+)
+
+// Reading returns this client with another source for Get and GetItem. Both share connections and sessions, so closing
+// one closes the other.
+func (c *Client) Reading(from ReadFrom) *Client {
+	return &Client{c.cluster, from, c.fences}
 }
 
-// PutContext is Put with a context.
-func (c *Client) PutContext(ctx context.Context, key, value string) error {
-	_, err := c.operate(ctx, cmdPut, key, appendString(nil, []byte(value)), value)
-	return err
-}
-
-// Del removes a key; false if there was nothing to remove.
-func (c *Client) Del(key string) (bool, error) {
-	return c.DelContext(context.Background(), key)
-}
-
-// DelContext is Del with a context.
-func (c *Client) DelContext(ctx context.Context, key string) (bool, error) {
-	a, err := c.operate(ctx, cmdDel, key, nil)
-	return err == nil && a.code == ansOK, err
-}
-
-// CompareAndSet sets a key if it holds what is expected, or if it is absent and expected is nil; false if not.
-func (c *Client) CompareAndSet(key string, expected *string, value string) (bool, error) {
-	return c.CompareAndSetContext(context.Background(), key, expected, value)
-}
-
-// CompareAndSetContext is CompareAndSet with a context.
-func (c *Client) CompareAndSetContext(ctx context.Context, key string, expected *string, value string) (bool, error) {
-	values := []string{value}
-	condition := []byte{0}
-	if expected != nil {
-		values = append(values, *expected)
-		condition = appendString([]byte{1}, []byte(*expected))
-	}
-	a, err := c.operate(ctx, cmdCAS, key, appendString(condition, []byte(value)), values...)
-	return err == nil && a.code == ansOK, err
+// Fenced returns this client with a fencing token on all its writes and transactions. They fail with ErrFenced unless the
+// token holds the lock when they are applied. The lock and their keys must be in one group.
+func (c *Client) Fenced(lock string, token uint64) *Client {
+	return &Client{c.cluster, c.readFrom, append([]fence{{lock, token}}, c.fences...)}
 }
 
 // Ping returns when some node has answered.
 func (c *Client) Ping(ctx context.Context) error {
-	_, err := c.ask(ctx, &call{command: cmdPing})
-	return err
+	return c.ping(ctx, "")
 }
 
-// Metrics asks some node what it counted since it was started.
+// PingAt returns when the node at an address, "host:port", has answered.
+func (c *Client) PingAt(ctx context.Context, address string) error {
+	if err := checkAddress(address); err != nil {
+		return err
+	}
+	return c.ping(ctx, address)
+}
+
+func (c *Client) ping(ctx context.Context, address string) error {
+	decode := func(a *answer) bool { return a.code == ansPong && a.isDone() }
+	return c.cluster.do(ctx, &call{command: cmdPing, address: address, decode: decode})
+}
+
+// Metrics is MetricsContext without a context.
 func (c *Client) Metrics() (Metrics, error) {
-	a, err := c.ask(context.Background(), &call{command: cmdMetrics})
-	if err != nil {
+	return c.MetricsContext(context.Background())
+}
+
+// MetricsContext asks some node what it counted since it was started.
+func (c *Client) MetricsContext(ctx context.Context) (Metrics, error) {
+	return c.metrics(ctx, "")
+}
+
+// MetricsAt asks the node at an address, "host:port", what it counted since it was started.
+func (c *Client) MetricsAt(ctx context.Context, address string) (Metrics, error) {
+	if err := checkAddress(address); err != nil {
 		return Metrics{}, err
 	}
-	if len(a.payload) != 32 {
-		return Metrics{}, &FailedError{"metrics are four numbers of 8 bytes"}
-	}
-	number := func(i int) uint64 { return binary.BigEndian.Uint64(a.payload[8*i:]) }
-	micros := func(i int) time.Duration { return time.Duration(number(i)) * time.Microsecond }
-	return Metrics{number(0), number(1), micros(2), micros(3)}, nil
+	return c.metrics(ctx, address)
 }
 
-func (c *Client) operate(ctx context.Context, cmd command, key string, rest []byte, values ...string) (answer, error) {
-	if len(key) < 1 || len(key) > maxKeyBytes {
-		return answer{}, fmt.Errorf("apexkv: a key has 1 to %d bytes, not %d", maxKeyBytes, len(key))
-	}
-	for _, value := range values {
-		if len(value) > maxValueBytes {
-			return answer{}, fmt.Errorf("apexkv: a value has at most %d bytes, not %d", maxValueBytes, len(value))
-		}
-	}
-	parts := append(appendString(make([]byte, 0, 4+len(key)+len(rest)), []byte(key)), rest...)
-	return c.ask(ctx, &call{command: cmd, key: []byte(key), parts: parts})
+func (c *Client) metrics(ctx context.Context, address string) (Metrics, error) {
+	return fetch(ctx, c.cluster, &call{command: cmdMetrics, address: address}, func(a *answer) (Metrics, bool) {
+		return a.metrics(), a.code == ansMetrics
+	})
 }
 
-// ask waits for the call's end. If the context ends first, the call ends too, as failed or unknown.
-func (c *Client) ask(ctx context.Context, k *call) (answer, error) {
-	k.done = make(chan result, 1)
-	k.deadline = time.Now().Add(Timeout)
-	if deadline, ok := ctx.Deadline(); ok {
-		k.deadline = deadline
+// Describe asks some node what it knows of itself and the cluster.
+func (c *Client) Describe(ctx context.Context) (Description, error) {
+	return c.cluster.describe(ctx, "")
+}
+
+// DescribeAt asks the node at an address, "host:port", what it knows of itself and the cluster.
+func (c *Client) DescribeAt(ctx context.Context, address string) (Description, error) {
+	if err := checkAddress(address); err != nil {
+		return Description{}, err
 	}
-	c.tasks <- func() { c.core.submit(k) }
-	select {
-	case r := <-k.done:
-		return r.answer, r.err
-	case <-ctx.Done():
-		c.tasks <- func() {
-			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				c.core.expire(k)
-			} else {
-				c.core.giveUp(k, "CANCELLED: "+ctx.Err().Error())
-			}
+	return c.cluster.describe(ctx, address)
+}
+
+// fetch does a call, and returns what read makes of its answer. An answer fits only if read uses all its bytes.
+func fetch[T any](ctx context.Context, c *cluster, k *call, read func(*answer) (T, bool)) (result T, err error) {
+	k.decode = func(a *answer) bool {
+		value, fits := read(a)
+		if fits = fits && a.isDone(); fits {
+			result = value
 		}
-		r := <-k.done
-		return r.answer, r.err
+		return fits
 	}
+	err = c.do(ctx, k)
+	return result, err
+}
+
+// fetchFromGroup is fetch for a call that only one group can answer.
+func fetchFromGroup[T any](ctx context.Context, c *cluster, group uint64, k *call, read func(*answer) (T, bool)) (result T, err error) {
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
+	_, id, err := c.placed(ctx)
+	if err != nil {
+		return result, err
+	}
+	k.group = c.groupOf(id, group)
+	return fetch(ctx, c, k, read)
 }

@@ -1,103 +1,298 @@
 package apexkv
 
-import "time"
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
 
-// What the client knows of its cluster.
+const (
+	refreshPause = 5 * time.Second        // between two questions for new servers
+	strangerRest = time.Minute            // of an address where a node of another cluster answered
+	farewellTime = 250 * time.Millisecond // how long Close waits for the ends of sessions
+)
 
-func (c *core) link(address string) *link {
-	for _, l := range c.links {
-		if l.address == address {
-			return l
-		}
-	}
-	l := &link{address: address, inFlight: map[uint32]*call{}}
-	c.links = append(c.links, l)
-	return l
+// A cluster is what a client knows of nodes and groups, and its connections to them.
+//
+// Each connection begins with DESCRIBE, and carries requests only if a node of the right cluster answers. See "The right
+// cluster" in docs/wire-protocol.md.
+type cluster struct {
+	settings
+	life       context.Context // ends with Close
+	end        context.CancelFunc
+	describing gate
+
+	mu             sync.Mutex // guards what follows, and all nodes, groups and sessions
+	nodes          []*node    // the seeds come first
+	seeds          int
+	seedTurn       int
+	id             clusterID
+	members        map[uint32]*node // nil until a node has described the cluster
+	newestMember   uint32           // a server that joins gets a higher number
+	tellsAddresses bool             // the last node that described the members calls itself by the address that was used
+	placement      placement        // nil while it is not known
+	groups         map[uint64]*group
+	lagChecks      map[uint64]*lagCheck
 }
 
-func (c *core) describe() {
-	if c.describing == nil && !c.closed {
-		c.describing = &call{command: cmdDescribe, own: true}
-		c.dispatch(c.describing)
+// A node is an address, and the connection to it if there is one.
+type node struct {
+	address     string
+	isSeed      bool // the user gave the address; the others are what nodes call each other
+	isTrusted   bool // it leads to this cluster as far as is known; behind a forwarded port, told addresses do not
+	hasAnswered bool // ever, for this cluster
+	failures    int  // connections that were lost in a row
+	restsUntil  time.Time
+	probeAt     time.Time
+	connection  *connection
+}
+
+// A group is one Raft group of one cluster.
+type group struct {
+	cluster clusterID
+	number  uint64
+	leader  *node // nil if it is not known; a wrong one costs a redirect
+	session *session
+	writers gate // the write that is inside opens the session, or waits for room in it
+}
+
+func newCluster(seeds []string, s settings) *cluster {
+	c := &cluster{settings: s, describing: newGate(), lagChecks: map[uint64]*lagCheck{}}
+	c.life, c.end = context.WithCancel(context.Background())
+	for _, address := range seeds {
+		c.nodeAt(address, true).isSeed = true
+	}
+	c.seeds = len(c.nodes)
+	go func() {
+		for sleep(c.life, refreshPause) {
+			c.refresh(c.life)
+		}
+	}()
+	return c
+}
+
+// refresh asks which servers the cluster has now. It leaves a client alone that has never connected.
+func (c *cluster) refresh(ctx context.Context) {
+	c.mu.Lock()
+	isKnown := c.members != nil
+	c.mu.Unlock()
+	if isKnown {
+		_, _ = c.describe(ctx, "") // the next refresh tries again
 	}
 }
 
-// described: a node said what it knows. Its address may lead to another cluster: behind a forwarded port, for example.
-func (c *core) described(l *link, d description) {
-	if d.cluster != c.cluster {
-		if c.cluster != "" && !l.isSeed {
-			c.fail(l, "a node of another cluster answers there")
-			l.restsUntil = time.Now().Add(strangerTime)
-			return
-		}
-		if c.cluster != "" {
-			c.beginAnew(l)
-		}
-		c.cluster, c.groups = d.cluster, map[uint64]*group{}
+// describe asks the node at an address, or any node, and learns from the answer.
+func (c *cluster) describe(ctx context.Context, address string) (Description, error) {
+	var d Description
+	k := &call{command: cmdDescribe, address: address, decode: d.decode}
+	if err := c.do(ctx, k); err != nil {
+		return Description{}, err
 	}
-	c.placement = d.placement
-	for _, number := range d.placement {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if d.Cluster == c.id {
+		c.learn(&d, k.node)
+	}
+	return d, nil
+}
+
+// placed tells which group has which keys. If that is not known, one caller asks for all.
+func (c *cluster) placed(ctx context.Context) (placement, clusterID, error) {
+	known := func() (placement, clusterID) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.placement, c.id
+	}
+	if p, id := known(); p != nil {
+		return p, id, nil
+	}
+	if !c.describing.enter(ctx) {
+		return nil, clusterID{}, interrupted(ctx, "no node has described the cluster")
+	}
+	defer c.describing.leave()
+	for {
+		if p, id := known(); p != nil {
+			return p, id, nil
+		}
+		if _, err := c.describe(ctx, ""); err != nil {
+			return nil, clusterID{}, err
+		}
+	}
+}
+
+// misplaced makes requests wait for a new description, because a node said that a key is in another group.
+func (c *cluster) misplaced() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.placement = nil
+}
+
+// groupOf finds a group. One that the client does not know is not kept: a node will refuse its requests.
+func (c *cluster) groupOf(id clusterID, number uint64) *group {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if g := c.groups[number]; g != nil && g.cluster == id {
+		return g
+	}
+	return &group{cluster: id, number: number, writers: newGate()}
+}
+
+// serve is the life of a connection: it connects, asks who is there, and lets the node rest after the end.
+func (c *cluster) serve(to *node, n *connection) {
+	go n.run()
+	var d Description
+	if a, _ := n.ask(c.life, cmdDescribe, flagDirect, nil, c.attemptTimeout); a == nil {
+		n.fail(ErrClosed) // unless it has failed already
+	} else if !d.decode(a) {
+		n.fail(errors.New("it did not say of which cluster it is"))
+	} else {
+		c.greeted(to, n, &d)
+	}
+	<-n.life.Done()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	to.noteFailure()
+}
+
+func (c *cluster) greeted(from *node, n *connection, d *Description) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if n.life.Err() != nil {
+		return
+	}
+	if c.members != nil && d.Cluster != c.id && !from.isSeed {
+		n.fail(errors.New("a node of another cluster answers there"))
+		from.isTrusted, from.hasAnswered, from.connection = false, false, nil
+		from.restsUntil = time.Now().Add(strangerRest)
+		return
+	}
+	if c.members == nil || d.Cluster != c.id {
+		c.beginAnew(from, d.Cluster)
+	}
+	from.isTrusted, from.hasAnswered, from.failures = true, true, 0
+	c.learn(d, from)
+	n.cluster = d.Cluster
+	close(n.ready)
+}
+
+// The methods from here to close need the mutex.
+
+// beginAnew forgets the cluster that was known, because a seed answers for another one.
+func (c *cluster) beginAnew(seed *node, id clusterID) {
+	if c.members != nil {
+		for _, other := range c.nodes {
+			if other != seed && other.connection != nil {
+				other.connection.fail(errors.New("the cluster was created anew"))
+			}
+		}
+		c.nodes = c.nodes[:c.seeds]
+	}
+	c.id, c.newestMember, c.groups = id, 0, map[uint64]*group{}
+}
+
+// learn takes over what a node has described; leaders only where none is known.
+func (c *cluster) learn(d *Description, from *node) {
+	if newest := d.Members[len(d.Members)-1].Node; newest >= c.newestMember {
+		c.newestMember = newest
+		c.learnMembers(d, from)
+	}
+	c.placement = append(placement(nil), d.Placement...)
+	for _, number := range d.Placement {
 		if c.groups[number] == nil {
-			c.groups[number] = &group{}
+			c.groups[number] = &group{cluster: c.id, number: number, writers: newGate()}
 		}
 	}
-	if c.describing != nil {
-		c.drop(c.describing)
-		c.describing = nil
-	}
-	links := map[uint32]*link{}
-	for node, address := range d.members {
-		links[node] = c.link(address)
-	}
-	for number, g := range c.groups {
-		if g.leader == nil {
-			g.leader = links[d.leaders[number]]
+	for _, status := range d.Groups {
+		if g := c.groups[status.Group]; g != nil && g.leader == nil {
+			g.leader = c.members[status.Leader]
 		}
-	}
-	l.connected = true
-	waiting, unrouted := l.waiting, c.unrouted
-	l.waiting, c.unrouted = nil, nil
-	for _, k := range waiting {
-		if !k.ended {
-			c.transmit(l, k)
-		}
-	}
-	for _, k := range unrouted {
-		c.route(k)
 	}
 }
 
-// beginAnew forgets the cluster that was known: a seed answers for another one, which has other sessions.
-func (c *core) beginAnew(l *link) {
-	message := "SESSION_EXPIRED: " + l.address + " is of another cluster now"
-	var seeds []*link
-	for _, other := range c.links {
-		if other != l && other.connection != nil {
-			c.fail(other, message)
-		}
-		if other.isSeed {
-			seeds = append(seeds, other)
+func (c *cluster) learnMembers(d *Description, from *node) {
+	c.tellsAddresses = false
+	for _, member := range d.Members {
+		c.tellsAddresses = c.tellsAddresses || member == Member{d.Node, from.address}
+	}
+	c.members = map[uint32]*node{}
+	isMember := map[*node]bool{}
+	for _, member := range d.Members {
+		n := c.nodeAt(member.Address, false)
+		n.isTrusted = n.isTrusted || c.tellsAddresses
+		c.members[member.Node], isMember[n] = n, true
+	}
+	var kept []*node
+	for _, n := range c.nodes {
+		if n.isSeed || isMember[n] || n.connection != nil {
+			kept = append(kept, n)
 		}
 	}
+	c.nodes = kept
 	for _, g := range c.groups {
-		if g.opening != nil {
-			c.drop(g.opening)
-		}
-	}
-	c.links, c.groups, c.unrouted, l.waiting = seeds, nil, nil, nil
-	for k := range c.open {
-		k.session, k.group = nil, 0
-		if k.mayBeApplied() {
-			c.end(k, result{err: &UnknownOutcomeError{message}})
-		} else {
-			c.setTimer(k, k.deadline)
-			c.unrouted = append(c.unrouted, k)
+		if g.leader != nil && c.find(g.leader.address) != g.leader {
+			g.leader = nil
 		}
 	}
 }
 
-// drop ends what the client asked for itself.
-func (c *core) drop(k *call) {
-	k.ended = true
-	stop(k.timer)
+func (c *cluster) find(address string) *node {
+	for _, n := range c.nodes {
+		if n.address == address {
+			return n
+		}
+	}
+	return nil
+}
+
+// nodeAt finds or adds a node. isTrusted counts only for a new one.
+func (c *cluster) nodeAt(address string, isTrusted bool) *node {
+	n := c.find(address)
+	if n == nil {
+		n = &node{address: address, isTrusted: isTrusted}
+		c.nodes = append(c.nodes, n)
+	}
+	return n
+}
+
+// connect returns the connection to a node, which may not be ready yet.
+func (c *cluster) connect(to *node) *connection {
+	if to.connection == nil {
+		to.connection = newConnection(to.address)
+		if c.life.Err() != nil {
+			to.connection.fail(ErrClosed)
+		}
+		go c.serve(to, to.connection)
+	}
+	return to.connection
+}
+
+// close ends all requests and connections. Before that it closes the sessions, as far as that can be done at once.
+func (c *cluster) close() {
+	c.end()
+	ctx, cancel := context.WithTimeout(context.Background(), farewellTime)
+	defer cancel()
+	var farewells sync.WaitGroup
+	c.mu.Lock()
+	for _, g := range c.groups {
+		if g.session == nil || g.leader == nil || !g.leader.isConnected() {
+			continue
+		}
+		farewells.Add(1)
+		go func(n *connection, payload fields) {
+			defer farewells.Done()
+			n.ask(ctx, cmdCloseSession, flagDirect, payload, c.attemptTimeout)
+		}(g.leader.connection, fields{}.u64(g.number).u64(g.session.id))
+		g.session = nil
+	}
+	c.mu.Unlock()
+	farewells.Wait()
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, n := range c.nodes {
+		if n.connection != nil {
+			n.connection.fail(ErrClosed)
+		}
+	}
 }

@@ -2,175 +2,196 @@ package apexkv
 
 import (
 	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
 	"net"
 	"sync"
 	"time"
 )
 
-// A connection to one node. Frames are written by one goroutine and read by another, so the core never waits.
+// A connection is one socket to a node. One goroutine writes it and another reads it, so no sender ever waits.
+//
+// It fails if it leaves a request unanswered for too long. So every sending ends: with an answer, or with the connection.
 type connection struct {
-	mu     sync.Mutex
-	filled *sync.Cond
-	unsent []byte
-	closed bool
+	address string
+	ready   chan struct{} // closed when a node of the right cluster has answered
+	cluster clusterID     // of that node; set before ready is closed
+	life    context.Context
+	end     context.CancelFunc
+	filled  signal // there are unsent bytes
+
+	mu        sync.Mutex
+	err       error // why its life has ended
+	unsent    fields
+	sequence  uint32
+	exchanges map[uint32]*exchange // by sequence
 }
 
-// connect begins to connect; what becomes of it is posted to the core.
-func connect(c *core, l *link) *connection {
-	made := &connection{}
-	made.filled = sync.NewCond(&made.mu)
-	go func() {
-		socket, err := net.DialTimeout("tcp", l.address, attemptTimeout)
-		if err != nil {
-			c.post(func() { c.failed(l, made, err.Error()) })
-			return
-		}
-		go made.write(socket)
-		c.post(func() { c.connected(l, made) })
-		in := bufio.NewReaderSize(socket, 1<<16)
-		for {
-			a, err := readAnswer(in)
-			if err != nil {
-				c.post(func() { c.failed(l, made, err.Error()) })
-				return
-			}
-			c.post(func() {
-				if l.connection == made {
-					c.received(l, a)
-				}
-			})
-		}
-	}()
-	return made
+// An exchange is a request whose answers are awaited.
+type exchange struct {
+	receive func(*answer) // runs on the reading goroutine, and so holds up all later answers
+	silence *time.Timer   // nil after the first answer
+	isWatch bool          // further answers follow, until forget
 }
 
-func (n *connection) send(cmd command, flags byte, sequence uint32, payload []byte) {
-	n.mu.Lock()
-	n.unsent = appendFrame(n.unsent, cmd, flags, sequence, payload)
-	n.mu.Unlock()
-	n.filled.Signal()
+func newConnection(address string) *connection {
+	n := &connection{address: address, ready: make(chan struct{}), filled: newSignal(), exchanges: map[uint32]*exchange{}}
+	n.life, n.end = context.WithCancel(context.Background())
+	return n
 }
 
-// close ends the connection after what is unsent.
-func (n *connection) close() {
-	n.mu.Lock()
-	n.closed = true
-	n.mu.Unlock()
-	n.filled.Signal()
+// run connects, and sends and receives until the connection fails.
+func (n *connection) run() {
+	socket, err := new(net.Dialer).DialContext(n.life, "tcp", n.address)
+	if err != nil {
+		n.fail(err)
+		return
+	}
+	go func() { n.fail(n.read(socket)) }()
+	go func() { n.fail(n.write(socket)) }()
+	<-n.life.Done()
+	socket.Close()
 }
 
-func (n *connection) write(socket net.Conn) {
-	defer socket.Close()
-	var spare []byte
+func (n *connection) write(socket net.Conn) error {
 	for {
+		select {
+		case <-n.filled:
+		case <-n.life.Done():
+			return n.life.Err()
+		}
 		n.mu.Lock()
-		for len(n.unsent) == 0 && !n.closed {
-			n.filled.Wait()
-		}
 		data := n.unsent
-		n.unsent = spare[:0]
+		n.unsent = nil
 		n.mu.Unlock()
-		if len(data) == 0 {
-			return
-		}
-		socket.SetWriteDeadline(time.Now().Add(attemptTimeout))
 		if _, err := socket.Write(data); err != nil {
-			return // the reader sees it too
+			return err
 		}
-		spare = data
 	}
 }
 
-func (c *core) connected(l *link, made *connection) {
-	if l.connection != made || c.closed {
-		made.close()
-		return
-	}
-	c.transmit(l, &call{command: cmdDescribe, own: true}) // who is there?
-}
-
-func (c *core) failed(l *link, made *connection, reason string) {
-	if l.connection == made && !c.closed {
-		if reason == "EOF" {
-			reason = "it closed the connection"
+func (n *connection) read(socket net.Conn) error {
+	in := bufio.NewReaderSize(socket, 64<<10)
+	for {
+		a, err := readAnswer(in)
+		if err == io.EOF {
+			return errors.New("it closed the connection")
+		} else if err != nil {
+			return err
 		}
-		c.fail(l, reason)
+		if e := n.exchangeOf(a); e != nil {
+			e.receive(a)
+		}
 	}
 }
 
-func (c *core) transmit(l *link, k *call) {
-	c.sequence++
-	now := time.Now()
-	k.sent, k.sentAt = true, now
-	if k.firstSentAt.IsZero() {
-		k.firstSentAt = now
+// exchangeOf is nil if nobody awaits this answer.
+func (n *connection) exchangeOf(a *answer) *exchange {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	e := n.exchanges[a.sequence]
+	switch {
+	case e == nil:
+		return nil
+	case a.isFurther && e.isWatch:
+		return e
+	case a.isFurther || e.silence == nil:
+		return nil
 	}
-	if len(l.inFlight) == 0 {
-		c.watch(l, attemptTimeout)
+	e.silence.Stop()
+	e.silence = nil
+	if !e.isWatch {
+		delete(n.exchanges, a.sequence)
 	}
-	l.inFlight[c.sequence] = k
-	l.oldest = append(l.oldest, sending{c.sequence, now})
-	flags := byte(flagDirect)
-	if k.group != 0 && now.Before(c.group(k).forwardUntil) {
-		flags = 0
-	}
-	cmd, payload := k.payload()
-	l.connection.send(cmd, flags, c.sequence, payload)
+	return e
 }
 
-// watch sets the time at which a silent connection is looked at.
-func (c *core) watch(l *link, after time.Duration) {
-	stop(l.timer)
-	watched := l.connection
-	l.timer = time.AfterFunc(after, func() {
-		c.post(func() {
-			if l.connection == watched && !c.closed {
-				c.silent(l)
-			}
-		})
-	})
+// send returns the sequence of the frame, or 0 if the connection had failed and nothing was sent.
+func (n *connection) send(cmd command, flags byte, payload fields, patience time.Duration, receive func(*answer)) uint32 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.err != nil {
+		return 0
+	}
+	n.sequence++
+	for n.sequence == 0 || n.exchanges[n.sequence] != nil { // a watch can outlive 2^32 requests
+		n.sequence++
+	}
+	silence := time.AfterFunc(patience, func() { n.fail(errors.New("it left a request unanswered for too long")) })
+	n.exchanges[n.sequence] = &exchange{receive, silence, cmd == cmdWatch}
+	n.unsent = n.unsent.frame(cmd, flags, n.sequence, payload)
+	n.filled.raise()
+	return n.sequence
 }
 
-// silent closes a connection whose oldest request is unanswered for too long.
-func (c *core) silent(l *link) {
-	if !l.connected {
-		c.fail(l, "it could not be connected in time")
-		return
+// ask sends a request and waits. There is no answer if the context or the connection ends first.
+func (n *connection) ask(ctx context.Context, cmd command, flags byte, payload fields, patience time.Duration) (a *answer, sent bool) {
+	answered := make(chan *answer, 1)
+	if n.send(cmd, flags, payload, patience, func(a *answer) { answered <- a }) == 0 {
+		return nil, false
 	}
-	for len(l.oldest) > 0 && l.inFlight[l.oldest[0].sequence] == nil {
-		l.oldest = l.oldest[1:]
+	select {
+	case a = <-answered:
+	case <-n.life.Done():
+	case <-ctx.Done():
 	}
-	if len(l.oldest) == 0 {
-		return
+	if len(answered) > 0 { // it came just before the end
+		a = <-answered
 	}
-	if left := attemptTimeout - time.Since(l.oldest[0].at); left > 0 {
-		c.watch(l, left)
+	return a, true
+}
+
+// forget drops the further answers of a watch.
+func (n *connection) forget(sequence uint32) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if e := n.exchanges[sequence]; e != nil && e.silence != nil {
+		e.isWatch = false // its first answer is still due
 	} else {
-		c.fail(l, "it left a request unanswered for too long")
+		delete(n.exchanges, sequence)
 	}
 }
 
-func (c *core) fail(l *link, reason string) {
-	stop(l.timer)
-	l.connection.close()
-	calls := l.waiting
-	for _, sent := range l.oldest {
-		if k := l.inFlight[sent.sequence]; k != nil {
-			calls = append(calls, k)
+// await says whether the connection became ready.
+func (n *connection) await(ctx context.Context) bool {
+	select {
+	case <-n.ready:
+		return true
+	case <-n.life.Done():
+	case <-ctx.Done():
+	}
+	return false
+}
+
+// fail ends the connection. Only the first reason counts.
+func (n *connection) fail(reason error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.err != nil {
+		return
+	}
+	n.err = reason
+	for _, e := range n.exchanges {
+		if e.silence != nil {
+			e.silence.Stop()
 		}
 	}
-	l.failures++
-	l.restsUntil = time.Now().Add(pauseOf(l.failures))
-	l.connection, l.connected, l.waiting, l.oldest = nil, false, nil, nil
-	l.inFlight = map[uint32]*call{}
-	for _, g := range c.groups {
-		if g.leader == l {
-			g.leader = nil
-		}
+	n.exchanges, n.unsent = nil, nil
+	n.end()
+}
+
+func (n *connection) misfit(a *answer) {
+	n.fail(fmt.Errorf("it gave an answer that does not fit: 0x%x", a.code))
+}
+
+// trouble tells why an answer has not come.
+func (n *connection) trouble() string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.err == nil {
+		return n.address + ": it has not answered yet"
 	}
-	for _, k := range calls {
-		if !k.ended {
-			c.lost(k, l.address+": "+reason)
-		}
-	}
+	return n.address + ": " + n.err.Error()
 }

@@ -1,10 +1,8 @@
 package apexkv
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 )
 
@@ -17,8 +15,8 @@ const (
 	maxValueBytes   = 1 << 20
 	maxPayloadBytes = 2 << 20
 
-	// flagDirect: redirect me rather than forward my request, and answer in any order.
-	flagDirect = 2
+	flagFurther = 1 // of an answer: its request has had an answer before
+	flagDirect  = 2 // redirect me rather than forward my request, and answer in any order
 )
 
 type command byte
@@ -34,6 +32,13 @@ const (
 	cmdCommand      command = 0x22
 	cmdCloseSession command = 0x23
 	cmdCAS          command = 0x24
+	cmdGetItem      command = 0x25
+	cmdReadIndex    command = 0x26
+	cmdTransact     command = 0x40
+	cmdScan         command = 0x41
+	cmdWatch        command = 0x42
+	cmdWatchMore    command = 0x43
+	cmdUnwatch      command = 0x44
 )
 
 const (
@@ -45,121 +50,67 @@ const (
 	ansPong        = 0x15
 	ansMetrics     = 0x16
 	ansCASFailed   = 0x17
+	ansItem        = 0x18
+	ansResults     = 0x19
+	ansPage        = 0x1A
+	ansChanges     = 0x1B
+	ansHistoryGone = 0x1C
 	ansDescription = 0x30
 	ansSession     = 0x31
+	ansIndex       = 0x32
 )
 
 var errNoFrame = errors.New("it sent bytes that are not a frame of this protocol")
 
-// An answer is one frame from a node.
+// An answer is one frame from a node. Reading its fields uses its payload up.
 type answer struct {
-	code     byte
-	sequence uint32
-	payload  []byte
+	code      byte
+	isFurther bool
+	sender    uint32
+	sequence  uint32
+	reader
 }
 
-func readAnswer(from io.Reader) (answer, error) {
+func readAnswer(from io.Reader) (*answer, error) {
 	var header [headerBytes]byte
 	if _, err := io.ReadFull(from, header[:]); err != nil {
-		return answer{}, err
+		return nil, err
 	}
 	length := binary.BigEndian.Uint32(header[8:])
 	if binary.BigEndian.Uint32(header[:]) != magic || length > maxPayloadBytes {
-		return answer{}, errNoFrame
+		return nil, errNoFrame
 	}
-	payload := make([]byte, length)
-	_, err := io.ReadFull(from, payload)
-	return answer{header[4], binary.BigEndian.Uint32(header[12:]), payload}, err
-}
-
-func appendFrame(to []byte, cmd command, flags byte, sequence uint32, payload []byte) []byte {
-	to = appendU32(to, magic)
-	to = append(to, byte(cmd), flags, 0, 0)
-	to = appendU32(to, uint32(len(payload)))
-	to = appendU32(to, sequence)
-	return append(to, payload...)
-}
-
-func appendU32(to []byte, value uint32) []byte {
-	return append(to, byte(value>>24), byte(value>>16), byte(value>>8), byte(value))
-}
-
-func appendU64(to []byte, value uint64) []byte {
-	return appendU32(appendU32(to, uint32(value>>32)), uint32(value))
-}
-
-func appendString(to, value []byte) []byte {
-	return append(appendU32(to, uint32(len(value))), value...)
-}
-
-// oneString is the string that a payload consists of.
-func oneString(payload []byte) ([]byte, error) {
-	if len(payload) < 4 || int(binary.BigEndian.Uint32(payload)) != len(payload)-4 {
-		return nil, errors.New("a payload is not the one string that it should be")
+	a := &answer{
+		code:      header[4],
+		isFurther: header[5]&flagFurther != 0,
+		sender:    uint32(binary.BigEndian.Uint16(header[6:])),
+		sequence:  binary.BigEndian.Uint32(header[12:]),
+		reader:    reader{data: make([]byte, length)},
 	}
-	return payload[4:], nil
+	_, err := io.ReadFull(from, a.data)
+	return a, err
 }
 
-// hashed is what decides a key's partition: the part between the first { and the next }, if there is any; else all of it.
-func hashed(key []byte) []byte {
-	if _, behind, found := bytes.Cut(key, []byte("{")); found {
-		if tag, _, closed := bytes.Cut(behind, []byte("}")); closed && len(tag) > 0 {
-			return tag
-		}
-	}
-	return key
+// fields are the bytes of a request. Each method appends one field.
+type fields []byte
+
+func (f fields) u8(value byte) fields    { return append(f, value) }
+func (f fields) u32(value uint32) fields { return binary.BigEndian.AppendUint32(f, value) }
+func (f fields) u64(value uint64) fields { return binary.BigEndian.AppendUint64(f, value) }
+func (f fields) str(value string) fields { return append(f.u32(uint32(len(value))), value...) }
+
+func (f fields) frame(cmd command, flags byte, sequence uint32, payload fields) fields {
+	header := append(f.u32(magic), byte(cmd), flags, 0, 0).u32(uint32(len(payload))).u32(sequence)
+	return append(header, payload...)
 }
 
-// partition is FNV-1a with a final mix, the same on every server and client.
-func partition(key []byte, partitions int) int {
-	h := uint64(0xcbf29ce484222325)
-	for _, b := range hashed(key) {
-		h = (h ^ uint64(b)) * 0x100000001b3
-	}
-	h = (h ^ h>>33) * 0xff51afd7ed558ccd
-	h = (h ^ h>>33) * 0xc4ceb9fe1a85ec53
-	return int((h ^ h>>33) % uint64(partitions))
-}
-
-// A description is what one node knows of its cluster, as far as routing needs it.
-type description struct {
-	cluster   string            // its id
-	placement []uint64          // partition to group
-	members   map[uint32]string // node to "host:port"
-	leaders   map[uint64]uint32 // group to node, 0 if it is not known
-}
-
-func parseDescription(payload []byte) (description, error) {
-	in := reader{data: payload}
-	version := in.u32() >> 16
-	found := description{members: map[uint32]string{}, leaders: map[uint64]uint32{}}
-	in.row(func(row *reader) { found.cluster = string(row.skip(16)) })
-	in.table(func(row *reader) {
-		group := row.u64()
-		in.short = in.short || group == 0 // no group has this number
-		found.placement = append(found.placement, group)
-	})
-	in.table(func(row *reader) {
-		node := row.u32()
-		found.members[node] = string(row.skip(row.u32()))
-	})
-	in.table(func(row *reader) {
-		group := row.u64()
-		found.leaders[group] = row.u32()
-	})
-	if in.short || version != 2 || len(found.placement) == 0 || len(found.members) == 0 {
-		return found, fmt.Errorf("a description of version %d is not understood", version)
-	}
-	return found, nil
-}
-
-// A reader takes numbers off data; once something is missing, short stays true.
+// A reader takes fields off data. Once one is missing, short stays true and all further ones are zero.
 type reader struct {
 	data  []byte
 	short bool
 }
 
-func (r *reader) skip(bytes uint32) []byte {
+func (r *reader) take(bytes uint32) []byte {
 	if r.short || uint64(bytes) > uint64(len(r.data)) {
 		r.short = true
 		return nil
@@ -169,20 +120,28 @@ func (r *reader) skip(bytes uint32) []byte {
 	return taken
 }
 
-func (r *reader) u32() uint32 {
-	if taken := r.skip(4); taken != nil {
-		return binary.BigEndian.Uint32(taken)
+func (r *reader) number(bytes uint32) (value uint64) {
+	for _, b := range r.take(bytes) {
+		value = value<<8 | uint64(b)
 	}
-	return 0
+	return value
 }
 
-func (r *reader) u64() uint64 {
-	return uint64(r.u32())<<32 | uint64(r.u32())
+func (r *reader) u8() byte    { return byte(r.number(1)) }
+func (r *reader) u32() uint32 { return uint32(r.number(4)) }
+func (r *reader) u64() uint64 { return r.number(8) }
+func (r *reader) str() string { return string(r.take(r.u32())) }
+
+func (r *reader) item() Item {
+	return Item{Version: r.u64(), Created: r.u64(), Value: r.str()}
 }
+
+// isDone says whether the fields that were read were exactly the data.
+func (r *reader) isDone() bool { return !r.short && len(r.data) == 0 }
 
 // row reads the first fields of a row; a later server may have added others.
 func (r *reader) row(read func(row *reader)) {
-	row := reader{data: r.skip(r.u32())}
+	row := reader{data: r.take(r.u32())}
 	read(&row)
 	r.short = r.short || row.short
 }

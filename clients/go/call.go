@@ -1,0 +1,251 @@
+package apexkv
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+const mostRedirects = 4 // followed without a pause; two nodes may name each other for a moment
+
+// A call is one request with all its tries. At most one sending of it is under way.
+type call struct {
+	command  command
+	payload  fields
+	decode   func(*answer) bool // takes a definite answer; false if it does not fit the command
+	isWrite  bool
+	readFrom ReadFrom
+
+	// Where it goes: to the group of a key, to one group, to one address, or else to any node.
+	key     string
+	group   *group
+	address string
+
+	session    *session // of a write that has a number
+	number     uint64
+	numberedAt time.Time
+
+	node        *node // of the last sending
+	isForwarded bool  // that node was asked to pass it on to the leader
+	turn        int   // where the search for any node begins
+	pauses      int
+	redirects   int    // since the last pause
+	trouble     string // what went wrong last
+	isAnswered  bool
+
+	// inDoubt: a sending of this write ended without saying whether it was applied. This never goes back, because a
+	// refusal of a later sending says nothing about an earlier one. Such a write keeps its group, session and number.
+	inDoubt bool
+}
+
+// A step is what follows a try.
+type step int
+
+const (
+	finish step = iota
+	retryNow
+	retryLater
+)
+
+// do tries a call until it has a definite answer, no further try would help, or its time is over.
+func (c *cluster) do(ctx context.Context, k *call) error {
+	if bytes := sessionBytes + len(k.payload); bytes > maxPayloadBytes {
+		return invalid("a request has at most 2 MiB, not %d bytes", bytes)
+	}
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
+	defer c.settle(k)
+	k.turn, k.trouble = random(1<<16), "no node has answered"
+	for {
+		if c.life.Err() != nil {
+			return k.giveUp(closed("client"))
+		}
+		if ctx.Err() != nil {
+			return k.giveUp(interrupted(ctx, k.trouble))
+		}
+		next, err := c.try(ctx, k)
+		if next == finish {
+			return err
+		}
+		if next == retryLater {
+			c.pause(ctx, k)
+		}
+	}
+}
+
+// bounded gives a context the client's timeout, unless it has a deadline.
+func (c *cluster) bounded(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, hasDeadline := ctx.Deadline(); hasDeadline {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, c.timeout)
+}
+
+func (c *cluster) pause(ctx context.Context, k *call) {
+	k.pauses++
+	k.redirects = 0
+	timer := time.NewTimer(backoff(k.pauses))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	case <-c.life.Done():
+	}
+}
+
+func (c *cluster) try(ctx context.Context, k *call) (step, error) {
+	if k.key != "" && k.session == nil {
+		if err := c.prepare(ctx, k); hasMoved(err) {
+			return retryLater, nil
+		} else if err != nil {
+			return finish, err
+		}
+	}
+	n := c.route(k)
+	if n == nil {
+		return retryLater, nil
+	}
+	if !n.await(ctx) {
+		return c.lost(ctx, k, n)
+	}
+	if k.group != nil && k.group.cluster != n.cluster { // the ids of its sessions belong to other clients there
+		return c.startOver(k, "SESSION_EXPIRED: "+n.address+" is of another cluster now")
+	}
+	if ctx.Err() != nil || c.life.Err() != nil {
+		return retryNow, nil // to send it now would only make its outcome unknown
+	}
+	a, sent := c.send(ctx, k, n)
+	if a != nil {
+		if next, fits, err := c.answered(k, a); fits {
+			return next, err
+		}
+		n.misfit(a)
+	}
+	k.inDoubt = k.inDoubt || k.isWrite && sent
+	return c.lost(ctx, k, n)
+}
+
+// prepare finds the group of a call's key, and gives a write its number. The call is not in doubt.
+func (c *cluster) prepare(ctx context.Context, k *call) error {
+	placement, id, err := c.placed(ctx)
+	if err != nil {
+		return err
+	}
+	k.group = c.groupOf(id, placement.groupOf(k.key))
+	if k.isWrite {
+		return c.enrol(ctx, k)
+	}
+	return nil
+}
+
+// hasMoved says whether a request for one group failed because that group or its cluster is gone.
+func hasMoved(err error) bool {
+	var failed *FailedError
+	if !errors.As(err, &failed) {
+		return false
+	}
+	word := firstWord(failed.Message)
+	return word == "WRONG_GROUP" || word == "SESSION_EXPIRED"
+}
+
+func (c *cluster) send(ctx context.Context, k *call, n *connection) (a *answer, sent bool) {
+	cmd, payload := k.command, k.payload
+	if k.session != nil {
+		cmd, payload = cmdCommand, c.underSession(k)
+	}
+	if k.isForwarded { // the node may wait for a leader before it answers
+		return n.ask(ctx, cmd, byte(k.readFrom), payload, 2*c.attemptTimeout)
+	}
+	return n.ask(ctx, cmd, byte(k.readFrom)|flagDirect, payload, c.attemptTimeout)
+}
+
+// lost: no answer came, because the connection or the context has ended.
+func (c *cluster) lost(ctx context.Context, k *call, n *connection) (step, error) {
+	k.trouble = n.trouble()
+	if ctx.Err() == nil {
+		c.leadsNot(k.group, k.node)
+	}
+	return retryLater, nil
+}
+
+func (c *cluster) answered(k *call, a *answer) (next step, fits bool, err error) {
+	if a.code != ansError && a.code != ansRedirect {
+		if k.isAnswered = k.decode(a); k.isAnswered {
+			c.answeredBy(k, a.sender)
+		}
+		return finish, k.isAnswered, nil
+	}
+	text := a.str()
+	if !a.isDone() {
+		return finish, false, nil
+	}
+	if a.code == ansError {
+		next, err = c.refused(k, text)
+		return next, true, err
+	}
+	k.trouble = "NO_LEADER: " + k.node.address + " redirects to '" + text + "'"
+	if k.redirects++; k.group == nil || checkAddress(text) != nil || k.redirects > mostRedirects {
+		c.leadsNot(k.group, k.node)
+		return retryLater, true, nil
+	}
+	c.redirected(k.group, text)
+	return retryNow, true, nil
+}
+
+// refused draws the conclusion from an error, by its word. See "Errors" in docs/wire-protocol.md.
+func (c *cluster) refused(k *call, message string) (step, error) {
+	k.trouble = message
+	switch firstWord(message) {
+	case "UNKNOWN":
+		k.inDoubt = k.isWrite
+		fallthrough
+	case "NO_LEADER", "RECOVERING", "STOPPING":
+		c.leadsNot(k.group, k.node)
+		return retryLater, nil
+	case "BUSY":
+		return retryLater, nil
+	case "LOG_FULL":
+		if k.inDoubt { // the answer to the earlier sending may still come
+			return retryLater, nil
+		}
+	case "WRONG_GROUP":
+		c.misplaced()
+		return c.startOver(k, message)
+	case "SESSION_EXPIRED":
+		if k.session != nil {
+			c.sessionExpired(k)
+			return c.startOver(k, message)
+		}
+	case "MALFORMED", "TOO_LARGE", "UNSUPPORTED", "REFUSED":
+	default: // ALREADY_ANSWERED, or a word of a later server
+		k.inDoubt = k.isWrite
+	}
+	return finish, k.giveUp(&FailedError{Message: message})
+}
+
+// startOver lets a call find its group and session anew. A write in doubt ends instead: only its old session could tell
+// whether it was applied. So does a call that no other group can take.
+func (c *cluster) startOver(k *call, message string) (step, error) {
+	if k.inDoubt || k.key == "" {
+		return finish, k.giveUp(&FailedError{Message: message})
+	}
+	k.trouble = message
+	c.settle(k)
+	return retryLater, nil
+}
+
+// giveUp is the outcome of a call without a definite answer.
+func (k *call) giveUp(why *FailedError) error {
+	if k.inDoubt {
+		return &UnknownOutcomeError{why.Message, why.cause}
+	}
+	return why
+}
+
+// interrupted is the failure of a request whose context has ended.
+func interrupted(ctx context.Context, trouble string) *FailedError {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return &FailedError{"TIMEOUT: it could not be done in time (" + trouble + ")", ctx.Err()}
+	}
+	return &FailedError{"CANCELLED: its context was cancelled", ctx.Err()}
+}

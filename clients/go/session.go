@@ -1,0 +1,133 @@
+package apexkv
+
+import (
+	"context"
+	"time"
+)
+
+const (
+	sessionWindow = 1024 // writes of one group that may be unanswered at a time
+	sessionBytes  = 33   // what COMMAND puts before an operation
+)
+
+// A session numbers the writes of one group. A write keeps its number however often it is sent, and the group remembers
+// its answer. So it is applied once (Raft, section 8). The cluster's mutex guards a session.
+type session struct {
+	id         uint64
+	window     uint64
+	timeToLive time.Duration
+	usedAt     time.Time // no later than the last use that the group noticed
+	lowest     uint64    // no answer below this number is awaited
+	next       uint64
+	settled    map[uint64]bool // numbers above lowest whose answers are not awaited either
+	room       signal
+}
+
+func (s *session) decode(a *answer) bool {
+	s.id, s.window, _ = a.u64(), uint64(a.u32()), a.u32()
+	s.timeToLive = time.Duration(a.u64()) * time.Millisecond
+	if s.window > sessionWindow {
+		s.window = sessionWindow
+	}
+	return a.code == ansSession && a.isDone() && s.id > 0 && s.window > 0 && s.timeToLive > 0
+}
+
+// isStale says whether the session was unused for so long that the group may end it soon.
+func (s *session) isStale() bool {
+	return s.lowest == s.next && time.Since(s.usedAt) >= s.timeToLive/2
+}
+
+// enrol gives a write the next number of its group's session. It opens a session, or waits for room, if it must.
+func (c *cluster) enrol(ctx context.Context, k *call) error {
+	if !k.group.writers.enter(ctx) {
+		return interrupted(ctx, "it waited for a session")
+	}
+	defer k.group.writers.leave()
+	s := c.sessionOf(k.group)
+	for s == nil || !c.number(k, s) {
+		if s == nil {
+			var err error
+			if s, err = c.openSession(ctx, k.group); err != nil {
+				return err
+			}
+			continue
+		}
+		select {
+		case <-s.room:
+			s = c.sessionOf(k.group)
+		case <-ctx.Done():
+			return interrupted(ctx, "it waited for the answers to earlier writes")
+		}
+	}
+	return nil
+}
+
+func (c *cluster) sessionOf(g *group) *session {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if g.session != nil && g.session.isStale() {
+		g.session = nil
+	}
+	return g.session
+}
+
+// openSession may be sent several times: an extra session expires by itself.
+func (c *cluster) openSession(ctx context.Context, g *group) (*session, error) {
+	s := &session{lowest: 1, next: 1, settled: map[uint64]bool{}, room: newSignal(), usedAt: time.Now()}
+	payload := fields{}.u64(g.number).u32(sessionWindow).u32(0)
+	if err := c.do(ctx, &call{command: cmdOpenSession, payload: payload, group: g, decode: s.decode}); err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g.session = s
+	return s, nil
+}
+
+// number says whether the session had room for the write.
+func (c *cluster) number(k *call, s *session) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if s.next-s.lowest >= s.window {
+		return false
+	}
+	k.session, k.number, k.numberedAt = s, s.next, time.Now()
+	s.next++
+	return true
+}
+
+// underSession is the payload of COMMAND for a write that has a number.
+func (c *cluster) underSession(k *call) fields {
+	c.mu.Lock()
+	lowest := k.session.lowest
+	c.mu.Unlock()
+	head := make(fields, 0, sessionBytes+len(k.payload)).u64(k.group.number).u64(k.session.id).u64(k.number).u64(lowest)
+	return append(head.u8(byte(k.command)), k.payload...)
+}
+
+// settle takes a write out of its session, if it is in one. It is never sent under that number again.
+func (c *cluster) settle(k *call) {
+	s := k.session
+	if s == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if k.isAnswered && k.numberedAt.After(s.usedAt) {
+		s.usedAt = k.numberedAt
+	}
+	for s.settled[k.number] = true; s.settled[s.lowest]; s.lowest++ {
+		delete(s.settled, s.lowest)
+	}
+	k.session = nil
+	s.room.raise()
+}
+
+// sessionExpired makes the next write open a new session. Other writes under the old one will hear the same.
+func (c *cluster) sessionExpired(k *call) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if k.group.session == k.session {
+		k.group.session = nil
+	}
+}
