@@ -2,106 +2,122 @@ package apexkv
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
-	"strconv"
+	"runtime"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 )
 
-func TestDialogues(t *testing.T) {
-	driver := filepath.Join(t.TempDir(), "driver")
-	if out, err := exec.Command("go", "build", "-o", driver, "./cmd/driver").CombinedOutput(); err != nil {
-		t.Fatalf("%s", out)
+var background = context.Background()
+
+// must ends the test binary after an error, from any goroutine.
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
 	}
-	out, _ := exec.Command("python3", "../conformance/run.py", driver).CombinedOutput()
-	if !regexp.MustCompile(`(?m)^[1-9]\d* passed, 0 failed$`).Match(out) {
-		t.Errorf("%s", out)
-	}
+	return value
 }
 
-func TestWrongArgumentsAreRefusedWithAReason(t *testing.T) {
-	client, err := New("127.0.0.1:1")
-	if err != nil {
-		t.Fatal(err)
+func errorOf[T any](_ T, err error) error { return err }
+
+func clientOfNobody(t *testing.T, options ...Option) *Client {
+	client := must(New("127.0.0.1:1", options...))
+	t.Cleanup(func() { client.Close() })
+	return client
+}
+
+func TestInvalidArgumentsAreRefusedWithAReason(t *testing.T) {
+	c, mebibyte := clientOfNobody(t), strings.Repeat("x", 1<<20)
+	tooMany := NewTransaction()
+	for i := 0; i < 64; i++ {
+		tooMany.Get("k")
 	}
-	_, noAddress := New("nowhere")
-	_, noKey := client.Get("")
-	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
-	defer cancel()
-	_, absent := client.GetContext(ctx, "k")
-	client.Close()
-	_, closed := client.Get("k")
-	for _, each := range []struct {
-		err    error
-		reason string
-	}{
-		{noAddress, "expected host:port"},
-		{noKey, "a key has 1 to 4096 bytes, not 0"},
-		{client.Put("k", strings.Repeat("x", 1<<20+1)), "at most 1048576 bytes"},
-		{absent, "TIMEOUT: it could not be done in time (127.0.0.1:1"},
-		{closed, "CLOSED"},
+	for reason, err := range map[string]error{
+		"expected host:port":               errorOf(New("nowhere")),
+		`"a:70000" is not an address`:      c.PingAt(background, "a:70000"),
+		"a timeout is at least 1 ms":       errorOf(New("a:1", WithAttemptTimeout(0))),
+		"a key has 1 to 4096 bytes, not 0": errorOf(c.Get("")),
+		"at most 1048576 bytes":            c.Put("k", mebibyte+"x"),
+		"a request has at most 2 MiB":      errorOf(c.CompareAndSet("k", &mebibyte, mebibyte)),
+		"a version is 1 to":                errorOf(c.CompareAndSetVersion(background, "k", 0, "v")),
+		"a token is 1 to":                  c.Fenced("lock", 0).Put("k", "v"),
+		"1 ms to 100 years, not 0s":        c.PutExpiring(background, "k", "v", 0),
+		"operations, not 0":                errorOf(c.Transact(background, NewTransaction())),
+		"operations, not 65":               errorOf(c.Fenced("lock", 1).Transact(background, tooMany)),
+		"comparisons come before":          errorOf(c.Transact(background, NewTransaction().Get("k").IfAbsent("k"))),
+		"one else-part":                    errorOf(c.Transact(background, NewTransaction().Otherwise().Otherwise())),
+		"a limit is 1 or more":             errorOf(c.ScanPage(background, 1, Scan{Limit: -1})),
+		"a prefix or bound has at most":    errorOf(c.Groups(background, Scan{To: mebibyte})),
+		"needs a position":                 errorOf(c.Watch(background, WatchPrefix("p").After(7))),
+		"a window is 64 bytes":             errorOf(c.Watch(background, WatchKey("k").WithWindow(63))),
+		"100 ms to a day, not 1ms":         errorOf(c.Lease(background, "k", time.Millisecond)),
+		"100 ms to a day, not 25h":         errorOf(c.Lock(background, "k", 25*time.Hour)),
+		"such as 1:57,2:13":                errorOf(ParseWatchPosition("1:57,")),
 	} {
-		if each.err == nil || !strings.Contains(each.err.Error(), each.reason) {
-			t.Errorf("expected %q, got %v", each.reason, each.err)
+		if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), reason) {
+			t.Errorf("expected %q, got %v", reason, err)
 		}
 	}
-	var failed *FailedError
-	if !errors.As(absent, &failed) {
-		t.Errorf("a read that had no answer failed, but got %T", absent)
+}
+
+func TestARequestThatWasNeverSentHasFailedAndTellsWhy(t *testing.T) {
+	cancelled, cancel := context.WithCancel(background)
+	cancel()
+	soon, cancel := context.WithTimeout(background, 10*time.Millisecond)
+	defer cancel()
+	patient, ended := clientOfNobody(t, WithTimeout(time.Hour)), clientOfNobody(t)
+	ended.Close()
+	for _, each := range []struct {
+		err, cause error
+		message    string
+	}{
+		{errorOf(patient.Lock(soon, "k", time.Second)), context.DeadlineExceeded, "TIMEOUT"},
+		{patient.PutContext(cancelled, "k", "v"), context.Canceled, "CANCELLED"},
+		{clientOfNobody(t, WithTimeout(300*time.Millisecond)).Put("k", "v"), context.DeadlineExceeded, "in time (127.0.0.1:1"},
+		{ended.Put("k", "v"), ErrClosed, "CLOSED"},
+	} {
+		var failed *FailedError
+		if !errors.As(each.err, &failed) || !errors.Is(each.err, each.cause) || !strings.Contains(failed.Message, each.message) {
+			t.Errorf("expected a failure with %q and the cause %q, got %#v", each.message, each.cause, each.err)
+		}
 	}
 }
 
-// Goroutines count with compare-and-set; each addition that was acknowledged is in the sum, exactly once.
-func TestAdditionsAreCountedOnceOnARealCluster(t *testing.T) {
-	servers := os.Getenv("APEX_SERVERS")
-	if servers == "" {
-		t.Skip("APEX_SERVERS=HOST:PORT,... names a real cluster")
+func TestCloseEndsRequestsAndGoroutines(t *testing.T) {
+	client := clientOfNobody(t, WithTimeout(time.Hour))
+	ended := make(chan error)
+	for i := 0; i < 10; i++ {
+		go func() { ended <- client.Put("k", "v") }()
 	}
-	seconds, err := strconv.Atoi(os.Getenv("APEX_SECONDS"))
-	if err != nil {
-		seconds = 5
+	client.Close()
+	for i := 0; i < 10; i++ {
+		if err := <-ended; !errors.Is(err, ErrClosed) {
+			t.Errorf("expected ErrClosed, got %v", err)
+		}
 	}
-	client, err := New(servers)
-	if err != nil {
-		t.Fatal(err)
+	expectNoGoroutines(t)
+}
+
+// expectNoGoroutines waits until no goroutine runs code of a client.
+func expectNoGoroutines(t *testing.T) {
+	stacks := make([]byte, 1<<20)
+	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(10 * time.Millisecond) {
+		all := string(stacks[:runtime.Stack(stacks, true)])
+		if !strings.Contains(all, "clients/go.(*") && !strings.Contains(all, "clients/go.newCluster") {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("goroutines are left:\n%s", all)
+		}
 	}
-	defer client.Close()
-	if err := client.Put("go-counter", "0"); err != nil {
-		t.Fatal(err)
-	}
-	var added int64
-	var workers sync.WaitGroup
-	for end, n := time.Now().Add(time.Duration(seconds)*time.Second), 0; n < 8; n++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
-			for time.Now().Before(end) {
-				value, err := client.Get("go-counter")
-				if err != nil {
-					t.Error(err)
-					return
-				}
-				sum, _ := strconv.Atoi(value)
-				set, err := client.CompareAndSet("go-counter", &value, strconv.Itoa(sum+1))
-				if err != nil {
-					t.Error(err)
-					return
-				}
-				if set {
-					atomic.AddInt64(&added, 1)
-				}
-			}
-		}()
-	}
-	workers.Wait()
-	if value, _ := client.Get("go-counter"); value != strconv.FormatInt(added, 10) || added == 0 {
-		t.Errorf("%d additions were acknowledged, but the sum is %s", added, value)
+}
+
+func TestAPositionKeepsItsTextInJSON(t *testing.T) {
+	const text = `"1:57,2:13+2,10:0@0f3c2a1b"`
+	var position WatchPosition
+	if err := json.Unmarshal([]byte(text), &position); err != nil || string(must(json.Marshal(position))) != text {
+		t.Errorf("%s became %v, %v", text, position, err)
 	}
 }

@@ -163,8 +163,8 @@ func (c *cluster) greeted(from *node, n *connection, d *Description) {
 	}
 	if c.members != nil && d.Cluster != c.id && !from.isSeed {
 		n.fail(errors.New("a node of another cluster answers there"))
-		from.isTrusted, from.hasAnswered, from.connection = false, false, nil
-		from.restsUntil = time.Now().Add(strangerRest)
+		from.noteFailure()
+		from.isTrusted, from.hasAnswered, from.restsUntil = false, false, time.Now().Add(strangerRest)
 		return
 	}
 	if c.members == nil || d.Cluster != c.id {

@@ -48,8 +48,8 @@ func (c *Client) Lock(ctx context.Context, name string, timeToLive time.Duration
 // Patience is how long to wait for earlier clients; with 0 it does not wait at all. If they take longer, the error is
 // ErrLocked. TryLock fails if 256 clients want the lock already. After any error the caller does not hold the lock.
 //
-// The context is only for the wait. Each request in it has the client's timeout, and the last one gives the place in the
-// queue up. So TryLock can return later than its context ends.
+// The context is only for the wait. When the wait ends without the lock, one more request gives up the place in the queue.
+// That can take the client's timeout.
 func (c *Client) TryLock(ctx context.Context, name string, timeToLive, patience time.Duration) (*Lock, error) {
 	if err := checkRenewedLife(timeToLive); err != nil {
 		return nil, err
@@ -57,14 +57,14 @@ func (c *Client) TryLock(ctx context.Context, name string, timeToLive, patience 
 	wait, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for ctx.Err() == nil { // a ticket that is lost while it waits is replaced by a new one, at the end of the queue
-		ticket, othersEnd, err := c.takeTicket(name, timeToLive, patience > 0)
-		if err != nil {
-			return nil, err
+		t := c.awaitTicket(ctx, name, timeToLive, patience > 0)
+		if t.err != nil {
+			return nil, t.err
 		}
-		if ticket.awaitTurn(wait, othersEnd) && ctx.Err() == nil {
-			return ticket, nil
+		if t.lock.awaitTurn(wait, t.othersEndMillis) {
+			return t.lock, nil
 		}
-		_ = ticket.Close() // it goes on trying by itself
+		_ = t.lock.Close() // it goes on trying by itself
 		if wait.Err() != nil && ctx.Err() == nil {
 			return nil, ErrLocked
 		}
@@ -72,9 +72,36 @@ func (c *Client) TryLock(ctx context.Context, name string, timeToLive, patience 
 	return nil, interrupted(ctx, "others hold or want the lock")
 }
 
-// takeTicket joins the queue, and tells in how many milliseconds all earlier tickets expire. It has no context, because a
-// ticket whose answer nobody awaits would block the lock for its whole time to live.
-func (c *Client) takeTicket(name string, timeToLive time.Duration, waits bool) (*Lock, int64, error) {
+// A ticket is a place in the queue of a lock, or why there is none.
+type ticket struct {
+	lock            *Lock
+	othersEndMillis int64 // when all earlier tickets expire, from now
+	err             error
+}
+
+// awaitTicket lets the request go on if the context ends, and then gives the late ticket up. Otherwise that would block
+// the lock for its whole time to live.
+func (c *Client) awaitTicket(ctx context.Context, name string, timeToLive time.Duration, waits bool) ticket {
+	taken := make(chan ticket)
+	go func() {
+		t := c.takeTicket(name, timeToLive, waits)
+		select {
+		case taken <- t:
+		case <-ctx.Done():
+			if t.err == nil {
+				_ = t.lock.Close()
+			}
+		}
+	}()
+	select {
+	case t := <-taken:
+		return t
+	case <-ctx.Done():
+		return ticket{err: interrupted(ctx, "the request for the lock has no answer yet")}
+	}
+}
+
+func (c *Client) takeTicket(name string, timeToLive time.Duration, waits bool) ticket {
 	request := NewTransaction()
 	if !waits {
 		request.IfAbsent(name) // a ticket that does not wait would only be in the way of others
@@ -82,13 +109,13 @@ func (c *Client) takeTicket(name string, timeToLive time.Duration, waits bool) (
 	request.TakeTicket(name, timeToLive)
 	request.Otherwise().RenewTicket(name, math.MaxInt64) // finds nothing, but fails if the key is no lock
 	sentAt := time.Now()
-	ticket, err := c.first(context.Background(), request)
-	if err != nil || !ticket.Found {
-		return nil, 0, firstError(err, ErrLocked)
+	result, err := c.first(context.Background(), request)
+	if err != nil || !result.Found {
+		return ticket{err: firstError(err, ErrLocked)}
 	}
-	token := ticket.Version
+	token := result.Version
 	renewals := c.keep(sentAt, timeToLive, NewTransaction().RenewTicket(name, token), NewTransaction().DropTicket(name, token))
-	return &Lock{c, name, token, renewals}, ticket.Number, nil
+	return ticket{&Lock{c, name, token, renewals}, result.Number, nil}
 }
 
 // awaitTurn says whether the ticket holds the lock. Only the answer to a renewal tells that. So the ticket is renewed
@@ -102,8 +129,8 @@ func (l *Lock) awaitTurn(ctx context.Context, othersEndMillis int64) bool {
 	for othersEndMillis > 0 && ctx.Err() == nil && !isClosed(l.Lost()) {
 		expiry := time.AfterFunc(time.Duration(othersEndMillis)*time.Millisecond, l.renewals.hurry.raise)
 		select {
-		case ticket := <-l.renewals.results:
-			othersEndMillis = ticket.Number
+		case renewed := <-l.renewals.results:
+			othersEndMillis = renewed.Number
 		case <-l.Lost():
 		case <-ctx.Done():
 		}

@@ -43,32 +43,28 @@ func (c *cluster) enrol(ctx context.Context, k *call) error {
 		return interrupted(ctx, "it waited for a session")
 	}
 	defer k.group.writers.leave()
-	s := c.sessionOf(k.group)
-	for s == nil || !c.number(k, s) {
-		if s == nil {
-			var err error
-			if s, err = c.openSession(ctx, k.group); err != nil {
-				return err
-			}
-			continue
+	for {
+		s, err := c.sessionOf(ctx, k.group)
+		if err != nil || c.number(k, s) {
+			return err
 		}
 		select {
 		case <-s.room:
-			s = c.sessionOf(k.group)
 		case <-ctx.Done():
 			return interrupted(ctx, "it waited for the answers to earlier writes")
 		}
 	}
-	return nil
 }
 
-func (c *cluster) sessionOf(g *group) *session {
+func (c *cluster) sessionOf(ctx context.Context, g *group) (*session, error) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	if g.session != nil && g.session.isStale() {
-		g.session = nil
+	s := g.session
+	isGood := s != nil && !s.isStale()
+	c.mu.Unlock()
+	if isGood {
+		return s, nil
 	}
-	return g.session
+	return c.openSession(ctx, g)
 }
 
 // openSession may be sent several times: an extra session expires by itself.
