@@ -106,7 +106,8 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 		return retryLater, nil
 	}
 	if !n.await(ctx) {
-		return c.lost(ctx, k, n)
+		k.trouble = n.trouble()
+		return retryLater, nil
 	}
 	if k.group != nil && k.group.cluster != n.cluster { // the ids of its sessions belong to other clients there
 		return c.startOver(k, "SESSION_EXPIRED: "+n.address+" is of another cluster now")
@@ -122,7 +123,8 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 		n.misfit(a)
 	}
 	k.inDoubt = k.inDoubt || k.isWrite && sent
-	return c.lost(ctx, k, n)
+	k.trouble = n.trouble()
+	return retryLater, nil
 }
 
 // prepare finds the group of a call's key, and gives a write its number. The call is not in doubt.
@@ -157,15 +159,6 @@ func (c *cluster) send(ctx context.Context, k *call, n *connection) (a *answer, 
 		return n.ask(ctx, cmd, byte(k.readFrom), payload, 2*c.attemptTimeout)
 	}
 	return n.ask(ctx, cmd, byte(k.readFrom)|flagDirect, payload, c.attemptTimeout)
-}
-
-// lost: no answer came, because the connection or the context has ended.
-func (c *cluster) lost(ctx context.Context, k *call, n *connection) (step, error) {
-	k.trouble = n.trouble()
-	if ctx.Err() == nil {
-		c.leadsNot(k.group, k.node)
-	}
-	return retryLater, nil
 }
 
 func (c *cluster) answered(k *call, a *answer) (next step, fits bool, err error) {

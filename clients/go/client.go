@@ -175,7 +175,9 @@ func fetch[T any](ctx context.Context, c *cluster, k *call, read func(*answer) (
 }
 
 // fetchFromGroup is fetch for a call that only one group can answer.
-func fetchFromGroup[T any](ctx context.Context, c *cluster, group uint64, k *call, read func(*answer) (T, bool)) (result T, err error) {
+func fetchFromGroup[T any](
+	ctx context.Context, c *cluster, group uint64, k *call, read func(*answer) (T, bool),
+) (result T, err error) {
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
 	_, id, err := c.placed(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net"
 	"runtime"
 	"strings"
 	"testing"
@@ -119,5 +120,22 @@ func TestAPositionKeepsItsTextInJSON(t *testing.T) {
 	var position WatchPosition
 	if err := json.Unmarshal([]byte(text), &position); err != nil || string(must(json.Marshal(position))) != text {
 		t.Errorf("%s became %v, %v", text, position, err)
+	}
+}
+
+// Otherwise a client whose requests are shorter than an attempt would ask a silent leader for ever.
+func TestASilentLeaderIsForgottenAlsoIfNoRequestWaitsForIt(t *testing.T) {
+	silent := must(net.Listen("tcp", "127.0.0.1:0"))
+	defer silent.Close()
+	c := clientOfNobody(t, WithAttemptTimeout(10*time.Millisecond)).cluster
+	g := &group{number: 1}
+	c.groups = map[uint64]*group{1: g}
+	c.redirected(g, silent.Addr().String())
+	<-c.connectTo(silent.Addr().String()).life.Done()
+	c.route(&call{})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if g.leader != nil {
+		t.Errorf("%s is still the leader", g.leader.address)
 	}
 }

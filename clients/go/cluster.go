@@ -152,7 +152,7 @@ func (c *cluster) serve(to *node, n *connection) {
 	<-n.life.Done()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	to.noteFailure()
+	c.noteFailure(to)
 }
 
 func (c *cluster) greeted(from *node, n *connection, d *Description) {
@@ -163,7 +163,7 @@ func (c *cluster) greeted(from *node, n *connection, d *Description) {
 	}
 	if c.members != nil && d.Cluster != c.id && !from.isSeed {
 		n.fail(errors.New("a node of another cluster answers there"))
-		from.noteFailure()
+		c.noteFailure(from)
 		from.isTrusted, from.hasAnswered, from.restsUntil = false, false, time.Now().Add(strangerRest)
 		return
 	}

@@ -67,7 +67,11 @@ func expectSum(t *testing.T, client *Client, key string, acknowledged int64) {
 // All run at the same time, so that each meets all kills.
 func TestUnderLoad(t *testing.T) {
 	realServers(t)
-	names := []string{"no addition is lost or applied twice", "a lock has one holder", "a watch sees each change once and in order"}
+	names := []string{
+		"no addition is lost or applied twice",
+		"a lock has one holder",
+		"a watch sees each change once and in order",
+	}
 	tests := []func(*testing.T){count, countUnderALock, watchCounters}
 	together(len(tests), func(i int) { t.Run(names[i], tests[i]) })
 	expectNoGoroutines(t)

@@ -127,7 +127,9 @@ func (n *connection) send(cmd command, flags byte, payload fields, patience time
 }
 
 // ask sends a request and waits. There is no answer if the context or the connection ends first.
-func (n *connection) ask(ctx context.Context, cmd command, flags byte, payload fields, patience time.Duration) (a *answer, sent bool) {
+func (n *connection) ask(
+	ctx context.Context, cmd command, flags byte, payload fields, patience time.Duration,
+) (a *answer, sent bool) {
 	answered := make(chan *answer, 1)
 	if n.send(cmd, flags, payload, patience, func(a *answer) { answered <- a }) == 0 {
 		return nil, false

@@ -31,7 +31,9 @@ func (c *Client) GetItem(ctx context.Context, key string) (Item, error) {
 	return read(ctx, c, cmdGetItem, key, ansItem, (*reader).item)
 }
 
-func read[T any](ctx context.Context, c *Client, cmd command, key string, code byte, take func(*reader) T) (none T, err error) {
+func read[T any](
+	ctx context.Context, c *Client, cmd command, key string, code byte, take func(*reader) T,
+) (none T, err error) {
 	if err := checkKey(key); err != nil {
 		return none, err
 	}
@@ -89,14 +91,18 @@ func (c *Client) CompareAndSetVersion(ctx context.Context, key string, version u
 	return c.compareAndSet(ctx, NewTransaction().IfVersion(key, version), key, fields{2}.u64(version), value)
 }
 
-func (c *Client) compareAndSet(ctx context.Context, condition *Transaction, key string, expected fields, value string) (bool, error) {
+func (c *Client) compareAndSet(
+	ctx context.Context, condition *Transaction, key string, expected fields, value string,
+) (bool, error) {
 	payload := append(fields{}.str(key), expected...).str(value)
 	return c.write(ctx, condition.Put(key, value), cmdCAS, payload, ansCASFailed)
 }
 
 // write sends PUT, DEL or CAS, and says whether it changed something. Each is a short form of a transaction, its meaning.
 // A fenced client sends that instead. The command is answered with OK, or with the code that is given.
-func (c *Client) write(ctx context.Context, meaning *Transaction, cmd command, payload fields, otherwise byte) (bool, error) {
+func (c *Client) write(
+	ctx context.Context, meaning *Transaction, cmd command, payload fields, otherwise byte,
+) (bool, error) {
 	if meaning.err != nil || len(c.fences) > 0 {
 		result, err := c.first(ctx, meaning)
 		return result.Found, err

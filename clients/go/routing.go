@@ -4,15 +4,23 @@ import "time"
 
 // Which node gets a request. A client may be unable to reach the addresses that nodes call each other by: in
 // containers, or behind a forwarded port. Then requests go through a node that answers, which forwards them.
+//
+// Methods that do not take the cluster's mutex need it.
 
 const probePause = time.Second // between two looks at a node that is out of reach
 
-// noteFailure lets a node rest if its connection has failed.
-func (n *node) noteFailure() {
-	if n.connection != nil && n.connection.life.Err() != nil {
-		n.connection = nil
-		n.failures++
-		n.restsUntil = time.Now().Add(backoff(n.failures))
+// noteFailure lets a node rest if its connection has failed. It then leads nothing, as far as this client is concerned.
+func (c *cluster) noteFailure(n *node) {
+	if n.connection == nil || n.connection.life.Err() == nil {
+		return
+	}
+	n.connection = nil
+	n.failures++
+	n.restsUntil = time.Now().Add(backoff(n.failures))
+	for _, g := range c.groups {
+		if g.leader == n {
+			g.leader = nil
+		}
 	}
 }
 
@@ -33,7 +41,7 @@ func (c *cluster) route(k *call) *connection {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, n := range c.nodes {
-		n.noteFailure()
+		c.noteFailure(n)
 	}
 	k.node, k.isForwarded = c.choose(k)
 	if k.node == nil || !k.node.isUsable() {
@@ -158,7 +166,7 @@ func (c *cluster) nextReplica(group uint64, tried map[string]bool, left string) 
 	bestRank := useless
 	for i, first := 0, random(len(c.nodes)); i < len(c.nodes); i++ {
 		n, rank := c.nodes[(first+i)%len(c.nodes)], follows
-		n.noteFailure()
+		c.noteFailure(n)
 		switch g := c.groups[group]; {
 		case !n.isTrusted:
 			c.probe(n)

@@ -27,7 +27,10 @@ type stream struct {
 }
 
 func newStream(w *Watch, group uint64, start place) *stream {
-	return &stream{watch: w, group: group, place: start, taken: newSignal(), reports: make(chan progress, 1), tried: map[string]bool{}}
+	return &stream{
+		watch: w, group: group, place: start,
+		taken: newSignal(), reports: make(chan progress, 1), tried: map[string]bool{},
+	}
 }
 
 // run returns why the watch must end; nil if it has ended already.
@@ -179,7 +182,8 @@ func (v *visit) begin() {
 		options |= optionFromNow
 	}
 	v.creditBytes = v.roomBytes()
-	v.sequence = v.send(cmdWatch, fields{}.u64(v.group).u64(v.place.version).u32(uint32(v.creditBytes)).u8(options).str(request.key))
+	payload := fields{}.u64(v.group).u64(v.place.version).u32(uint32(v.creditBytes)).u8(options).str(request.key)
+	v.sequence = v.send(cmdWatch, payload)
 }
 
 // leave frees the watch on the node. A node that took it and was of use may be asked again in this round.
@@ -205,7 +209,8 @@ func (v *visit) askForMore() {
 func (v *visit) check(p progress) error {
 	switch {
 	case p.isKnown && p.index < p.before:
-		return historyGone(v.group, p.index, "version %d is not of this cluster: group %d is only at %d", p.before, v.group, p.index)
+		const why = "version %d is not of this cluster: group %d is only at %d"
+		return historyGone(v.group, p.index, why, p.before, v.group, p.index)
 	case !p.isKnown || v.place.version < p.index:
 		if !v.owes() {
 			v.owed, v.owedSince = p.index, time.Now()

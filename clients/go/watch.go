@@ -53,7 +53,8 @@ func (c *Client) Watch(ctx context.Context, request WatchRequest) (*Watch, error
 	if err != nil {
 		return nil, err
 	}
-	w := &Watch{cluster: c.cluster, id: id, request: request, news: newSignal(), unbegun: len(starts), trouble: "no node has answered"}
+	w := &Watch{cluster: c.cluster, id: id, request: request, news: newSignal(), unbegun: len(starts)}
+	w.trouble = "no node has answered"
 	w.life, w.end = context.WithCancel(c.cluster.life)
 	for group, start := range starts {
 		s := newStream(w, group, start)
