@@ -1,17 +1,35 @@
 'use strict';
 
-/** A request ended without a definite answer. The message begins with a word such as TIMEOUT. */
+// index.d.ts describes each error.
+
 class ApexError extends Error {
-  constructor(message) {
-    super(message);
+  /** @param message "WORD: sentence" */
+  constructor(message, options) {
+    super(message, options);
     this.name = new.target.name;
+    this.code = wordOf(message);
   }
 }
 
-/** The request was not applied, and never will be. It is safe to send it again. */
 class FailedError extends ApexError {}
 
-/** Nobody can say whether the write was applied: read the key before you write it again. */
+class FencedError extends FailedError {}
+
 class UnknownOutcomeError extends ApexError {}
 
-module.exports = { ApexError, FailedError, UnknownOutcomeError };
+class HistoryGoneError extends ApexError {
+  constructor(why, group, floor) {
+    super(`HISTORY_GONE: ${why}; begin a new watch, and then read the keys again`);
+    this.group = group;
+    this.floor = floor;
+  }
+}
+
+const CLOSED = 'CLOSED: this client was closed';
+const ABORTED = 'ABORTED: the signal was aborted';
+
+function wordOf(message) {
+  return message.split(':', 1)[0];
+}
+
+module.exports = { ApexError, FailedError, FencedError, UnknownOutcomeError, HistoryGoneError, CLOSED, ABORTED, wordOf };

@@ -1,0 +1,233 @@
+'use strict';
+
+const check = require('./checks');
+const { Core } = require('./core/core');
+const { groupsOfPrefix } = require('./core/placement');
+const requests = require('./core/requests');
+const { Flag } = require('./core/wire');
+const { closeOnDispose } = require('./dispose');
+const { beginLease } = require('./lease');
+const { acquireLock } = require('./lock');
+const { scanOf, pageRequest, mergedScan } = require('./scan');
+const { Transaction, transactionRequest } = require('./transaction');
+const { LagChecks } = require('./watch/lag-checks');
+const { WatchRequest } = require('./watch/request');
+const { Watch } = require('./watch/watch');
+
+const DEFAULT_SETTINGS = { timeoutMillis: 5000, attemptTimeoutMillis: 1500, connectTimeoutMillis: 1000 };
+const DEFAULT_LOCK_MILLIS = 10_000;
+const REPLICA_FLAGS = new Map([['leader', 0], ['any-replica', Flag.REPLICA], ['stale', Flag.STALE]]);
+
+/** In the place of the addresses: the client is a view of another one, and shares its core. */
+const VIEW = Symbol('view');
+
+/** A client of an ApexKV cluster. index.d.ts describes each public method. */
+class ApexClient {
+  #core;
+  #lagChecks;
+  #replicaFlag = 0;
+  #fences = []; // { lock, token }
+
+  constructor(addresses = '127.0.0.1:7001', ...rest) {
+    if (addresses === VIEW) return;
+    const [port, options] = typeof rest[0] === 'object' ? [undefined, rest[0]] : rest;
+    this.#core = new Core(seedsOf(addresses, port), settingsOf(options));
+    this.#lagChecks = new LagChecks(this.#core);
+  }
+
+  // Views.
+
+  reading(from) {
+    if (!REPLICA_FLAGS.has(from)) throw new TypeError(`expected 'leader', 'any-replica' or 'stale', not '${from}'`);
+    return this.#view(REPLICA_FLAGS.get(from), this.#fences);
+  }
+
+  fenced(lock, token) {
+    const fence = { lock: check.key(lock), token: check.whole(token, 'a token') };
+    return this.#view(this.#replicaFlag, [...this.#fences, fence]);
+  }
+
+  #view(replicaFlag, fences) {
+    const view = new ApexClient(VIEW);
+    view.#core = this.#core;
+    view.#lagChecks = this.#lagChecks;
+    view.#replicaFlag = replicaFlag;
+    view.#fences = fences;
+    return view;
+  }
+
+  get #isFenced() {
+    return this.#fences.length > 0;
+  }
+
+  // Single keys. Only a transaction can carry a fencing token or a time to live.
+
+  async get(key, options) {
+    return (await this.getBuffer(key, options))?.toString() ?? null;
+  }
+
+  async getBuffer(key, options) {
+    return this.#submit(requests.get(check.key(key), this.#replicaFlag), options);
+  }
+
+  async getItem(key, options) {
+    return this.#submit(requests.getItem(check.key(key), this.#replicaFlag), options);
+  }
+
+  async put(key, value, options) {
+    const { timeToLiveMillis, signal } = check.options(options, 'timeToLiveMillis', 'signal');
+    if (this.#isFenced || timeToLiveMillis !== undefined) {
+      await this.transact(new Transaction().put(key, value, { timeToLiveMillis }), { signal });
+    } else {
+      await this.#submit(requests.put(check.key(key), check.value(value)), { signal });
+    }
+  }
+
+  async delete(key, options) {
+    if (this.#isFenced) return (await this.#first(new Transaction().delete(key), options)).found;
+    return this.#submit(requests.del(check.key(key)), options);
+  }
+
+  async compareAndSet(key, expected, value, options) {
+    if (this.#isFenced) {
+      const comparison = expected === null ? new Transaction().ifAbsent(key) : expecting(key, expected);
+      return (await this.transact(comparison.put(key, value), options)).succeeded;
+    }
+    let checked = null;
+    if (typeof expected === 'number') checked = check.whole(expected, 'a version');
+    else if (expected !== null) checked = check.value(expected);
+    return this.#submit(requests.compareAndSet(check.key(key), checked, check.value(value)), options);
+  }
+
+  // Transactions, and their short forms.
+
+  async transact(transaction, options) {
+    if (!(transaction instanceof Transaction)) throw new TypeError('expected a Transaction: begin with new Transaction()');
+    const guarded = this.#fences.reduce((each, { lock, token }) => each.fenced(lock, token), transaction);
+    return this.#submit(transactionRequest(guarded), options);
+  }
+
+  async increment(key, delta = 1, options = undefined) {
+    const sum = await this.#first(new Transaction().increment(key, delta), options);
+    return typeof delta === 'bigint' ? sum.bigint : sum.number;
+  }
+
+  async append(key, value, options) {
+    return (await this.#first(new Transaction().append(key, value), options)).number;
+  }
+
+  async getAndSet(key, value, options) {
+    const old = await this.#first(new Transaction().get(key).put(key, value), options);
+    return typeof value === 'string' ? old.text : old.value;
+  }
+
+  async compareAndDelete(key, expected, options) {
+    return (await this.transact(expecting(key, expected).delete(key), options)).succeeded;
+  }
+
+  async expire(key, timeToLiveMillis, options) {
+    return (await this.#first(new Transaction().expire(key, timeToLiveMillis), options)).found;
+  }
+
+  async persist(key, options) {
+    return (await this.#first(new Transaction().persist(key), options)).found;
+  }
+
+  async timeToLive(key, options) {
+    const { found, number } = await this.#first(new Transaction().timeToLive(key), options);
+    if (!found) return null;
+    return number < 0 ? Infinity : number;
+  }
+
+  // Leases and locks.
+
+  async lease(name, timeToLiveMillis, options) {
+    return beginLease(this, this.#core.closed, name, timeToLiveMillis, options);
+  }
+
+  async lock(name, options) {
+    return this.tryLock(name, { ...check.options(options, 'timeToLiveMillis', 'signal'), patienceMillis: Infinity });
+  }
+
+  async tryLock(name, options) {
+    const { timeToLiveMillis = DEFAULT_LOCK_MILLIS, patienceMillis = 0, signal } =
+      check.options(options, 'timeToLiveMillis', 'patienceMillis', 'signal');
+    check.number(patienceMillis, 'patience', '0 ms or more', (n) => n >= 0);
+    return acquireLock(this, this.#core.closed, name, { timeToLiveMillis, patienceMillis, signal });
+  }
+
+  // Scans and watches.
+
+  async *scan(given, options) {
+    const scan = scanOf(given);
+    yield* mergedScan(scan, await this.groups(scan, options), (group, part) => this.scanPage(group, part, options));
+  }
+
+  async *keys(given, options) {
+    for await (const { keyText } of this.scan({ ...scanOf(given), keysOnly: true }, options)) yield keyText;
+  }
+
+  async groups(scan, options) {
+    const { prefix } = scanOf(scan);
+    return groupsOfPrefix((await this.#submit(requests.describe(), options)).placement, prefix);
+  }
+
+  async scanPage(group, scan, options) {
+    return this.#submit(pageRequest(check.whole(group, 'a group'), scanOf(scan)), options);
+  }
+
+  async watch(request, options) {
+    return Watch.open(this.#core, this.#lagChecks, new WatchRequest(request), check.options(options, 'signal').signal);
+  }
+
+  // Nodes.
+
+  async describe(options) {
+    return this.#askNode(requests.describe, options);
+  }
+
+  async metrics(options) {
+    return this.#askNode(requests.metrics, options);
+  }
+
+  async ping(options) {
+    return this.#askNode(requests.ping, options);
+  }
+
+  close() {
+    if (!this.#isFenced) this.#core.close();
+  }
+
+  #submit(request, options) {
+    return this.#core.submit(request, check.options(options, 'signal').signal);
+  }
+
+  async #first(transaction, options) {
+    return (await this.transact(transaction, options)).results[0];
+  }
+
+  #askNode(requestTo, options) {
+    const { address, signal } = check.options(options, 'address', 'signal');
+    return this.#core.submit(requestTo(address === undefined ? undefined : check.address(address)), signal);
+  }
+}
+
+closeOnDispose(ApexClient);
+
+/** A transaction that begins by comparing a key with a version or a value. */
+function expecting(key, expected) {
+  return typeof expected === 'number' ? new Transaction().ifVersion(key, expected) : new Transaction().ifValue(key, expected);
+}
+
+function seedsOf(addresses, port) {
+  return String(addresses).split(',').map((each) => check.address(each.trim() + (port === undefined ? '' : `:${port}`)));
+}
+
+function settingsOf(options) {
+  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS));
+  return Object.fromEntries(Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => (
+    [name, check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity)]
+  )));
+}
+
+module.exports = { ApexClient };

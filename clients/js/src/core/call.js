@@ -1,0 +1,82 @@
+'use strict';
+
+const { now, Timer } = require('./time');
+const { Command, Flag, frame, u8, u64 } = require('./wire');
+
+/** A request that has no outcome yet. It has at most one sending at a time: see Link. */
+class Call {
+  /** Its group; 0 while that is not known, and if any node can answer. */
+  group;
+
+  /** Of a write: the session that has numbered it. */
+  session = null;
+  number = 0;
+
+  /** The link that has its sending, and whether that node is asked to forward it. */
+  link = null;
+  isForwarded = false;
+
+  /** Whether its sending has left, and when the first one did. */
+  isInFlight = false;
+  firstSentAt = null;
+
+  /** Whether a sending ended without saying if it was applied. A later refusal does not change that. */
+  isInDoubt = false;
+
+  /** Where it begins to take nodes in turn. */
+  turn = Math.floor(Math.random() * 2 ** 16);
+  pauses = 0;
+  redirects = 0; // since the last pause
+  trouble = null; // the reason for the last pause
+  pauseTimer = new Timer();
+  isEnded = false;
+
+  #core;
+
+  /**
+   * @param request see requests.js
+   * @param done is told (error, result) once
+   * @param deadline Infinity for the core's own calls
+   * @param isWanted asked after each pause; the call is dropped if nobody needs it any more
+   */
+  constructor(core, request, done, { deadline = Infinity, isWanted = () => true }) {
+    this.#core = core;
+    this.request = request;
+    this.group = request.group ?? 0;
+    this.done = done;
+    this.deadline = deadline;
+    this.isWanted = isWanted;
+  }
+
+  get mayBeApplied() {
+    return this.request.isWrite === true && (this.isInDoubt || this.isInFlight);
+  }
+
+  /** A node that forwards may have to wait for a leader. */
+  get patienceMillis() {
+    return this.#core.settings.attemptTimeoutMillis * (this.isForwarded ? 2 : 1);
+  }
+
+  frame(sequence) {
+    this.isInFlight = true;
+    this.firstSentAt ??= now();
+    const { command, payload, replicaFlag = 0 } = this.request;
+    const flags = (this.isForwarded ? 0 : Flag.DIRECT) | replicaFlag;
+    if (this.session === null) return frame(command, flags, sequence, payload);
+    const head = [this.group, this.session.id, this.number, this.session.lowestUnanswered].map(u64);
+    return frame(Command.COMMAND, flags, sequence, ...head, u8(command), payload);
+  }
+
+  answered(answer) {
+    this.isInFlight = false;
+    if (!this.isEnded) this.#core.answers.handle(this, answer);
+  }
+
+  lost(why, wasSent) {
+    this.isInFlight = false;
+    this.isInDoubt ||= wasSent;
+    if (!this.isEnded) this.#core.pause(this, why);
+  }
+}
+
+module.exports = { Call };

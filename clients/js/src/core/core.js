@@ -1,0 +1,240 @@
+'use strict';
+
+// The core sends each request to the leader of its group. It tries again after redirects, lost connections, silence and
+// refusals, until the request's time is over. Writes go under a session, so one that is sent again is applied once.
+//
+//     requests.js   what can be asked               call.js       a request until its outcome
+//     topology.js   which node gets it              link.js       the connection to one node
+//     writes.js     sessions                        answers.js    what follows from an answer
+
+const { FailedError, UnknownOutcomeError, CLOSED, ABORTED } = require('../errors');
+const { Answers } = require('./answers');
+const { Call } = require('./call');
+const { groupOf } = require('./placement');
+const requests = require('./requests');
+const { now, backoffMillis, Timer, onAbort } = require('./time');
+const { Topology } = require('./topology');
+const { Command, u64 } = require('./wire');
+const { Writes } = require('./writes');
+
+const MOST_PENDING = 16_384;
+const MOST_PENDING_BYTES = 64 << 20;
+
+/** How often a client in use asks for the servers. It talks only to leaders, so all others might leave unnoticed. */
+const REFRESH_MILLIS = 5000;
+
+class Core {
+  #closing = new AbortController();
+  #replacing = new AbortController();
+  #calls = new Set(); // until they end
+  #pendingBytes = 0;
+  #unrouted = new Set(); // calls that wait for a placement
+  #writes = new Map(); // by group
+  #describing = null;
+  #describedAt = Infinity;
+  #trouble = 'no node has answered';
+
+  constructor(seeds, settings) {
+    this.settings = settings;
+    this.topology = new Topology(seeds, settings, this);
+    this.answers = new Answers(this);
+  }
+
+  /** A signal that is aborted when the client is closed. */
+  get closed() {
+    return this.#closing.signal;
+  }
+
+  /** A signal that is aborted when another cluster has taken the place of the present one. */
+  get replaced() {
+    return this.#replacing.signal;
+  }
+
+  /** A promise of a request's result. */
+  submit(request, signal) {
+    return new Promise((resolve, reject) => {
+      this.#admit(request, signal);
+      const timer = new Timer();
+      const done = (error, result) => {
+        timer.cancel();
+        forgetSignal();
+        if (error) reject(error);
+        else resolve(result);
+      };
+      const call = new Call(this, request, done, { deadline: now() + this.settings.timeoutMillis });
+      const forgetSignal = onAbort(signal, () => this.giveUp(call, ABORTED, { cause: signal.reason }));
+      timer.set(call.deadline, () => this.expire(call));
+      this.#start(call);
+      if (now() >= this.#describedAt + REFRESH_MILLIS) this.refresh();
+    });
+  }
+
+  #admit(request, signal) {
+    if (this.closed.aborted) throw new FailedError(CLOSED);
+    if (signal?.aborted) throw new FailedError(ABORTED, { cause: signal.reason });
+    if (this.#calls.size >= MOST_PENDING || this.#pendingBytes + request.payload.length > MOST_PENDING_BYTES) {
+      throw new FailedError(`BUSY: ${this.#calls.size} requests of this client are pending; wait for some of them`);
+    }
+  }
+
+  /** Begins a call of the core's own. It has no deadline, and goes on for as long as it is wanted. */
+  begin(request, done, isWanted) {
+    return this.#start(new Call(this, request, done, { isWanted }));
+  }
+
+  #start(call) {
+    this.#calls.add(call);
+    this.#pendingBytes += call.request.payload.length;
+    this.route(call);
+    return call;
+  }
+
+  /** Ends every pending request, closes the sessions without waiting, and then the connections. */
+  close() {
+    if (this.closed.aborted) return;
+    this.#closing.abort();
+    for (const call of this.#calls) this.giveUp(call, CLOSED);
+    for (const [group, { session }] of this.#writes) {
+      if (session !== null) this.topology.leaders.get(group)?.tell(Command.CLOSE_SESSION, u64(group), u64(session.id));
+    }
+    for (const link of this.topology.links) link.close();
+  }
+
+  // Where a call goes.
+
+  /** Sends a call on its way. A write with a number stays in its group: only that one knows if it was applied. */
+  route(call) {
+    const { key, isWrite } = call.request;
+    if (key === undefined || call.session !== null) {
+      this.dispatch(call);
+    } else if (this.topology.placement === null) {
+      this.#unrouted.add(call);
+      this.refresh();
+    } else {
+      call.group = groupOf(this.topology.placement, key);
+      if (isWrite) this.writesOf(call.group).add(call);
+      else this.dispatch(call);
+    }
+  }
+
+  dispatch(call) {
+    const { link, forwards } = this.topology.choose(call);
+    call.link = link;
+    call.isForwarded = forwards;
+    if (link === null) this.pause(call, this.#trouble);
+    else link.send(call);
+  }
+
+  writesOf(group) {
+    if (!this.#writes.has(group)) this.#writes.set(group, new Writes(this, group));
+    return this.#writes.get(group);
+  }
+
+  // What the client knows of the cluster.
+
+  /** Asks a node for the groups and servers that the cluster has now. */
+  refresh() {
+    if (this.#describing !== null) return;
+    const done = (error, description) => {
+      this.#describing = null;
+      if (!error) this.#learn(description);
+      else for (const call of this.#unrouted) this.reroute(call, error.message);
+    };
+    this.#describing = this.begin(requests.describe(), done, () => this.#unrouted.size > 0);
+  }
+
+  #learn(description) {
+    this.topology.learn(description);
+    this.#describedAt = now();
+    const unrouted = [...this.#unrouted];
+    this.#unrouted.clear();
+    for (const call of unrouted) this.route(call);
+  }
+
+  /** A node answered on a new connection. False if it is of another cluster: behind a forwarded port, for example. */
+  greeted(link, description) {
+    if (this.topology.cluster !== null && this.topology.cluster !== description.cluster) {
+      if (!this.topology.isSeed(link)) return false;
+      this.#beginAnew(link);
+    }
+    if (this.#describing?.isInFlight === false) this.end(this.#describing, null, description);
+    else this.#learn(description);
+    return true;
+  }
+
+  down(link) {
+    this.topology.down(link);
+  }
+
+  /** A seed answers for another cluster. There the ids of the old sessions belong to other clients. */
+  #beginAnew(seed) {
+    const message = `SESSION_EXPIRED: ${seed.address} is of another cluster now`;
+    this.#replacing.abort();
+    this.#replacing = new AbortController();
+    for (const link of this.topology.links) if (link !== seed) link.fail(message);
+    this.topology.forget();
+    const oldWrites = [...this.#writes.values()];
+    this.#writes.clear();
+    for (const call of this.#calls) {
+      call.session = null;
+      for (const writes of oldWrites) writes.remove(call);
+    }
+    for (const call of this.#calls) {
+      if (call.request.command === Command.OPEN_SESSION) this.giveUp(call, message);
+      else this.reroute(call, message);
+    }
+  }
+
+  // Tries, and how they end.
+
+  /** Tries again after a while, longer each time. */
+  pause(call, why) {
+    this.#trouble = why;
+    call.trouble = why;
+    call.redirects = 0;
+    call.pauseTimer.set(now() + backoffMillis(++call.pauses), () => {
+      if (now() >= call.deadline) this.expire(call);
+      else if (call.isWanted()) this.route(call);
+      else this.giveUp(call, 'CLOSED: nobody waits for it');
+    });
+  }
+
+  /** Looks for the call's group anew after a pause, unless the old group may have applied it. */
+  reroute(call, why) {
+    if (call.mayBeApplied) {
+      this.giveUp(call, why);
+    } else {
+      this.#withdraw(call);
+      this.pause(call, why);
+    }
+  }
+
+  expire(call) {
+    const trouble = `it could not be done in time (${call.trouble ?? this.#trouble})`;
+    this.giveUp(call, `TIMEOUT: ${call.isInFlight ? 'no answer came in time' : trouble}`);
+  }
+
+  /** Ends a call without a definite answer. */
+  giveUp(call, message, options) {
+    this.end(call, call.mayBeApplied ? new UnknownOutcomeError(message, options) : new FailedError(message, options));
+  }
+
+  end(call, error, result) {
+    if (call.isEnded) return;
+    call.isEnded = true;
+    this.#calls.delete(call);
+    this.#pendingBytes -= call.request.payload.length;
+    this.#withdraw(call);
+    call.done(error, result);
+  }
+
+  /** Takes a call out of all places where it may wait. */
+  #withdraw(call) {
+    call.pauseTimer.cancel();
+    call.link?.withdraw(call);
+    this.#unrouted.delete(call);
+    this.#writes.get(call.group)?.remove(call);
+  }
+}
+
+module.exports = { Core };

@@ -1,0 +1,211 @@
+'use strict';
+
+const net = require('node:net');
+const { readDescription } = require('./description');
+const { now, backoffMillis, Timer } = require('./time');
+const { Command, Answer, Flag, MalformedFrame, ByteQueue, frame, takeFrame } = require('./wire');
+
+const PROBE_MILLIS = 1000; // how often to look whether an address answers that never did
+const STRANGER_MILLIS = 60_000; // how long an address rests where a node of another cluster answered
+const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to close its side
+
+/**
+ * One node's address, and the connection to it if there is one. A connection begins with DESCRIBE, and carries nothing
+ * else until the owner has accepted the answer.
+ *
+ * It carries *sendings*. Each ends with an answer or with the connection, which is closed if a node is silent for too
+ * long. A sending has:
+ *
+ *     patienceMillis       how long the answer may take
+ *     frame(sequence)      its bytes; called when it leaves
+ *     answered(answer)     may throw MalformedFrame, which closes the connection
+ *     lost(why, wasSent)   no answer will come
+ */
+class Link {
+  /** Whether a node of the right cluster answers on the present connection. */
+  isOpen = false;
+
+  /** Whether one has ever answered here. */
+  hasAnswered = false;
+
+  /** Connections that were lost since one was open. */
+  failures = 0;
+
+  restsUntil = -Infinity;
+
+  /** Who gets further answers, by sequence: { further(answer), lost(why) }. */
+  followers = new Map();
+
+  #settings;
+  #owner;
+  #socket = null;
+  #waiting = new Set(); // until it is open
+  #inFlight = new Map(); // by sequence, the oldest first: { sending, due }
+  #sequence = 0;
+  #silence = new Timer();
+  #probedAt = -Infinity;
+
+  /** @param owner has `greeted(link, description)`, which returns false for another cluster, and `down(link)` */
+  constructor(address, settings, owner) {
+    this.address = address;
+    this.#settings = settings;
+    this.#owner = owner;
+  }
+
+  get isUsable() {
+    return this.#socket !== null || this.restsUntil <= now();
+  }
+
+  /** Nodes may call each other by addresses that a client can't reach: in containers, or behind a forwarded port. */
+  get isOutOfReach() {
+    return !this.hasAnswered && this.failures > 0;
+  }
+
+  send(sending) {
+    if (this.isOpen) {
+      this.#transmit(sending);
+    } else {
+      this.#waiting.add(sending);
+      this.#connect();
+    }
+  }
+
+  /** Takes a sending back, unless it has left. */
+  withdraw(sending) {
+    this.#waiting.delete(sending);
+  }
+
+  /** Sends a request whose answer nobody needs, if the link is open. */
+  tell(command, ...fields) {
+    if (this.isOpen) this.#write(frame(command, Flag.DIRECT, this.#nextSequence(), ...fields));
+  }
+
+  /** Connects in the background, but not too often. */
+  probe() {
+    if (this.#socket === null && this.isUsable && now() >= this.#probedAt + PROBE_MILLIS) {
+      this.#probedAt = now();
+      this.#connect();
+    }
+  }
+
+  /** Closes the connection, and tells all who used it. */
+  fail(reason) {
+    if (this.#socket === null) return;
+    const sent = [...this.#inFlight.values()].map(({ sending }) => sending).concat([...this.followers.values()]);
+    const unsent = [...this.#waiting];
+    this.#socket.destroy();
+    this.#reset();
+    this.restsUntil = now() + backoffMillis(++this.failures);
+    this.#owner.down(this);
+    for (const sending of sent) sending.lost(`${this.address}: ${reason}`, true);
+    for (const sending of unsent) sending.lost(`${this.address}: ${reason}`, false);
+  }
+
+  /** Closes the connection after what was written, and tells nobody. */
+  close() {
+    const socket = this.#socket;
+    if (this.isOpen) socket.end().unref().setTimeout(FAREWELL_MILLIS, () => socket.destroy());
+    else socket?.destroy();
+    this.#reset();
+  }
+
+  #reset() {
+    this.#socket = null;
+    this.isOpen = false;
+    this.#silence.cancel();
+    this.#waiting.clear();
+    this.#inFlight.clear();
+    this.followers.clear();
+  }
+
+  #connect() {
+    if (this.#socket !== null) return;
+    const colon = this.address.lastIndexOf(':');
+    const host = this.address.slice(0, colon).replace(/^\[|\]$/g, '');
+    const socket = net.connect({ host, port: Number(this.address.slice(colon + 1)), noDelay: true });
+    const received = new ByteQueue();
+    socket.on('data', (piece) => this.#read(socket, received, piece));
+    socket.on('error', (error) => this.#socket === socket && this.fail(error.message || error.code));
+    socket.on('close', () => this.#socket === socket && this.fail('it closed the connection'));
+    this.#socket = socket;
+    this.#transmit({
+      patienceMillis: this.#settings.connectTimeoutMillis,
+      frame: (sequence) => frame(Command.DESCRIBE, Flag.DIRECT, sequence),
+      answered: (answer) => this.#greeted(answer),
+      lost() {},
+    });
+  }
+
+  #greeted({ code, payload }) {
+    if (code !== Answer.DESCRIPTION) throw new MalformedFrame('it did not say of which cluster it is');
+    this.#inFlight.clear();
+    this.#silence.cancel();
+    this.hasAnswered = this.#owner.greeted(this, readDescription(payload));
+    if (!this.hasAnswered) {
+      this.fail('a node of another cluster answers there');
+      this.restsUntil = now() + STRANGER_MILLIS;
+      return;
+    }
+    this.isOpen = true;
+    this.failures = 0;
+    this.#waiting.forEach((sending) => this.#transmit(sending));
+    this.#waiting.clear();
+  }
+
+  #nextSequence() {
+    do {
+      this.#sequence = (this.#sequence + 1) >>> 0;
+    } while (this.#sequence === 0 || this.followers.has(this.#sequence)); // a watch can outlive 2^32 requests
+    return this.#sequence;
+  }
+
+  #transmit(sending) {
+    const sequence = this.#nextSequence();
+    this.#inFlight.set(sequence, { sending, due: now() + sending.patienceMillis });
+    if (!this.#silence.isSet) this.#checkSilence();
+    this.#write(sending.frame(sequence));
+  }
+
+  /** All frames of one tick leave in one system call. */
+  #write(bytes) {
+    const socket = this.#socket;
+    if (socket.writableCorked === 0) {
+      socket.cork();
+      process.nextTick(() => socket.uncork());
+    }
+    socket.write(bytes);
+  }
+
+  #checkSilence() {
+    const [oldest] = this.#inFlight;
+    if (oldest === undefined) return;
+    const [sequence, { due }] = oldest;
+    // If the process was busy, the answer may have come meanwhile. Sockets are read before setImmediate runs.
+    this.#silence.set(due, () => setImmediate(() => {
+      if (!this.#inFlight.has(sequence)) this.#checkSilence();
+      else this.fail(this.isOpen ? 'it left a request unanswered for too long' : 'it could not be connected in time');
+    }));
+  }
+
+  #read(socket, received, piece) {
+    if (this.#socket !== socket) return;
+    received.add(piece);
+    try {
+      for (let answer; this.#socket === socket && (answer = takeFrame(received)) !== null; ) this.#deliver(answer);
+    } catch (error) {
+      if (!(error instanceof MalformedFrame)) throw error;
+      this.fail(error.message);
+    }
+  }
+
+  #deliver(answer) {
+    if (answer.isFurther) {
+      this.followers.get(answer.sequence)?.further(answer);
+    } else {
+      this.#inFlight.get(answer.sequence)?.sending.answered(answer);
+      this.#inFlight.delete(answer.sequence); // not before: after a malformed answer, the sending is lost
+    }
+  }
+}
+
+module.exports = { Link };

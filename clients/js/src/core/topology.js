@@ -1,0 +1,113 @@
+'use strict';
+
+const { Link } = require('./link');
+
+/** What the client knows of the cluster, and so where a request goes. A wrong leader costs a REDIRECT. */
+class Topology {
+  /** The id of the cluster that the first node described. */
+  cluster = null;
+
+  /** The group of each partition; null while it is not known. */
+  placement = null;
+
+  /** By group: the link to its last known leader. */
+  leaders = new Map();
+
+  #newLink;
+  #links = new Map(); // by address
+  #seeds; // the links to the addresses that the user gave
+  #members = new Map(); // by node
+  #newestNode = 0;
+  #seedTurn = 0;
+
+  constructor(seeds, settings, linkOwner) {
+    this.#newLink = (address) => new Link(address, settings, linkOwner);
+    this.#seeds = seeds.map((address) => this.linkTo(address));
+  }
+
+  get links() {
+    return [...this.#links.values()];
+  }
+
+  /** The links to seeds and members. */
+  get nodes() {
+    return [...new Set([...this.#seeds, ...this.#members.values()])];
+  }
+
+  linkTo(address) {
+    if (!this.#links.has(address)) this.#links.set(address, this.#newLink(address));
+    return this.#links.get(address);
+  }
+
+  isSeed(link) {
+    return this.#seeds.includes(link);
+  }
+
+  /** Takes a description over. Its leaders count only where none is known. */
+  learn({ cluster, placement, members, groups }) {
+    this.cluster = cluster;
+    this.placement = [...placement];
+    // A server that joins gets a higher id than all before it. A node that has left does not know of it.
+    const newestNode = Math.max(...members.map(({ node }) => node));
+    if (newestNode >= this.#newestNode) {
+      this.#newestNode = newestNode;
+      this.#members = new Map(members.map(({ node, address }) => [node, this.linkTo(address)]));
+    }
+    for (const { group, leader } of groups) if (!this.leaders.has(group)) this.leads(group, leader);
+  }
+
+  /** Forgets the cluster. */
+  forget() {
+    this.placement = null;
+    this.leaders.clear();
+    this.#members.clear();
+    this.#newestNode = 0;
+  }
+
+  leads(group, node) {
+    if (this.#members.has(node)) this.leaders.set(group, this.#members.get(node));
+  }
+
+  leadsNot(group, link) {
+    if (this.leaders.get(group) === link) this.leaders.delete(group);
+  }
+
+  down(link) {
+    for (const group of this.leaders.keys()) this.leadsNot(group, link);
+  }
+
+  /** The link for the next sending of a call, or null if all rest; and whether its node has to forward the call. */
+  choose(call) {
+    const { address, replicaFlag } = call.request;
+    if (address !== undefined) {
+      const link = this.linkTo(address);
+      return { link: link.isUsable ? link : null, forwards: false };
+    }
+    const seed = replicaFlag && call.pauses + call.redirects === 0 ? this.#nextSeed() : null;
+    if (seed !== null) return { link: seed, forwards: false };
+    const leader = this.leaders.get(call.group);
+    if (leader?.isOutOfReach) {
+      leader.probe();
+      return { link: this.#anyNode(call), forwards: true };
+    }
+    return { link: leader?.isUsable ? leader : this.#anyNode(call), forwards: false };
+  }
+
+  /** The seeds in turn. One that has failed is left out until it answers again. */
+  #nextSeed() {
+    for (const seed of this.#seeds) if (seed.failures > 0) seed.probe();
+    const sound = this.#seeds.filter((seed) => seed.failures === 0);
+    return sound[this.#seedTurn++ % sound.length] ?? null;
+  }
+
+  /** A first try takes an open connection. Later ones take the nodes in turn, because some may be cut off. */
+  #anyNode({ pauses, turn }) {
+    const usable = this.nodes.filter((link) => link.isUsable);
+    if (pauses > 0) for (const link of usable) if (!link.hasAnswered) link.probe();
+    const open = pauses === 0 ? usable.filter((link) => link.isOpen) : [];
+    const among = [open, usable.filter((link) => link.hasAnswered), usable].find((links) => links.length > 0);
+    return among?.[(turn + pauses) % among.length] ?? null;
+  }
+}
+
+module.exports = { Topology };

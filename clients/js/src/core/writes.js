@@ -1,0 +1,119 @@
+'use strict';
+
+const { FailedError } = require('../errors');
+const requests = require('./requests');
+const { now } = require('./time');
+
+const WINDOW = 1024; // writes of one group that may be unanswered at a time
+
+/** Numbers the writes of one group. A write keeps its number however often it is sent, so it is applied once. */
+class Session {
+  /** No answer below this number is waited for. */
+  lowestUnanswered = 1;
+
+  #next = 1;
+  #unanswered = new Set();
+
+  constructor({ id, window, timeToLiveMillis }, openedAt) {
+    this.id = id;
+    this.window = Math.min(window, WINDOW);
+    this.timeToLiveMillis = timeToLiveMillis;
+    this.usedAt = openedAt; // no later than the last use that the group noticed
+  }
+
+  get hasRoom() {
+    return this.#next - this.lowestUnanswered < this.window;
+  }
+
+  /** Whether it was unused for so long that the group may soon end it. */
+  get isStale() {
+    return this.#unanswered.size === 0 && now() - this.usedAt >= this.timeToLiveMillis / 2;
+  }
+
+  add(call) {
+    call.session = this;
+    call.number = this.#next++;
+    this.#unanswered.add(call.number);
+  }
+
+  remove(call) {
+    call.session = null;
+    this.#unanswered.delete(call.number);
+    while (this.lowestUnanswered < this.#next && !this.#unanswered.has(this.lowestUnanswered)) this.lowestUnanswered++;
+  }
+}
+
+/** The writes of one group. They wait here until a session is open and its window has room. */
+class Writes {
+  session = null;
+
+  #core;
+  #group;
+  #queued = new Set(); // in order
+  #isOpening = false;
+
+  constructor(core, group) {
+    this.#core = core;
+    this.#group = group;
+  }
+
+  add(call) {
+    this.#queued.add(call);
+    this.#pump();
+  }
+
+  /** A write has its outcome, or was certainly not applied and goes elsewhere. */
+  remove(call) {
+    this.#queued.delete(call);
+    if (call.session !== null) {
+      call.session.remove(call);
+      this.#pump();
+    }
+  }
+
+  /** The group does not know a session any more. Each other write under it will hear the same. */
+  expired(session) {
+    if (this.session === session) this.session = null;
+  }
+
+  #pump() {
+    if (this.#core.closed.aborted) return;
+    for (const call of this.#queued) {
+      if (this.session?.isStale) this.session = null;
+      if (this.session === null) this.#open();
+      if (!this.session?.hasRoom) return;
+      this.#queued.delete(call);
+      if (now() >= call.deadline) {
+        this.#core.expire(call); // to send it now would only make it UNKNOWN
+      } else {
+        this.session.add(call);
+        this.#core.dispatch(call);
+      }
+    }
+  }
+
+  #open() {
+    if (this.#isOpening) return;
+    this.#isOpening = true;
+    const done = (error, granted) => {
+      this.#isOpening = false;
+      if (error) {
+        this.#refused(error);
+      } else {
+        this.session = new Session(granted, opening.firstSentAt);
+        this.#pump();
+      }
+    };
+    const opening = this.#core.begin(requests.openSession(this.#group, WINDOW), done, () => this.#queued.size > 0);
+  }
+
+  /** There is no session. The writes that wait for one were not applied. */
+  #refused({ code, message }) {
+    for (const call of this.#queued) {
+      if (code === 'WRONG_GROUP') this.#core.reroute(call, message);
+      else this.#core.end(call, new FailedError(message));
+    }
+  }
+}
+
+module.exports = { Writes };
