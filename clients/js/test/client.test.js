@@ -1,48 +1,136 @@
 'use strict';
 
-const assert = require('node:assert');
+// Tests that need no real cluster. With APEX_SERVERS they are skipped, so that cluster.test.js begins at once.
+
+const assert = require('node:assert/strict');
 const { execFile } = require('node:child_process');
+const { getEventListeners, once } = require('node:events');
+const net = require('node:net');
 const path = require('node:path');
-const test = require('node:test');
+const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
-const { ApexClient, FailedError } = require('../src');
+const { ApexClient, Transaction, FailedError, UnknownOutcomeError } = require('../src');
+const { Timer, now } = require('../src/core/time');
+const { Command, Answer, ByteQueue, takeFrame, frame, u32, u64, string } = require('../src/core/wire');
+const { Renewals } = require('../src/renewals');
+const { mergedScan, scanOf } = require('../src/scan');
+const { clusterDigest } = require('../src/watch/position');
 
-const conformance = path.join(__dirname, '../../conformance/run.py');
+const NOWHERE = '127.0.0.1:1';
 
-test('it passes the dialogues that all clients have to pass', async () => {
-  const driver = [process.execPath, path.join(__dirname, 'driver.js')];
-  const { stdout } = await promisify(execFile)('python3', [conformance, ...driver]).catch((failed) => failed);
-  assert.match(stdout, /^[1-9]\d* passed, 0 failed$/m, stdout);
-});
+function connect(t, ...parameters) {
+  const client = new ApexClient(...parameters);
+  t.after(() => client.close());
+  return client;
+}
 
-test('wrong arguments are refused with a reason', async () => {
-  const client = new ApexClient('127.0.0.1:1', undefined, { timeoutMillis: 100 });
-  await assert.rejects(client.get(''), /a key has 1 to 4096 bytes, not 0/);
-  await assert.rejects(client.put('k', Buffer.alloc(2 ** 20 + 1)), /at most 1048576 bytes/);
-  await assert.rejects(client.put('k', 1), /a string or a Uint8Array, not number/);
-  assert.throws(() => new ApexClient('nowhere'), /expected host:port/);
-  await assert.rejects(client.get('k'), (e) => e instanceof FailedError && /TIMEOUT.*ECONNREFUSED/.test(e.message));
-  client.close();
-  await assert.rejects(client.get('k'), /CLOSED/);
-});
+/** A node that gives a session, and answers nothing else. It emits 'command' for each write. */
+async function silentNode(t) {
+  const server = net.createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close());
+  const address = `127.0.0.1:${server.address().port}`;
+  const row = (...fields) => string(Buffer.concat(fields));
+  const node = row(Buffer.alloc(92, 0).fill(1, 0, 16));
+  const description = [u32(2 << 16), node, u32(1), row(u64(1)), u32(1), row(u32(1), row(Buffer.from(address))), u32(0)];
+  server.on('connection', (socket) => {
+    const received = new ByteQueue();
+    socket.on('error', () => {}).on('data', (piece) => {
+      received.add(piece);
+      for (let request; (request = takeFrame(received)) !== null; ) {
+        const answer = (code, ...fields) => socket.write(frame(code, 0, request.sequence, ...fields));
+        if (request.code === Command.DESCRIBE) answer(Answer.DESCRIPTION, ...description);
+        if (request.code === Command.OPEN_SESSION) answer(Answer.SESSION, u64(1), u32(1), u32(0), u64(600_000));
+        if (request.code === Command.COMMAND) server.emit('command');
+      }
+    });
+  });
+  return { address, server };
+}
 
-const servers = process.env.APEX_SERVERS;
+describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 'APEX_SERVERS names one' }, () => {
+  it('passes the dialogues that all clients have to pass', async () => {
+    const command = [path.join(__dirname, '../../conformance/run.py'), process.execPath, path.join(__dirname, 'driver.js')];
+    const { stdout } = await promisify(execFile)('python3', command).catch((failed) => failed);
+    assert.match(stdout, /^[1-9]\d* passed, 0 failed$/m, stdout);
+  });
 
-test('additions are counted once on a real cluster', { skip: !servers && 'APEX_SERVERS names none' }, async () => {
-  const client = new ApexClient(servers, undefined, { timeoutMillis: 10_000 });
-  await client.put('js-counter', '0');
-  const end = Date.now() + 1000 * Number(process.env.APEX_SECONDS ?? 5);
-  const add = async () => {
-    let added = 0;
-    while (Date.now() < end) {
-      const value = await client.get('js-counter');
-      added += await client.compareAndSet('js-counter', value, String(Number(value) + 1));
-    }
-    return added;
-  };
-  const added = await Promise.all(Array.from({ length: 8 }, add));
-  const sum = added.reduce((a, b) => a + b);
-  assert.strictEqual(await client.get('js-counter'), String(sum));
-  assert.ok(sum > 0);
-  client.close();
+  it('refuses invalid arguments with a reason', async (t) => {
+    const client = connect(t, NOWHERE);
+    const large = Buffer.alloc(2 ** 20);
+    await assert.rejects(client.get(''), /a key has 1 to 4096 bytes, not 0/);
+    await assert.rejects(client.put('k', Buffer.alloc(2 ** 20 + 1)), /at most 1048576 bytes/);
+    await assert.rejects(client.put('k', 1), /a string or a Uint8Array, not number/);
+    await assert.rejects(client.put('k', 'v', { ttl: 5 }), /'ttl' is not an option: expected { timeToLiveMillis, signal }/);
+    await assert.rejects(client.put('k', 'v', { timeToLiveMillis: 0 }), /1 ms to 100 years, not 0/);
+    await assert.rejects(client.get('k', AbortSignal.abort()), /not a bare signal/);
+    await assert.rejects(client.compareAndSet('k', undefined, 'v'), /not undefined/);
+    await assert.rejects(client.compareAndSet('k', 0, 'v'), /a version is a whole number from 1, not 0/);
+    await assert.rejects(client.compareAndSet('k', large, large), /a request has at most 2 MiB/);
+    await assert.rejects(client.increment('k', 2n ** 63n), /fits into 64 bits/);
+    await assert.rejects(client.transact(new Transaction()), /at least one comparison or operation/);
+    await assert.rejects(client.scan({ prefx: 'a' }).next(), /'prefx' is not an option/);
+    await assert.rejects(client.watch({ prefix: 'a', after: 7 }), /needs a position/);
+    await assert.rejects(client.watch({ key: 'a', after: 'soon' }), /such as 1:57,2:13, but got 'soon'/);
+    await assert.rejects(client.lock('l', { timeToLiveMillis: 99 }), /100 ms to a day, not 99/);
+    assert.throws(() => new Transaction().get('k').ifAbsent('k'), /comparisons come before all operations/);
+    assert.throws(() => client.reading('near'), /expected 'leader', 'any-replica' or 'stale'/);
+    assert.throws(() => new ApexClient('nowhere'), /expected host:port/);
+  });
+
+  it('tells why a request has failed', async (t) => {
+    const client = connect(t, NOWHERE, { timeoutMillis: 500 });
+    await Promise.all([
+      assert.rejects(client.put('k', 'v'), { name: 'FailedError', code: 'TIMEOUT', message: /ECONNREFUSED/ }),
+      assert.rejects(client.watch('k'), { name: 'FailedError', code: 'TIMEOUT', message: /ECONNREFUSED/ }),
+    ]);
+    client.close();
+    for (const call of ['get', 'watch', 'lock']) await assert.rejects(client[call]('k'), { code: 'CLOSED' });
+  });
+
+  it('ends an aborted write as UNKNOWN only if it was sent', async (t) => {
+    const { address, server } = await silentNode(t);
+    const client = connect(t, address, { timeoutMillis: 60_000 });
+    const stop = new AbortController();
+    const writes = Array.from({ length: 20 }, () => client.put('k', 'v', { signal: stop.signal }).catch((error) => error));
+    await once(server, 'command'); // the session has room for one
+    assert.equal(getEventListeners(stop.signal, 'abort').length, 1);
+    stop.abort('enough');
+    const [sent, ...unsent] = await Promise.all(writes);
+    assert.ok(sent instanceof UnknownOutcomeError);
+    assert.deepEqual([sent.code, sent.cause], ['ABORTED', 'enough']);
+    assert.deepEqual(unsent.filter((error) => !(error instanceof FailedError)), []);
+  });
+
+  it('bounds the bytes of pending requests', async (t) => {
+    const client = connect(t, NOWHERE);
+    const value = Buffer.alloc(2 ** 20);
+    const codes = Promise.all(Array.from({ length: 64 }, () => client.put('k', value).catch((error) => error.code)));
+    client.close();
+    assert.deepEqual(await codes, [...Array(63).fill('CLOSED'), 'BUSY']);
+  });
+
+  it('has timers that are never early', async () => {
+    const lateness = (due) => new Promise((resolve) => new Timer().set(due, () => resolve(now() - due)));
+    const all = await Promise.all(Array.from({ length: 500 }, (_, i) => lateness(now() + i / 10)));
+    assert.deepEqual(all.filter((millis) => millis < 0), []);
+  });
+
+  it('counts a lock as lost although a busy process has run no timer', () => {
+    const renewals = new Renewals(null, undefined, 100);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+    assert.ok(renewals.signal.aborted);
+  });
+
+  it('asks for valid pages in a scan of many pages', async () => {
+    let pages = 0;
+    const askForPage = async (group, scan) => ({ items: [{ key: Buffer.of(pages) }], next: ++pages < 99 ? scanOf(scan) : null });
+    let keys = 0;
+    for await (const { key } of mergedScan(scanOf(''), [1], askForPage)) assert.equal(key[0], keys++);
+    assert.equal(keys, 99);
+  });
+
+  it('names a cluster in a position as the Java client does', () => {
+    assert.equal(clusterDigest('ebf2590718be0a3c7de1ad55415e0d2b'), 'da8f260d');
+  });
 });

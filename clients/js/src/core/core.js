@@ -24,6 +24,9 @@ const MOST_PENDING_BYTES = 64 << 20;
 const REFRESH_MILLIS = 5000;
 
 class Core {
+  /** The reason for the last pause of any call. */
+  trouble = 'no node has answered';
+
   #closing = new AbortController();
   #replacing = new AbortController();
   #calls = new Set(); // until they end
@@ -32,7 +35,6 @@ class Core {
   #writes = new Map(); // by group
   #describing = null;
   #describedAt = Infinity;
-  #trouble = 'no node has answered';
 
   constructor(seeds, settings) {
     this.settings = settings;
@@ -121,7 +123,7 @@ class Core {
     const { link, forwards } = this.topology.choose(call);
     call.link = link;
     call.isForwarded = forwards;
-    if (link === null) this.pause(call, this.#trouble);
+    if (link === null) this.pause(call, this.trouble);
     else link.send(call);
   }
 
@@ -189,7 +191,7 @@ class Core {
 
   /** Tries again after a while, longer each time. */
   pause(call, why) {
-    this.#trouble = why;
+    this.trouble = why;
     call.trouble = why;
     call.redirects = 0;
     call.pauseTimer.set(now() + backoffMillis(++call.pauses), () => {
@@ -210,7 +212,7 @@ class Core {
   }
 
   expire(call) {
-    const trouble = `it could not be done in time (${call.trouble ?? this.#trouble})`;
+    const trouble = `it could not be done in time (${call.trouble ?? this.trouble})`;
     this.giveUp(call, `TIMEOUT: ${call.isInFlight ? 'no answer came in time' : trouble}`);
   }
 

@@ -14,7 +14,7 @@ const { Stream } = require('./stream');
 class Watch {
   #streams = [];
   #digest;
-  #trouble = 'no node has answered';
+  #trouble = null; // why a stream has last left a node
 
   // The events that wait are in two stacks, because shift() is slow on a long array.
   #newer = [];
@@ -30,7 +30,7 @@ class Watch {
     const abort = () => watch.#stop(new FailedError(ABORTED, { cause: signal.reason }));
     const timer = new Timer();
     timer.set(now() + core.settings.timeoutMillis, () => {
-      watch.#end(new FailedError(`TIMEOUT: the watch could not begin in time (${watch.#trouble})`));
+      watch.#end(new FailedError(`TIMEOUT: the watch could not begin in time (${watch.#trouble ?? core.trouble})`));
     });
     const clientClosed = () => watch.#end(new FailedError(CLOSED));
     watch.#cleanUps.push(onAbort(signal, abort), onAbort(core.closed, clientClosed));
