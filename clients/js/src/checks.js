@@ -71,7 +71,16 @@ function options(given = {}, ...names) {
 }
 
 module.exports = {
-  MAX_KEY_BYTES, MAX_VALUE_BYTES, number, whole, timeToLive, delta, isBytes, isAddress, address, options,
+  MAX_KEY_BYTES,
+  MAX_VALUE_BYTES,
+  number,
+  whole,
+  timeToLive,
+  delta,
+  isBytes,
+  isAddress,
+  address,
+  options,
   key: (given) => bytes(given, 'a key', 1, MAX_KEY_BYTES),
   value: (given) => bytes(given, 'a value', 0, MAX_VALUE_BYTES),
   bound: (given) => bytes(given, 'a prefix or bound', 0, MAX_KEY_BYTES),

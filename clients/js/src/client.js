@@ -16,7 +16,11 @@ const { Watch } = require('./watch/watch');
 
 const DEFAULT_SETTINGS = { timeoutMillis: 5000, attemptTimeoutMillis: 1500, connectTimeoutMillis: 1000 };
 const DEFAULT_LOCK_MILLIS = 10_000;
-const REPLICA_FLAGS = new Map([['leader', 0], ['any-replica', Flag.REPLICA], ['stale', Flag.STALE]]);
+const REPLICA_FLAGS = new Map([
+  ['leader', 0],
+  ['any-replica', Flag.REPLICA],
+  ['stale', Flag.STALE],
+]);
 
 /** In the place of the addresses: the client is a view of another one, and shares its core. */
 const VIEW = Symbol('view');
@@ -102,7 +106,9 @@ class ApexClient {
   // Transactions, and their short forms.
 
   async transact(transaction, options) {
-    if (!(transaction instanceof Transaction)) throw new TypeError('expected a Transaction: begin with new Transaction()');
+    if (!(transaction instanceof Transaction)) {
+      throw new TypeError('expected a Transaction: begin with new Transaction()');
+    }
     const guarded = this.#fences.reduce((each, { lock, token }) => each.fenced(lock, token), transaction);
     return this.#submit(transactionRequest(guarded), options);
   }
@@ -150,8 +156,11 @@ class ApexClient {
   }
 
   async tryLock(name, options) {
-    const { timeToLiveMillis = DEFAULT_LOCK_MILLIS, patienceMillis = 0, signal } =
-      check.options(options, 'timeToLiveMillis', 'patienceMillis', 'signal');
+    const {
+      timeToLiveMillis = DEFAULT_LOCK_MILLIS,
+      patienceMillis = 0,
+      signal,
+    } = check.options(options, 'timeToLiveMillis', 'patienceMillis', 'signal');
     check.number(patienceMillis, 'patience', '0 ms or more', (n) => n >= 0);
     return acquireLock(this, this.#core.closed, name, { timeToLiveMillis, patienceMillis, signal });
   }
@@ -216,18 +225,25 @@ closeOnDispose(ApexClient);
 
 /** A transaction that begins by comparing a key with a version or a value. */
 function expecting(key, expected) {
-  return typeof expected === 'number' ? new Transaction().ifVersion(key, expected) : new Transaction().ifValue(key, expected);
+  return typeof expected === 'number'
+    ? new Transaction().ifVersion(key, expected)
+    : new Transaction().ifValue(key, expected);
 }
 
 function seedsOf(addresses, port) {
-  return String(addresses).split(',').map((each) => check.address(each.trim() + (port === undefined ? '' : `:${port}`)));
+  return String(addresses)
+    .split(',')
+    .map((each) => check.address(each.trim() + (port === undefined ? '' : `:${port}`)));
 }
 
 function settingsOf(options) {
   const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS));
-  return Object.fromEntries(Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => (
-    [name, check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity)]
-  )));
+  return Object.fromEntries(
+    Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => [
+      name,
+      check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity),
+    ]),
+  );
 }
 
 module.exports = { ApexClient };

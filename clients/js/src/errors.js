@@ -32,4 +32,13 @@ function wordOf(message) {
   return message.split(':', 1)[0];
 }
 
-module.exports = { ApexError, FailedError, FencedError, UnknownOutcomeError, HistoryGoneError, CLOSED, ABORTED, wordOf };
+module.exports = {
+  ApexError,
+  FailedError,
+  FencedError,
+  UnknownOutcomeError,
+  HistoryGoneError,
+  CLOSED,
+  ABORTED,
+  wordOf,
+};

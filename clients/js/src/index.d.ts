@@ -53,7 +53,7 @@ export class ApexClient {
 
   /**
    * This client with a fencing token on all its writes and transactions. They fail with FencedError unless the token
-   * holds the lock when they are applied. The lock and their keys must be in one group. Closing the result does nothing.
+   * holds the lock when they are applied. The lock and their keys must be in one group. Its close does nothing.
    */
   fenced(lock: Bytes, token: number): ApexClient;
 
@@ -188,9 +188,9 @@ export interface Item {
 }
 
 /**
- * Comparisons, operations for the case that all of them hold, and after `otherwise` operations for the other case. Write
- * the three parts in this order, with at most 64 clauses. Each operation sees what earlier ones did. All keys must be in
- * one group: give them the same part in braces. A transaction can be sent many times.
+ * Comparisons, operations for the case that all of them hold, and after `otherwise` operations for the other case.
+ * Write the three parts in this order, with at most 64 clauses. Each operation sees what earlier ones did. All keys
+ * must be in one group: give them the same part in braces. A transaction can be sent many times.
  */
 export class Transaction {
   ifAbsent(key: Bytes): this;
@@ -456,7 +456,7 @@ export class FencedError extends FailedError {}
 /** The write may have been applied, or may still be. Read the key before you write it again. */
 export class UnknownOutcomeError extends ApexError {}
 
-/** A watch cannot go on, because no node has the changes that it needs. Begin a new one, and then read the keys again. */
+/** No node has the changes that a watch needs. Begin a new watch, and then read the keys again. */
 export class HistoryGoneError extends ApexError {
   /** The group whose changes are missing. */
   readonly group: number;

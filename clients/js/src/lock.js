@@ -51,7 +51,10 @@ class LockWait {
       .takeTicket(name, this.#timeToLiveMillis)
       .otherwise()
       .renewTicket(name, Number.MAX_SAFE_INTEGER); // finds nothing, but fails if the key is no lock
-    const { succeeded, results: [ticket] } = await this.#client.transact(request);
+    const {
+      succeeded,
+      results: [ticket],
+    } = await this.#client.transact(request);
     if (!succeeded) return false;
     this.#lock = new Lock(this.#client, name, ticket.version, renewals);
     renewals.begin(this.#renewal(), (renewed) => this.#told(renewed));
@@ -91,7 +94,7 @@ class LockWait {
         const earlier = earlierExpiries(value, this.#lock.token);
         const othersEndMillis = Math.max(0, ...(earlier ?? []));
         if (earlier?.length === 0) this.#decide(true);
-        else if (othersEndMillis < knownEndMillis) this.#ask(); // a ticket with a long life has left, or this one is gone
+        else if (othersEndMillis < knownEndMillis) this.#ask(); // a long-lived ticket has left, or this one is gone
         knownEndMillis = othersEndMillis;
       }
     } catch (error) {
@@ -106,13 +109,17 @@ class LockWait {
   /** If this fails, the next renewal tells the same. */
   #ask() {
     if (this.#deciding.signal.aborted) return;
-    this.#client.transact(this.#renewal()).then(({ results }) => this.#told(results[0]), () => {});
+    this.#client.transact(this.#renewal()).then(
+      ({ results }) => this.#told(results[0]),
+      () => {},
+    );
   }
 
   #told({ found, number: othersLeftMillis }) {
     if (this.#deciding.signal.aborted) return;
+    const nextRenewalMillis = this.#timeToLiveMillis / 3;
     if (!found || othersLeftMillis === 0) this.#decide(found);
-    else if (othersLeftMillis < this.#timeToLiveMillis / 3) this.#askAgain.set(now() + othersLeftMillis, () => this.#ask());
+    else if (othersLeftMillis < nextRenewalMillis) this.#askAgain.set(now() + othersLeftMillis, () => this.#ask());
   }
 
   #decide(holds) {

@@ -35,7 +35,11 @@ class Renewals {
     this.#client = client;
     this.#closed = closed;
     this.#timeToLiveMillis = check.number(
-      timeToLiveMillis, 'the time to live of a lease or lock', '100 ms to a day', (n) => n >= LEAST_MILLIS && n <= MOST_MILLIS);
+      timeToLiveMillis,
+      'the time to live of a lease or lock',
+      '100 ms to a day',
+      (n) => n >= LEAST_MILLIS && n <= MOST_MILLIS,
+    );
   }
 
   /** A signal that is aborted when the thing has ended without `release`, or may have. */

@@ -24,8 +24,16 @@ class KeyValue extends Item {
 
 /** A scan with all its fields, from a prefix or from some of them. */
 function scanOf(given) {
-  const { prefix = EMPTY, from = EMPTY, to = EMPTY, backwards = false, keysOnly = false, limit = Infinity } =
-    check.isBytes(given) ? { prefix: given } : check.options(given, 'prefix', 'from', 'to', 'backwards', 'keysOnly', 'limit');
+  const {
+    prefix = EMPTY,
+    from = EMPTY,
+    to = EMPTY,
+    backwards = false,
+    keysOnly = false,
+    limit = Infinity,
+  } = check.isBytes(given)
+    ? { prefix: given }
+    : check.options(given, 'prefix', 'from', 'to', 'backwards', 'keysOnly', 'limit');
   if (limit !== Infinity) check.whole(limit, 'a limit');
   return { prefix: check.bound(prefix), from: check.bound(from), to: check.bound(to), backwards, keysOnly, limit };
 }
@@ -50,8 +58,8 @@ function readPage(payload, scan) {
 }
 
 /**
- * The keys of a scan in several groups, in one order. It asks for a page only when the next key depends on it, and holds
- * at most one page of each group.
+ * The keys of a scan in several groups, in one order. It asks for a page only when the next key depends on it, and
+ * holds at most one page of each group.
  *
  * @param askForPage (group, scan) => a promise of the page
  */

@@ -12,9 +12,27 @@ const Section = { IF: 0, THEN: 1, ELSE: 2 };
 
 /** The kinds below GET are comparisons. */
 const Kind = {
-  ABSENT: 0x00, VALUE: 0x01, VERSION: 0x02, PRESENT: 0x03, FENCE: 0x04, LEASE: 0x05,
-  GET: 0x10, PUT: 0x11, DEL: 0x12, INCR: 0x13, APPEND: 0x14, EXPIRE: 0x15, PERSIST: 0x16, TTL: 0x17,
-  GRANT: 0x18, PUT_LEASED: 0x19, RENEW: 0x1a, REVOKE: 0x1b, LOCK: 0x1c, RENEW_LOCK: 0x1d, UNLOCK: 0x1e,
+  ABSENT: 0x00,
+  VALUE: 0x01,
+  VERSION: 0x02,
+  PRESENT: 0x03,
+  FENCE: 0x04,
+  LEASE: 0x05,
+  GET: 0x10,
+  PUT: 0x11,
+  DEL: 0x12,
+  INCR: 0x13,
+  APPEND: 0x14,
+  EXPIRE: 0x15,
+  PERSIST: 0x16,
+  TTL: 0x17,
+  GRANT: 0x18,
+  PUT_LEASED: 0x19,
+  RENEW: 0x1a,
+  REVOKE: 0x1b,
+  LOCK: 0x1c,
+  RENEW_LOCK: 0x1d,
+  UNLOCK: 0x1e,
 };
 
 /** By the status of RESULTS: why nothing was changed. */
@@ -174,7 +192,11 @@ function transactionRequest(transaction) {
   const clauses = clausesOf(transaction);
   if (clauses.length === 0) throw new RangeError('a transaction has at least one comparison or operation');
   const fields = clauses.flatMap(({ key, section, kind, number, value }) => [
-    string(key), u8(section), u8(kind), u64(number), string(value),
+    string(key),
+    u8(section),
+    u8(kind),
+    u64(number),
+    string(value),
   ]);
   const isWrite = clauses.some(({ kind }) => kind > Kind.GET && kind !== Kind.TTL);
   const sections = clauses.map(({ section }) => section);

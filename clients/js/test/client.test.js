@@ -35,22 +35,28 @@ async function silentNode(t) {
   const description = [u32(2 << 16), node, u32(1), row(u64(1)), u32(1), row(u32(1), row(Buffer.from(address))), u32(0)];
   server.on('connection', (socket) => {
     const received = new ByteQueue();
-    socket.on('error', () => {}).on('data', (piece) => {
-      received.add(piece);
-      for (let request; (request = takeFrame(received)) !== null; ) {
-        const answer = (code, ...fields) => socket.write(frame(code, 0, request.sequence, ...fields));
-        if (request.code === Command.DESCRIBE) answer(Answer.DESCRIPTION, ...description);
-        if (request.code === Command.OPEN_SESSION) answer(Answer.SESSION, u64(1), u32(1), u32(0), u64(600_000));
-        if (request.code === Command.COMMAND) server.emit('command');
-      }
-    });
+    socket
+      .on('error', () => {})
+      .on('data', (piece) => {
+        received.add(piece);
+        for (let request; (request = takeFrame(received)) !== null;) {
+          const answer = (code, ...fields) => socket.write(frame(code, 0, request.sequence, ...fields));
+          if (request.code === Command.DESCRIBE) answer(Answer.DESCRIPTION, ...description);
+          if (request.code === Command.OPEN_SESSION) answer(Answer.SESSION, u64(1), u32(1), u32(0), u64(600_000));
+          if (request.code === Command.COMMAND) server.emit('command');
+        }
+      });
   });
   return { address, server };
 }
 
 describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 'APEX_SERVERS names one' }, () => {
   it('passes the dialogues that all clients have to pass', async () => {
-    const command = [path.join(__dirname, '../../conformance/run.py'), process.execPath, path.join(__dirname, 'driver.js')];
+    const command = [
+      path.join(__dirname, '../../conformance/run.py'),
+      process.execPath,
+      path.join(__dirname, 'driver.js'),
+    ];
     const { stdout } = await promisify(execFile)('python3', command).catch((failed) => failed);
     assert.match(stdout, /^[1-9]\d* passed, 0 failed$/m, stdout);
   });
@@ -61,7 +67,10 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     await assert.rejects(client.get(''), /a key has 1 to 4096 bytes, not 0/);
     await assert.rejects(client.put('k', Buffer.alloc(2 ** 20 + 1)), /at most 1048576 bytes/);
     await assert.rejects(client.put('k', 1), /a string or a Uint8Array, not number/);
-    await assert.rejects(client.put('k', 'v', { ttl: 5 }), /'ttl' is not an option: expected { timeToLiveMillis, signal }/);
+    await assert.rejects(
+      client.put('k', 'v', { ttl: 5 }),
+      /'ttl' is not an option: expected { timeToLiveMillis, signal }/,
+    );
     await assert.rejects(client.put('k', 'v', { timeToLiveMillis: 0 }), /1 ms to 100 years, not 0/);
     await assert.rejects(client.get('k', AbortSignal.abort()), /not a bare signal/);
     await assert.rejects(client.compareAndSet('k', undefined, 'v'), /not undefined/);
@@ -92,14 +101,19 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     const { address, server } = await silentNode(t);
     const client = connect(t, address, { timeoutMillis: 60_000 });
     const stop = new AbortController();
-    const writes = Array.from({ length: 20 }, () => client.put('k', 'v', { signal: stop.signal }).catch((error) => error));
+    const writes = Array.from({ length: 20 }, () =>
+      client.put('k', 'v', { signal: stop.signal }).catch((error) => error),
+    );
     await once(server, 'command'); // the session has room for one
     assert.equal(getEventListeners(stop.signal, 'abort').length, 1);
     stop.abort('enough');
     const [sent, ...unsent] = await Promise.all(writes);
     assert.ok(sent instanceof UnknownOutcomeError);
     assert.deepEqual([sent.code, sent.cause], ['ABORTED', 'enough']);
-    assert.deepEqual(unsent.filter((error) => !(error instanceof FailedError)), []);
+    assert.deepEqual(
+      unsent.filter((error) => !(error instanceof FailedError)),
+      [],
+    );
   });
 
   it('bounds the bytes of pending requests', async (t) => {
@@ -113,7 +127,10 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
   it('has timers that are never early', async () => {
     const lateness = (due) => new Promise((resolve) => new Timer().set(due, () => resolve(now() - due)));
     const all = await Promise.all(Array.from({ length: 500 }, (_, i) => lateness(now() + i / 10)));
-    assert.deepEqual(all.filter((millis) => millis < 0), []);
+    assert.deepEqual(
+      all.filter((millis) => millis < 0),
+      [],
+    );
   });
 
   it('counts a lock as lost although a busy process has run no timer', () => {
@@ -124,7 +141,10 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
 
   it('asks for valid pages in a scan of many pages', async () => {
     let pages = 0;
-    const askForPage = async (group, scan) => ({ items: [{ key: Buffer.of(pages) }], next: ++pages < 99 ? scanOf(scan) : null });
+    const askForPage = async (group, scan) => ({
+      items: [{ key: Buffer.of(pages) }],
+      next: ++pages < 99 ? scanOf(scan) : null,
+    });
     let keys = 0;
     for await (const { key } of mergedScan(scanOf(''), [1], askForPage)) assert.equal(key[0], keys++);
     assert.equal(keys, 99);

@@ -29,12 +29,14 @@ function freshKey() {
 async function repeat(workers, step) {
   const end = Date.now() + 1000 * seconds;
   let sum = 0;
-  await Promise.all(Array.from({ length: workers }, async (_, worker) => {
-    do {
-      const count = await step(worker);
-      sum += count;
-    } while (Date.now() < end);
-  }));
+  await Promise.all(
+    Array.from({ length: workers }, async (_, worker) => {
+      do {
+        const count = await step(worker);
+        sum += count;
+      } while (Date.now() < end);
+    }),
+  );
   assert.ok(sum > 0);
   return sum;
 }
@@ -54,9 +56,19 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
       .replace("'127.0.0.1', 7001", `'${servers}', { timeoutMillis: ${TIMEOUT_MILLIS} }`)
       .replaceAll("'key'", `'${freshKey()}'`) // the examples of other languages use this key too
       .replace('client.close();', (close) => others.join('') + close);
-    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], { cwd: root });
-    const expected = [...program.matchAll(/console\.log\(.*\);(?: \/\/ (.*))?$/gm)].map(([, line]) => line ?? 'N µs p99');
-    assert.deepEqual(stdout.replace(/\d+ µs/, 'N µs').trimEnd().split('\n'), expected);
+    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
+      cwd: root,
+    });
+    const expected = [...program.matchAll(/console\.log\(.*\);(?: \/\/ (.*))?$/gm)].map(
+      ([, line]) => line ?? 'N µs p99',
+    );
+    assert.deepEqual(
+      stdout
+        .replace(/\d+ µs/, 'N µs')
+        .trimEnd()
+        .split('\n'),
+      expected,
+    );
   });
 
   it('loses no addition, and applies none twice', async (t) => {
@@ -108,10 +120,13 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
       return 2;
     });
     let written = Infinity;
-    writing.then((sum) => (written = sum), () => (written = 0));
+    writing.then(
+      (sum) => (written = sum),
+      () => (written = 0),
+    );
     const last = new Map();
     let seen = 0;
-    for (let quietSince = Date.now(); seen < written; ) {
+    for (let quietSince = Date.now(); seen < written;) {
       assert.ok(Date.now() - quietSince < TIMEOUT_MILLIS, `only ${seen} of ${written} changes came`);
       const event = await watch.next({ timeoutMillis: 100 });
       if (event === null) continue;
@@ -119,7 +134,8 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
       const before = last.get(event.keyText) ?? null;
       assert.deepEqual([event.previousText, event.text], [before, String(Number(before) + 1)]);
       last.set(event.keyText, event.text);
-      if (++seen % 101 === 0) { // odd, so that some positions are between the two changes of a version
+      if (++seen % 101 === 0) {
+        // odd, so that some positions are between the two changes of a version
         watch.close();
         watch = await reader.watch({ ...request, after: watch.position });
       }
@@ -146,7 +162,10 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
     const keys = Array.from({ length: 1200 }, (_, i) => `${prefix}:${i}`).sort();
     await Promise.all(keys.map((key) => client.put(key, 'v')));
     assert.deepEqual(await all(client.keys(prefix)), keys);
-    assert.deepEqual(await all(client.keys({ from: keys[5], to: keys[900], prefix, backwards: true })), keys.slice(5, 900).reverse());
+    assert.deepEqual(
+      await all(client.keys({ from: keys[5], to: keys[900], prefix, backwards: true })),
+      keys.slice(5, 900).reverse(),
+    );
   });
 
   it('leaves the queue of a lock when its wait is aborted', async (t) => {

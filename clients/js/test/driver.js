@@ -45,8 +45,10 @@ const CALLS = {
   GET: async (key) => value(await client.getBuffer(decode(key))),
   PUT: (key, text) => client.put(decode(key), decode(text)),
   DEL: async (key) => found(await client.delete(decode(key))),
-  CAS: async (key, old, text) => compared(await client.compareAndSet(decode(key), old === '-' ? null : decode(old), decode(text))),
-  CAS_VERSION: async (key, version, text) => compared(await client.compareAndSet(decode(key), Number(version), decode(text))),
+  CAS: async (key, old, text) =>
+    compared(await client.compareAndSet(decode(key), old === '-' ? null : decode(old), decode(text))),
+  CAS_VERSION: async (key, version, text) =>
+    compared(await client.compareAndSet(decode(key), Number(version), decode(text))),
   CAD: async (key, old) => compared(await client.compareAndDelete(decode(key), decode(old))),
   CAD_VERSION: async (key, version) => compared(await client.compareAndDelete(decode(key), Number(version))),
   INCR: async (key, delta) => `NUMBER ${await client.increment(decode(key), BigInt(delta))}`,
@@ -74,13 +76,22 @@ const CALLS = {
     const transaction = new Transaction();
     for (const [kind, ...parts] of clauses.map((clause) => clause.split(','))) CLAUSES[kind](transaction, ...parts);
     const { succeeded, results } = await client.transact(transaction);
-    const words = results.map((r) => (r.found ? `${r.version},${r.created},${r.bigint},${encode(r.value ?? [])}` : '-'));
+    const words = results.map((r) =>
+      r.found ? `${r.version},${r.created},${r.bigint},${encode(r.value ?? [])}` : '-',
+    );
     return [succeeded ? 'THEN' : 'ELSE', ...words].join(' ');
   },
 
   async SCAN(...words) {
     const { prefix = '', from = '', to = '', limit = Infinity, backwards, keys } = optionsOf(words);
-    const scan = { prefix: decode(prefix), from: decode(from), to: decode(to), limit: Number(limit), backwards, keysOnly: keys };
+    const scan = {
+      prefix: decode(prefix),
+      from: decode(from),
+      to: decode(to),
+      limit: Number(limit),
+      backwards,
+      keysOnly: keys,
+    };
     let line = 'KEYS';
     for await (const item of client.scan(scan)) line += ` ${encode(item.key)}${keys ? '' : `=${encode(item.value)}`}`;
     return line;
@@ -113,7 +124,9 @@ const CALLS = {
   async NEXT(millis) {
     const event = await watch.next({ timeoutMillis: Number(millis) });
     if (event === null) return 'NONE';
-    const [text, previous] = [event.kind === 'put' ? event.value : null, event.previous].map((b) => (b ? encode(b) : '-'));
+    const [text, previous] = [event.kind === 'put' ? event.value : null, event.previous].map((b) =>
+      b ? encode(b) : '-',
+    );
     return `${event.kind.toUpperCase()} ${encode(event.key)} ${text} ${event.version} ${previous}`;
   },
 
@@ -123,7 +136,10 @@ const CALLS = {
   },
 
   async LOCK(name, millis, patience) {
-    const lock = await client.tryLock(decode(name), { timeToLiveMillis: Number(millis), patienceMillis: Number(patience) });
+    const lock = await client.tryLock(decode(name), {
+      timeToLiveMillis: Number(millis),
+      patienceMillis: Number(patience),
+    });
     held = lock ?? held;
     return lock === null ? 'TAKEN' : `OK ${lock.token}`;
   },

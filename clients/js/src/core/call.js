@@ -37,15 +37,22 @@ class Call {
    * @param request see requests.js
    * @param done is told (error, result) once
    * @param deadline Infinity for the core's own calls
+   * @param signal the user's, if any
    * @param isWanted asked after each pause; the call is dropped if nobody needs it any more
    */
-  constructor(core, request, done, { deadline = Infinity, isWanted = () => true }) {
+  constructor(core, request, done, { deadline = Infinity, signal, isWanted = () => true }) {
     this.#core = core;
     this.request = request;
     this.group = request.group ?? 0;
     this.done = done;
     this.deadline = deadline;
+    this.signal = signal;
     this.isWanted = isWanted;
+  }
+
+  /** Whether its user does not wait any longer. */
+  get isOverdue() {
+    return now() >= this.deadline || this.signal?.aborted === true;
   }
 
   get mayBeApplied() {

@@ -63,8 +63,8 @@ class Core {
         if (error) reject(error);
         else resolve(result);
       };
-      const call = new Call(this, request, done, { deadline: now() + this.settings.timeoutMillis });
-      const forgetSignal = onAbort(signal, () => this.giveUp(call, ABORTED, { cause: signal.reason }));
+      const call = new Call(this, request, done, { deadline: now() + this.settings.timeoutMillis, signal });
+      const forgetSignal = onAbort(signal, () => this.expire(call));
       timer.set(call.deadline, () => this.expire(call));
       this.#start(call);
       if (now() >= this.#describedAt + REFRESH_MILLIS) this.refresh();
@@ -195,7 +195,7 @@ class Core {
     call.trouble = why;
     call.redirects = 0;
     call.pauseTimer.set(now() + backoffMillis(++call.pauses), () => {
-      if (now() >= call.deadline) this.expire(call);
+      if (call.isOverdue) this.expire(call);
       else if (call.isWanted()) this.route(call);
       else this.giveUp(call, 'CLOSED: nobody waits for it');
     });
@@ -211,9 +211,11 @@ class Core {
     }
   }
 
+  /** Ends a call that is overdue. */
   expire(call) {
     const trouble = `it could not be done in time (${call.trouble ?? this.trouble})`;
-    this.giveUp(call, `TIMEOUT: ${call.isInFlight ? 'no answer came in time' : trouble}`);
+    if (call.signal?.aborted) this.giveUp(call, ABORTED, { cause: call.signal.reason });
+    else this.giveUp(call, `TIMEOUT: ${call.isInFlight ? 'no answer came in time' : trouble}`);
   }
 
   /** Ends a call without a definite answer. */

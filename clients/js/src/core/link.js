@@ -104,7 +104,11 @@ class Link {
   /** Closes the connection after what was written, and tells nobody. */
   close() {
     const socket = this.#socket;
-    if (this.isOpen) socket.end().unref().setTimeout(FAREWELL_MILLIS, () => socket.destroy());
+    if (this.isOpen)
+      socket
+        .end()
+        .unref()
+        .setTimeout(FAREWELL_MILLIS, () => socket.destroy());
     else socket?.destroy();
     this.#reset();
   }
@@ -181,17 +185,19 @@ class Link {
     if (oldest === undefined) return;
     const [sequence, { due }] = oldest;
     // If the process was busy, the answer may have come meanwhile. Sockets are read before setImmediate runs.
-    this.#silence.set(due, () => setImmediate(() => {
-      if (!this.#inFlight.has(sequence)) this.#checkSilence();
-      else this.fail(this.isOpen ? 'it left a request unanswered for too long' : 'it could not be connected in time');
-    }));
+    this.#silence.set(due, () =>
+      setImmediate(() => {
+        if (!this.#inFlight.has(sequence)) this.#checkSilence();
+        else this.fail(this.isOpen ? 'it left a request unanswered for too long' : 'it could not be connected in time');
+      }),
+    );
   }
 
   #read(socket, received, piece) {
     if (this.#socket !== socket) return;
     received.add(piece);
     try {
-      for (let answer; this.#socket === socket && (answer = takeFrame(received)) !== null; ) this.#deliver(answer);
+      for (let answer; this.#socket === socket && (answer = takeFrame(received)) !== null;) this.#deliver(answer);
     } catch (error) {
       if (!(error instanceof MalformedFrame)) throw error;
       this.fail(error.message);

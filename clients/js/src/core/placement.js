@@ -16,7 +16,7 @@ function hash64(bytes) {
   for (const byte of bytes) {
     low = (low ^ byte) >>> 0;
     const product = low * 0x1b3; // the prime is 2^40 + 0x1b3
-    high = (high * 0x1b3 + Math.floor(product / 2 ** 32) + (low << 8 >>> 0)) % 2 ** 32;
+    high = (high * 0x1b3 + Math.floor(product / 2 ** 32) + ((low << 8) >>> 0)) % 2 ** 32;
     low = product % 2 ** 32;
   }
   let hash = (BigInt(high) << 32n) | BigInt(low);

@@ -89,7 +89,15 @@ function toNode(command, answer, read) {
 }
 
 module.exports = {
-  Item, onKey, get, getItem, put, del, compareAndSet, readIndex, openSession,
+  Item,
+  onKey,
+  get,
+  getItem,
+  put,
+  del,
+  compareAndSet,
+  readIndex,
+  openSession,
   ping: toNode(Command.PING, Answer.PONG, () => undefined),
   metrics: toNode(Command.METRICS, Answer.METRICS_RESPONSE, readMetrics),
   describe: toNode(Command.DESCRIBE, Answer.DESCRIPTION, readDescription),

@@ -8,15 +8,42 @@ const MAX_PAYLOAD_BYTES = 2 << 20;
 const EMPTY = Buffer.alloc(0);
 
 const Command = {
-  GET: 0x01, PUT: 0x02, DEL: 0x03, PING: 0x04, METRICS: 0x05,
-  DESCRIBE: 0x20, OPEN_SESSION: 0x21, COMMAND: 0x22, CLOSE_SESSION: 0x23, CAS: 0x24, GET_ITEM: 0x25, READ_INDEX: 0x26,
-  TXN: 0x40, SCAN: 0x41, WATCH: 0x42, WATCH_MORE: 0x43, UNWATCH: 0x44,
+  GET: 0x01,
+  PUT: 0x02,
+  DEL: 0x03,
+  PING: 0x04,
+  METRICS: 0x05,
+  DESCRIBE: 0x20,
+  OPEN_SESSION: 0x21,
+  COMMAND: 0x22,
+  CLOSE_SESSION: 0x23,
+  CAS: 0x24,
+  GET_ITEM: 0x25,
+  READ_INDEX: 0x26,
+  TXN: 0x40,
+  SCAN: 0x41,
+  WATCH: 0x42,
+  WATCH_MORE: 0x43,
+  UNWATCH: 0x44,
 };
 
 const Answer = {
-  OK: 0x10, VALUE: 0x11, NOT_FOUND: 0x12, ERROR: 0x13, REDIRECT: 0x14, PONG: 0x15, METRICS_RESPONSE: 0x16,
-  CAS_FAILED: 0x17, ITEM: 0x18, RESULTS: 0x19, PAGE: 0x1a, CHANGES: 0x1b, HISTORY_GONE: 0x1c,
-  DESCRIPTION: 0x30, SESSION: 0x31, INDEX: 0x32,
+  OK: 0x10,
+  VALUE: 0x11,
+  NOT_FOUND: 0x12,
+  ERROR: 0x13,
+  REDIRECT: 0x14,
+  PONG: 0x15,
+  METRICS_RESPONSE: 0x16,
+  CAS_FAILED: 0x17,
+  ITEM: 0x18,
+  RESULTS: 0x19,
+  PAGE: 0x1a,
+  CHANGES: 0x1b,
+  HISTORY_GONE: 0x1c,
+  DESCRIPTION: 0x30,
+  SESSION: 0x31,
+  INDEX: 0x32,
 };
 
 const Flag = {
@@ -150,16 +177,31 @@ function takeFrame(queue) {
     throw new MalformedFrame('it sent bytes that are not a frame of this protocol');
   }
   const bytes = queue.take(HEADER_BYTES + header.readUInt32BE(8));
-  return bytes && {
-    code: bytes[4],
-    isFurther: (bytes[5] & Flag.FURTHER) !== 0,
-    sender: bytes.readUInt16BE(6),
-    sequence: bytes.readUInt32BE(12),
-    payload: new Reader(bytes.subarray(HEADER_BYTES)),
-  };
+  return (
+    bytes && {
+      code: bytes[4],
+      isFurther: (bytes[5] & Flag.FURTHER) !== 0,
+      sender: bytes.readUInt16BE(6),
+      sequence: bytes.readUInt32BE(12),
+      payload: new Reader(bytes.subarray(HEADER_BYTES)),
+    }
+  );
 }
 
 module.exports = {
-  MAX_PAYLOAD_BYTES, EMPTY, Command, Answer, Flag, MalformedFrame, misfit,
-  u8, u32, u64, string, frame, Reader, ByteQueue, takeFrame,
+  MAX_PAYLOAD_BYTES,
+  EMPTY,
+  Command,
+  Answer,
+  Flag,
+  MalformedFrame,
+  misfit,
+  u8,
+  u32,
+  u64,
+  string,
+  frame,
+  Reader,
+  ByteQueue,
+  takeFrame,
 };

@@ -83,7 +83,7 @@ class Writes {
       if (this.session === null) this.#open();
       if (!this.session?.hasRoom) return;
       this.#queued.delete(call);
-      if (now() >= call.deadline) {
+      if (call.isOverdue) {
         this.#core.expire(call); // to send it now would only make it UNKNOWN
       } else {
         this.session.add(call);

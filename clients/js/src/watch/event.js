@@ -6,7 +6,10 @@ const { MalformedFrame, Reader } = require('../core/wire');
 const KINDS = { 1: 'put', 2: 'deleted', 3: 'expired' };
 
 /** The strings of a change: the bytes of numbers before each, and its greatest length. */
-const STRINGS = [[9, MAX_KEY_BYTES], [0, MAX_VALUE_BYTES]];
+const STRINGS = [
+  [9, MAX_KEY_BYTES],
+  [0, MAX_VALUE_BYTES],
+];
 const STRINGS_WITH_PREVIOUS = [...STRINGS, [8, MAX_VALUE_BYTES]];
 
 /** One change of a watched key. index.d.ts describes its fields. */

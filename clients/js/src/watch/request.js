@@ -16,20 +16,32 @@ class WatchRequest {
   #position;
 
   constructor(given) {
-    const { key, prefix, after, withPrevious = false, windowBytes = 256 << 10 } =
-      check.isBytes(given) ? { key: given } : check.options(given, 'key', 'prefix', 'after', 'withPrevious', 'windowBytes');
+    const {
+      key,
+      prefix,
+      after,
+      withPrevious = false,
+      windowBytes = 256 << 10,
+    } = check.isBytes(given)
+      ? { key: given }
+      : check.options(given, 'key', 'prefix', 'after', 'withPrevious', 'windowBytes');
     if ((key === undefined) === (prefix === undefined)) throw new TypeError('a watch has either a key or a prefix');
     this.#isPrefix = prefix !== undefined;
     this.#key = this.#isPrefix ? check.bound(prefix) : check.key(key);
     this.isFromNow = after === undefined;
     this.withPrevious = withPrevious;
     this.windowBytes = check.number(
-      windowBytes, 'a window', '64 bytes to 16 MiB', (n) => Number.isInteger(n) && n >= 64 && n <= 16 << 20);
+      windowBytes,
+      'a window',
+      '64 bytes to 16 MiB',
+      (n) => Number.isInteger(n) && n >= 64 && n <= 16 << 20,
+    );
     if (typeof after === 'string') this.#position = parsePosition(after);
     else if (!this.isFromNow) this.#version = check.whole(after, 'a version', 0);
     if (this.#version !== undefined && this.#isPrefix && !hashTag(this.#key)) {
       throw new TypeError(
-        "each group counts its own versions, so a prefix without a part in braces needs a position such as '1:57,2:13'");
+        "each group counts its own versions, so a prefix without a part in braces needs a position such as '1:57,2:13'",
+      );
     }
   }
 
@@ -54,7 +66,9 @@ class WatchRequest {
   /** The payload of WATCH. */
   fields(group, after, isFromNow, creditBytes) {
     const options =
-      (this.#isPrefix ? Option.PREFIX : 0) | (this.withPrevious ? Option.PREVIOUS : 0) | (isFromNow ? Option.FROM_NOW : 0);
+      (this.#isPrefix ? Option.PREFIX : 0) |
+      (this.withPrevious ? Option.PREVIOUS : 0) |
+      (isFromNow ? Option.FROM_NOW : 0);
     return [u64(group), u64(after), u32(creditBytes), u8(options), string(this.#key)];
   }
 }

@@ -135,8 +135,9 @@ class Stream {
   #tryNextNode() {
     const link = this.#nextNode();
     if (link === undefined && this.#goneFloor !== null) {
-      const why = 'nodes keep only recent changes, while a group is watched; '
-        + `those of group ${this.group} begin after version ${this.#goneFloor}`;
+      const why =
+        'nodes keep only recent changes, while a group is watched; ' +
+        `those of group ${this.group} begin after version ${this.#goneFloor}`;
       this.#watch.end(new HistoryGoneError(why, this.group, this.#goneFloor));
     } else if (link === undefined) {
       this.#tried.clear();
@@ -157,10 +158,12 @@ class Stream {
     const soon = now() + 2 * LONGEST_BACKOFF_MILLIS;
     const left = nodes.filter((link) => !this.#tried.has(link) && link.restsUntil < soon);
     const ready = left.filter((link) => link.isUsable && !link.isOutOfReach);
-    return ready.find((link) => link === leaders.get(this.group))
-      ?? ready.find((link) => link.isOpen)
-      ?? ready[0]
-      ?? left.sort((a, b) => a.restsUntil - b.restsUntil)[0];
+    return (
+      ready.find((link) => link === leaders.get(this.group)) ??
+      ready.find((link) => link.isOpen) ??
+      ready[0] ??
+      left.sort((a, b) => a.restsUntil - b.restsUntil)[0]
+    );
   }
 }
 

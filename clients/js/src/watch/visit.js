@@ -108,7 +108,8 @@ class Visit {
       this.lost(`${this.link.address}: ${payload.text()}`);
       return;
     }
-    if ((code !== Answer.CHANGES && code !== Answer.HISTORY_GONE) || payload.u64() !== this.#stream.group) throw misfit(code);
+    if (code !== Answer.CHANGES && code !== Answer.HISTORY_GONE) throw misfit(code);
+    if (payload.u64() !== this.#stream.group) throw misfit(code);
     const complete = payload.u64();
     if (code === Answer.CHANGES) {
       this.#applied = payload.u64();
@@ -125,7 +126,7 @@ class Visit {
     if (changes.length > this.#creditBytes) throw new MalformedFrame('it sent more changes than it had credit for');
     this.#creditBytes -= changes.length;
     this.#received.add(changes);
-    for (let next; (next = takeEvent(this.#received, stream.group, this.#request.withPrevious)) !== null; ) {
+    for (let next; (next = takeEvent(this.#received, stream.group, this.#request.withPrevious)) !== null;) {
       const { version } = next.event;
       if (version <= stream.place.version || !this.isTaken) throw new MalformedFrame('it sent a change out of order');
       if (this.#repeats > 0 && version === stream.place.version + 1) {

@@ -54,9 +54,15 @@ class Watch {
     this.#digest = clusterDigest(core.topology.cluster);
     const replaced = () => this.#end(new HistoryGoneError('the cluster was created anew', groups[0], 0));
     this.#cleanUps.push(onAbort(core.replaced, replaced));
-    const places = await Promise.all(groups.map(async (group) => (
-      request.start(group, this.#digest) ?? { version: await core.submit(requests.readIndex(group), ended), seen: 0 }
-    )));
+    const places = await Promise.all(
+      groups.map(
+        async (group) =>
+          request.start(group, this.#digest) ?? {
+            version: await core.submit(requests.readIndex(group), ended),
+            seen: 0,
+          },
+      ),
+    );
     ended.throwIfAborted();
     const owner = {
       add: (event, onTaken) => this.#add(event, onTaken),
@@ -67,7 +73,10 @@ class Watch {
     this.#streams = groups.map((group, i) => new Stream(core, request, owner, group, places[i]));
     for (const stream of this.#streams) {
       lagChecks.add(stream);
-      this.#cleanUps.push(() => lagChecks.delete(stream), () => stream.end());
+      this.#cleanUps.push(
+        () => lagChecks.delete(stream),
+        () => stream.end(),
+      );
     }
     while (!this.#streams.every((stream) => stream.hasBegun)) {
       ended.throwIfAborted();
@@ -76,7 +85,10 @@ class Watch {
   }
 
   get position() {
-    return formatPosition(this.#streams.map((stream) => [stream.group, stream.readerPlace]), this.#digest);
+    return formatPosition(
+      this.#streams.map((stream) => [stream.group, stream.readerPlace]),
+      this.#digest,
+    );
   }
 
   async next(options) {
