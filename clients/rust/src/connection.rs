@@ -1,11 +1,33 @@
 //! Connections: one thread reads answers, another writes frames, so the core never waits for a socket.
 
 use crate::core::{Event, ATTEMPT_TIMEOUT};
-use crate::wire;
+use crate::wire::Answer;
 use std::io::{self, BufReader, Write};
 use std::net::{Shutdown, TcpStream, ToSocketAddrs};
 use std::sync::mpsc::{channel, Receiver, Sender};
-use std::thread;
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
+
+/// For each address of a name.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The sending side of a connection. Dropping it closes the connection.
+pub struct Outlet {
+    frames: Sender<Vec<u8>>,
+    writer: JoinHandle<()>,
+}
+
+impl Outlet {
+    pub fn send(&self, frame: Vec<u8>) {
+        let _ = self.frames.send(frame); // if the connection is lost, its reader says so
+    }
+
+    /// Closes the connection, and waits until its last frames are written.
+    pub fn finish(self) {
+        drop(self.frames);
+        let _ = self.writer.join();
+    }
+}
 
 /// Begins to connect; what becomes of it is sent as events.
 pub fn open(connection: u64, address: &str, events: &Sender<Event>) {
@@ -24,25 +46,21 @@ fn serve(connection: u64, address: &str, events: &Sender<Event>) -> io::Result<(
     let socket = connect(address)?;
     socket.set_nodelay(true)?;
     let (frames, unsent) = channel();
-    let writer = socket.try_clone()?;
-    thread::spawn(move || write(&writer, &unsent));
-    if events.send(Event::Connected(connection, frames)).is_err() {
-        return Ok(());
-    }
+    let output = socket.try_clone()?;
+    let writer = thread::spawn(move || write(&output, &unsent));
     let mut input = BufReader::with_capacity(1 << 16, socket);
-    loop {
-        let answer = wire::read_answer(&mut input)?;
-        if events.send(Event::Received(connection, answer)).is_err() {
-            return Ok(());
-        }
+    let mut event = Event::Connected(connection, Outlet { frames, writer });
+    while events.send(event).is_ok() {
+        event = Event::Received(connection, Answer::read(&mut input)?);
     }
+    Ok(())
 }
 
 /// A name may have several addresses: the first that answers counts.
 fn connect(address: &str) -> io::Result<TcpStream> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
     for each in address.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&each, ATTEMPT_TIMEOUT) {
+        match TcpStream::connect_timeout(&each, CONNECT_TIMEOUT) {
             Ok(socket) => return Ok(socket),
             Err(e) => last = e,
         }

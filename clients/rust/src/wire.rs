@@ -4,10 +4,16 @@ use std::io::{self, Read};
 
 const MAGIC: u32 = 0xA9EC_BD10;
 const HEADER_BYTES: usize = 16; // magic u32, command u8, flags u8, sender u16, payload bytes u32, sequence u32
-const MAX_PAYLOAD_BYTES: usize = 2 << 20;
+pub const MAX_PAYLOAD_BYTES: usize = 2 << 20;
+pub const MAX_KEY_BYTES: usize = 4096;
+pub const MAX_VALUE_BYTES: usize = 1 << 20;
 
+/// Of an answer: its request has had its first answer.
+const FLAG_FURTHER: u8 = 1;
 /// Redirect me rather than forward my request, and answer in any order.
 pub const FLAG_DIRECT: u8 = 2;
+pub const FLAG_REPLICA: u8 = 4;
+pub const FLAG_STALE: u8 = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
@@ -22,25 +28,13 @@ pub enum Command {
     UnderSession = 0x22,
     CloseSession = 0x23,
     Cas = 0x24,
-}
-
-impl Command {
-    pub fn is_write(self) -> bool {
-        matches!(self, Command::Put | Command::Del | Command::Cas)
-    }
-
-    /// Whether an answer is a definite one to this command.
-    pub fn fits(self, code: u8) -> bool {
-        match self {
-            Command::Get => code == VALUE || code == NOT_FOUND,
-            Command::Put => code == OK,
-            Command::Del => code == OK || code == NOT_FOUND,
-            Command::Cas => code == OK || code == CAS_FAILED,
-            Command::Ping => code == PONG,
-            Command::Metrics => code == METRICS,
-            _ => false,
-        }
-    }
+    GetItem = 0x25,
+    ReadIndex = 0x26,
+    Txn = 0x40,
+    Scan = 0x41,
+    Watch = 0x42,
+    WatchMore = 0x43,
+    Unwatch = 0x44,
 }
 
 pub const OK: u8 = 0x10;
@@ -51,140 +45,139 @@ pub const REDIRECT: u8 = 0x14;
 pub const PONG: u8 = 0x15;
 pub const METRICS: u8 = 0x16;
 pub const CAS_FAILED: u8 = 0x17;
+pub const ITEM: u8 = 0x18;
+pub const RESULTS: u8 = 0x19;
+pub const PAGE: u8 = 0x1A;
+pub const CHANGES: u8 = 0x1B;
+pub const HISTORY_GONE: u8 = 0x1C;
 pub const DESCRIPTION: u8 = 0x30;
 pub const SESSION: u8 = 0x31;
+pub const INDEX: u8 = 0x32;
 
 /// One frame from a node.
 #[derive(Debug)]
 pub struct Answer {
     pub code: u8,
+    pub is_further: bool,
+    /// The node that made it.
+    pub sender: u32,
     pub sequence: u32,
     pub payload: Vec<u8>,
 }
 
-pub fn read_answer(from: &mut impl Read) -> io::Result<Answer> {
-    let mut header = [0; HEADER_BYTES];
-    from.read_exact(&mut header)?;
-    let length = u32_at(&header, 8) as usize;
-    if u32_at(&header, 0) != MAGIC || length > MAX_PAYLOAD_BYTES {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "it sent bytes that are not a frame of this protocol"));
+impl Answer {
+    pub fn read(from: &mut impl Read) -> io::Result<Answer> {
+        let mut header = [0; HEADER_BYTES];
+        from.read_exact(&mut header)?;
+        let mut answer = Answer::with_header(&mut Fields(&header)).ok_or_else(|| {
+            io::Error::new(io::ErrorKind::InvalidData, "it sent bytes that are not a frame of this protocol")
+        })?;
+        from.read_exact(&mut answer.payload)?;
+        Ok(answer)
     }
-    let mut payload = vec![0; length];
-    from.read_exact(&mut payload)?;
-    Ok(Answer { code: header[4], sequence: u32_at(&header, 12), payload })
+
+    fn with_header(header: &mut Fields) -> Option<Answer> {
+        header.u32().filter(|&magic| magic == MAGIC)?;
+        Some(Answer {
+            code: header.u8()?,
+            is_further: header.u8()? & FLAG_FURTHER != 0,
+            sender: header.u16()?.into(),
+            payload: vec![0; header.u32().filter(|&bytes| bytes as usize <= MAX_PAYLOAD_BYTES)? as usize],
+            sequence: header.u32()?,
+        })
+    }
+
+    /// Reads the payload. None if the answer has another code, or if `read` does not take exactly all bytes.
+    pub fn decode<T>(&self, code: u8, read: impl FnOnce(&mut Fields) -> Option<T>) -> Option<T> {
+        if self.code != code {
+            return None;
+        }
+        let mut fields = Fields(&self.payload);
+        read(&mut fields).filter(|_| fields.0.is_empty())
+    }
+
+    /// Whether it has this code and no payload.
+    pub fn is(&self, code: u8) -> bool {
+        self.code == code && self.payload.is_empty()
+    }
+
+    /// The string of an answer with this code, such as the message of an ERROR.
+    pub fn text(&self, code: u8) -> Option<String> {
+        self.decode(code, |fields| fields.text())
+    }
 }
 
-pub fn frame(command: Command, flags: u8, sequence: u32, payload: &[u8]) -> Vec<u8> {
-    let mut frame = Vec::with_capacity(HEADER_BYTES + payload.len());
-    frame.extend_from_slice(&MAGIC.to_be_bytes());
-    frame.extend_from_slice(&[command as u8, flags, 0, 0]);
-    frame.extend_from_slice(&(payload.len() as u32).to_be_bytes());
-    frame.extend_from_slice(&sequence.to_be_bytes());
-    frame.extend_from_slice(payload);
+pub fn frame(command: Command, flags: u8, sequence: u32, payload: &[&[u8]]) -> Vec<u8> {
+    let bytes: usize = payload.iter().map(|part| part.len()).sum();
+    let header = Payload(Vec::with_capacity(HEADER_BYTES + bytes));
+    let mut frame = header.u32(MAGIC).u8(command as u8).u8(flags).u8(0).u8(0).u32(bytes as u32).u32(sequence).0;
+    payload.iter().for_each(|part| frame.extend_from_slice(part));
     frame
 }
 
-pub fn push_string(to: &mut Vec<u8>, value: &[u8]) {
-    to.extend_from_slice(&(value.len() as u32).to_be_bytes());
-    to.extend_from_slice(value);
-}
+/// Puts fields together.
+#[derive(Clone, Debug, Default)]
+pub struct Payload(pub Vec<u8>);
 
-/// The string that a payload consists of.
-pub fn one_string(payload: &[u8]) -> Result<&[u8], String> {
-    if payload.len() < 4 || u32_at(payload, 0) as usize != payload.len() - 4 {
-        return Err("a payload is not the one string that it should be".into());
-    }
-    Ok(&payload[4..])
-}
-
-/// What decides a key's partition: the part between the first { and the next }, if there is any; else all of it.
-fn hashed(key: &[u8]) -> &[u8] {
-    let behind = match key.iter().position(|&byte| byte == b'{') {
-        Some(opening) => &key[opening + 1..],
-        None => return key,
-    };
-    match behind.iter().position(|&byte| byte == b'}') {
-        None | Some(0) => key,
-        Some(closing) => &behind[..closing],
-    }
-}
-
-/// FNV-1a with a final mix, the same on every server and client.
-pub fn partition(key: &[u8], partitions: usize) -> usize {
-    let mut h: u64 = 0xcbf2_9ce4_8422_2325;
-    for &byte in hashed(key) {
-        h = (h ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
-    }
-    h = (h ^ (h >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd);
-    h = (h ^ (h >> 33)).wrapping_mul(0xc4ce_b9fe_1a85_ec53);
-    ((h ^ (h >> 33)) % partitions as u64) as usize
-}
-
-pub fn u32_at(data: &[u8], at: usize) -> u32 {
-    u32::from_be_bytes([data[at], data[at + 1], data[at + 2], data[at + 3]])
-}
-
-pub fn u64_at(data: &[u8], at: usize) -> u64 {
-    u64::from(u32_at(data, at)) << 32 | u64::from(u32_at(data, at + 4))
-}
-
-/// What one node knows of its cluster, as far as routing needs it.
-pub struct Description {
-    /// The cluster's id, the same on all its nodes.
-    pub cluster: [u8; 16],
-    /// Of partition 0, 1, ...: its group.
-    pub placement: Vec<u64>,
-    /// Node and "host:port".
-    pub members: Vec<(u32, String)>,
-    /// Group and its leader's node, 0 if it is not known.
-    pub leaders: Vec<(u64, u32)>,
-}
-
-impl Description {
-    pub fn parse(payload: &[u8]) -> Result<Description, String> {
-        Self::read(&mut Fields(payload))
-            .filter(|d| !d.placement.is_empty() && !d.placement.contains(&0) && !d.members.is_empty())
-            .ok_or_else(|| "a description is not understood".into())
+impl Payload {
+    pub fn bytes(mut self, bytes: &[u8]) -> Payload {
+        self.0.extend_from_slice(bytes);
+        self
     }
 
-    fn read(fields: &mut Fields) -> Option<Description> {
-        let version = fields.u32()? >> 16;
-        let cluster = Fields(fields.string()?).skip(16)?.try_into().ok()?;
-        let placement = fields.table(|row| row.u64())?;
-        let members = fields.table(|row| Some((row.u32()?, String::from_utf8_lossy(row.string()?).into_owned())))?;
-        let leaders = fields.table(|row| Some((row.u64()?, row.u32()?)))?;
-        Some(Description { cluster, placement, members, leaders }).filter(|_| version == 2)
+    pub fn u8(self, number: u8) -> Payload {
+        self.bytes(&[number])
+    }
+
+    pub fn u32(self, number: u32) -> Payload {
+        self.bytes(&number.to_be_bytes())
+    }
+
+    pub fn u64(self, number: u64) -> Payload {
+        self.bytes(&number.to_be_bytes())
+    }
+
+    pub fn string(self, string: &[u8]) -> Payload {
+        self.u32(string.len() as u32).bytes(string)
     }
 }
 
-/// Takes numbers off bytes; None if they end too soon.
-struct Fields<'a>(&'a [u8]);
+/// Takes fields off bytes. Each method returns None if the bytes end too soon.
+pub struct Fields<'a>(pub &'a [u8]);
 
 impl<'a> Fields<'a> {
-    fn skip(&mut self, bytes: usize) -> Option<&'a [u8]> {
-        if bytes > self.0.len() {
-            return None;
-        }
-        let (taken, rest) = self.0.split_at(bytes);
-        self.0 = rest;
+    pub fn bytes(&mut self, count: usize) -> Option<&'a [u8]> {
+        let taken = self.0.get(..count)?;
+        self.0 = &self.0[count..];
         Some(taken)
     }
 
-    fn u32(&mut self) -> Option<u32> {
-        self.skip(4).map(|bytes| u32_at(bytes, 0))
+    pub fn rest(&mut self) -> &'a [u8] {
+        std::mem::take(&mut self.0)
     }
 
-    fn u64(&mut self) -> Option<u64> {
-        self.skip(8).map(|bytes| u64_at(bytes, 0))
+    pub fn u8(&mut self) -> Option<u8> {
+        self.bytes(1).map(|bytes| bytes[0])
     }
 
-    fn string(&mut self) -> Option<&'a [u8]> {
+    pub fn u16(&mut self) -> Option<u16> {
+        self.bytes(2)?.try_into().ok().map(u16::from_be_bytes)
+    }
+
+    pub fn u32(&mut self) -> Option<u32> {
+        self.bytes(4)?.try_into().ok().map(u32::from_be_bytes)
+    }
+
+    pub fn u64(&mut self) -> Option<u64> {
+        self.bytes(8)?.try_into().ok().map(u64::from_be_bytes)
+    }
+
+    pub fn string(&mut self) -> Option<&'a [u8]> {
         let length = self.u32()?;
-        self.skip(length as usize)
+        self.bytes(length as usize)
     }
 
-    /// Reads the first fields of each row; a later server may have added others.
-    fn table<T>(&mut self, read: impl Fn(&mut Fields<'a>) -> Option<T>) -> Option<Vec<T>> {
-        (0..self.u32()?).map(|_| read(&mut Fields(self.string()?))).collect()
+    pub fn text(&mut self) -> Option<String> {
+        self.string().map(|bytes| String::from_utf8_lossy(bytes).into_owned())
     }
 }

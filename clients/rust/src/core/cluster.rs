@@ -1,91 +1,101 @@
-//! What the client knows of its cluster.
+//! Finding the cluster, and telling it from others (docs/wire-protocol.md, The right cluster).
 
-use super::{Core, STRANGER_TIME};
-use crate::state::{Call, Link};
-use crate::wire::{Command, Description};
-use crate::Error;
+use super::calls::Owner;
+use super::timers::Timer;
+use super::Core;
+use crate::request::{Request, Target};
+use crate::wire::{Command, Payload};
+use crate::ClusterDescription;
+use std::time::Duration;
+
+/// How long an address rests where a node of another cluster answered.
+const STRANGER_TIME: Duration = Duration::from_secs(60);
 
 impl Core {
-    pub(super) fn link_to(&mut self, address: &str) -> usize {
-        if let Some(link) = self.links.iter().position(|link| link.address == address) {
-            return link;
-        }
-        self.links.push(Link::new(address, false));
-        self.links.len() - 1
-    }
-
+    /// Asks some node for a description, unless that is under way.
     pub(super) fn describe(&mut self) {
         if self.describing.is_none() {
-            let id = self.add(Call::new(Command::Describe, Vec::new(), 0));
+            let id = self.add(Request::new(Command::Describe, Target::AnyNode, Payload::default()), Owner::Describe);
             self.describing = Some(id);
             self.dispatch(id);
         }
     }
 
-    /// A node said what it knows. Its address may lead to another cluster: behind a forwarded port, for example.
-    pub(super) fn described(&mut self, link: usize, description: &Description) {
-        if self.cluster != Some(description.cluster) {
-            if self.cluster.is_some() && !self.links[link].is_seed {
-                self.fail(link, "a node of another cluster answers there");
-                self.links[link].rests_until = Some(self.now + STRANGER_TIME);
-                return;
-            }
-            if self.cluster.is_some() {
-                self.begin_anew(link);
-            }
-            self.cluster = Some(description.cluster);
-        }
-        self.placement = description.placement.clone();
-        if let Some(id) = self.describing.take() {
-            self.calls.remove(&id);
-        }
-        for (node, address) in &description.members {
-            let member = self.link_to(address);
-            for (group, _) in description.leaders.iter().filter(|(_, leader)| leader == node) {
-                self.groups.entry(*group).or_default().leader.get_or_insert(member);
+    pub(super) fn described(&mut self, link: usize, description: &ClusterDescription) {
+        self.topology.learn(link, description);
+        self.route_unrouted();
+    }
+
+    fn route_unrouted(&mut self) {
+        std::mem::take(&mut self.unrouted).into_iter().for_each(|id| self.route(id));
+    }
+
+    /// A node has answered on a new connection. Its address may lead to another cluster.
+    pub(super) fn greeted(&mut self, link: usize, description: &ClusterDescription) {
+        match self.topology.cluster {
+            Some(known) if known == description.cluster => {}
+            Some(_) if self.topology.links[link].is_seed => self.begin_anew(link),
+            Some(_) => return self.dismiss(link),
+            None => {
+                if let Some(needless) = self.describing {
+                    self.remove(needless);
+                }
             }
         }
-        self.links[link].is_ours = true;
-        for id in std::mem::take(&mut self.links[link].waiting) {
+        self.topology.greeted(link, description);
+        for id in std::mem::take(&mut self.topology.links[link].waiting) {
             self.transmit(link, id);
         }
-        for id in std::mem::take(&mut self.unrouted) {
-            self.route(id);
+        self.route_unrouted();
+    }
+
+    fn dismiss(&mut self, link: usize) {
+        self.fail(link, "a node of another cluster answers there");
+        self.topology.links[link].has_answered = false;
+        self.topology.links[link].rests_until = Some(self.now + STRANGER_TIME);
+    }
+
+    /// Forgets the cluster: a seed answers for another one, whose sessions and versions mean something else.
+    fn begin_anew(&mut self, seed: usize) {
+        let message = format!("SESSION_EXPIRED: {} is of another cluster now", self.topology.links[seed].address);
+        self.end_all_watches();
+        for other in (0..self.topology.links.len()).filter(|&other| other != seed) {
+            self.fail(other, &message);
+        }
+        self.topology.forget();
+        self.lanes.clear();
+        for id in Vec::from_iter(self.calls.keys().copied()) {
+            let call = self.call(id);
+            call.group = 0;
+            call.numbered = None;
+            if matches!(call.owner, Owner::User(_)) && !call.may_be_applied() {
+                self.timers.cancel(Timer::Pause(id));
+                self.unrouted.insert(id);
+            } else {
+                self.give_up(id, &message);
+            }
         }
     }
 
-    /// Forgets the cluster that was known: a seed answers for another one, which has other sessions.
-    fn begin_anew(&mut self, link: usize) {
-        let message = format!("SESSION_EXPIRED: {} is of another cluster now", self.links[link].address);
-        for other in 0..self.links.len() {
-            if other != link && self.links[other].connection.is_some() {
-                self.fail(other, &message);
-            }
-            if !self.links[other].is_seed {
-                self.links[other].rests_until = None; // it may be of the new cluster
+    /// The known nodes do not help. They may have left the cluster, and others may know of newer servers.
+    pub(super) fn look_elsewhere(&mut self) {
+        for link in 0..self.topology.links.len() {
+            if self.topology.is_member(link) {
+                self.probe(link);
+            } else if self.topology.links[link].is_seed {
+                self.connect(link);
             }
         }
-        self.groups.clear();
-        self.unrouted.clear();
-        self.links[link].waiting.clear();
-        self.calls.retain(|_, call| call.done.is_some()); // the rest is what the client asked for itself
-        let mut ids: Vec<u64> = self.calls.keys().copied().collect();
-        ids.sort_unstable();
-        for id in ids {
-            let (unknown, deadline) = match self.calls.get_mut(&id) {
-                Some(call) => {
-                    call.group = 0;
-                    call.numbered = None;
-                    (call.may_be_applied(), call.deadline)
-                }
-                None => continue,
-            };
-            if unknown {
-                self.end(id, Err(Error::Unknown(message.clone())));
-            } else {
-                self.set_timer(id, deadline);
-                self.unrouted.push(id);
-            }
-        }
+    }
+
+    /// The seeds in turn. One that has failed is connected again, and left out until it answers.
+    pub(super) fn next_seed(&mut self) -> Option<usize> {
+        let seeds = self.topology.links.iter().take_while(|link| link.is_seed).count();
+        (0..seeds).find_map(|_| {
+            let seed = self.topology.seed_turn;
+            self.topology.seed_turn = (seed + 1) % seeds;
+            self.connect(seed);
+            (self.topology.links[seed].failures == 0).then_some(seed)
+        })
     }
 }

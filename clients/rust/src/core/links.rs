@@ -1,87 +1,232 @@
 //! Connections: what goes out on them, and what their silence or end means.
+//!
+//! A connection that leaves a request unanswered for too long is closed. So each sending ends, by an answer or with its
+//! connection.
 
-use super::{pause_of, Core, Timer, ATTEMPT_TIMEOUT};
-use crate::state::Call;
-use crate::wire::{self, Command};
-use std::sync::mpsc::Sender;
-use std::time::Instant;
+use super::calls::Owner;
+use super::stream::StreamId;
+use super::timers::{backoff, Timer};
+use super::{Core, ATTEMPT_TIMEOUT};
+use crate::connection::{self, Outlet};
+use crate::request::{Request, Target};
+use crate::wire::{self, Answer, Command, Payload};
+use std::collections::{HashMap, VecDeque};
+use std::time::{Duration, Instant};
+
+/// How often the client tries an address that is out of reach.
+const PROBE_TIME: Duration = Duration::from_secs(5);
+
+/// One node's address, and the connection to it if there is one.
+#[derive(Default)]
+pub struct Link {
+    pub address: String,
+    /// The user gave this address. The others are what nodes call each other.
+    pub is_seed: bool,
+    /// A node of the right cluster is there, as far as is known. A node behind a forwarded port tells addresses that
+    /// mean nothing here, or somebody else.
+    pub is_trusted: bool,
+    /// A node of the right cluster has answered there at some time.
+    pub has_answered: bool,
+    /// Connections lost in a row without an answer between.
+    pub failures: u32,
+    pub rests_until: Option<Instant>,
+    probed_at: Option<Instant>,
+
+    /// The id of its connection, which may still be under way.
+    connection: Option<u64>,
+    pub outlet: Option<Outlet>,
+    /// It is connected, and a node of the right cluster has answered the greeting.
+    pub is_open: bool,
+    /// Calls that go out when it is open.
+    pub waiting: Vec<u64>,
+    /// The oldest first.
+    in_flight: VecDeque<Sending>,
+    /// By the sequence of their WATCH.
+    pub streams: HashMap<u32, StreamId>,
+    sequence: u32,
+}
+
+struct Sending {
+    sequence: u32,
+    call: u64,
+    overdue_at: Instant,
+}
+
+impl Link {
+    pub fn new(address: &str, is_trusted: bool) -> Link {
+        Link { address: address.into(), is_trusted, ..Link::default() }
+    }
+
+    /// When it can take a call.
+    pub fn ready_at(&self, now: Instant) -> Instant {
+        self.rests_until.filter(|_| self.connection.is_none()).map_or(now, |until| until.max(now))
+    }
+
+    pub fn is_usable(&self, now: Instant) -> bool {
+        self.ready_at(now) == now
+    }
+
+    /// Whether requests for it should go through another node.
+    pub fn is_out_of_reach(&self) -> bool {
+        !self.is_trusted || (self.failures > 0 && !self.has_answered)
+    }
+
+    /// Sends a request whose answer nobody waits for, if the link is open.
+    pub fn tell(&mut self, command: Command, payload: &Payload) {
+        if self.is_open {
+            self.write(command, wire::FLAG_DIRECT, &[&payload.0]);
+        }
+    }
+
+    /// Returns the frame's sequence. It is not 0, and not that of a watch, which can outlive 2^32 requests.
+    fn write(&mut self, command: Command, flags: u8, payload: &[&[u8]]) -> u32 {
+        self.sequence = self.sequence.wrapping_add(1);
+        while self.sequence == 0 || self.streams.contains_key(&self.sequence) {
+            self.sequence = self.sequence.wrapping_add(1);
+        }
+        if let Some(outlet) = &self.outlet {
+            outlet.send(wire::frame(command, flags, self.sequence, payload));
+        }
+        self.sequence
+    }
+
+    /// The call that an answer belongs to.
+    fn take_call(&mut self, answer: &Answer) -> Option<u64> {
+        let place = self.in_flight.iter().position(|sending| sending.sequence == answer.sequence)?;
+        self.in_flight.remove(place).map(|sending| sending.call)
+    }
+}
 
 impl Core {
-    pub(super) fn connected(&mut self, connection: u64, frames: Sender<Vec<u8>>) {
-        if let Some(link) = self.link_of(connection) {
-            self.links[link].frames = Some(frames);
-            let greeting = self.add(Call::new(Command::Describe, Vec::new(), 0));
-            self.transmit(link, greeting);
+    /// Sends a call now, or as soon as the link is open.
+    pub(super) fn send(&mut self, link: usize, id: u64) {
+        if self.topology.links[link].is_open {
+            self.transmit(link, id);
+        } else {
+            self.topology.links[link].waiting.push(id);
+            self.connect(link);
         }
     }
 
+    /// Begins to connect, unless the link has a connection or rests.
+    pub(super) fn connect(&mut self, link: usize) {
+        let connection = self.next_id();
+        let to = &mut self.topology.links[link];
+        if to.connection.is_none() && to.is_usable(self.now) {
+            to.connection = Some(connection);
+            connection::open(connection, &to.address, &self.events);
+            self.timers.set(Timer::Silence(link), self.now + ATTEMPT_TIMEOUT);
+        }
+    }
+
+    /// Looks now and then whether a node that is out of reach can be reached by now.
+    pub(super) fn probe(&mut self, link: usize) {
+        let to = &mut self.topology.links[link];
+        if to.is_out_of_reach() && to.is_usable(self.now) && to.probed_at.map_or(true, |at| at + PROBE_TIME <= self.now)
+        {
+            to.probed_at = Some(self.now);
+            self.connect(link);
+        }
+    }
+
+    fn link_of(&self, connection: u64) -> Option<usize> {
+        self.topology.links.iter().position(|link| link.connection == Some(connection))
+    }
+
+    pub(super) fn connected(&mut self, connection: u64, outlet: Outlet) {
+        if let Some(link) = self.link_of(connection) {
+            self.topology.links[link].outlet = Some(outlet);
+            let id = self.add(Request::new(Command::Describe, Target::AnyNode, Payload::default()), Owner::Greeting);
+            self.transmit(link, id);
+        }
+    }
+
+    /// Does nothing if the call has ended while it waited for the link.
     pub(super) fn transmit(&mut self, link: usize, id: u64) {
-        let call = match self.calls.get_mut(&id) {
-            Some(call) => call,
+        let (to, call) = match self.calls.get_mut(&id) {
+            Some(call) => (&mut self.topology.links[link], call),
             None => return,
         };
-        call.sent_at = Some(self.now);
+        call.in_flight = true;
         call.first_sent_at.get_or_insert(self.now);
-        let group = self.groups.get(&call.group);
-        let forward = group.and_then(|group| group.forward_until).map_or(false, |until| self.now < until);
-        let flags = if forward { 0 } else { wire::FLAG_DIRECT };
-        self.sequence = self.sequence.wrapping_add(1);
-        let frame = match (call.numbered, group.and_then(|group| group.session.as_ref())) {
-            (Some((session, number)), Some(open)) => {
-                let head = [call.group, session, number, open.lowest()];
-                let mut payload: Vec<u8> = head.iter().flat_map(|field| field.to_be_bytes()).collect();
-                payload.push(call.command as u8);
-                payload.extend_from_slice(&call.parts);
-                wire::frame(Command::UnderSession, flags, self.sequence, &payload)
-            }
-            _ => wire::frame(call.command, flags, self.sequence, &call.parts),
+        let Request { command, payload, read_from, .. } = &call.request;
+        // A node that forwards may wait for a leader, so it gets more time.
+        let (flags, attempts) = if call.is_forwarded { (0, 2) } else { (wire::FLAG_DIRECT, 1) };
+        let sequence = match &call.numbered {
+            Some(numbered) => to.write(Command::UnderSession, flags, &[&numbered.head(call.group, *command).0, payload]),
+            None => to.write(*command, flags | read_from.flag(), &[payload]),
         };
-        if self.links[link].in_flight.is_empty() {
-            self.watch(link, self.now + ATTEMPT_TIMEOUT);
+        let overdue_at = self.now + attempts * ATTEMPT_TIMEOUT;
+        if to.in_flight.is_empty() {
+            self.timers.set(Timer::Silence(link), overdue_at);
         }
-        self.links[link].in_flight.push_back((self.sequence, id, self.now));
-        if let Some(frames) = &self.links[link].frames {
-            let _ = frames.send(frame); // if the connection is lost, its reader says so
-        }
+        to.in_flight.push_back(Sending { sequence, call: id, overdue_at });
     }
 
-    pub(super) fn watch(&mut self, link: usize, due: Instant) {
-        self.links[link].due = Some(due);
-        let number = self.next_number();
-        self.timers.insert((due, number), Timer::Link(link));
-    }
-
-    /// A connection is closed if its oldest request is unanswered for too long.
-    pub(super) fn silent(&mut self, link: usize) {
-        if self.links[link].connection.is_none() {
-            return;
-        }
-        if self.links[link].frames.is_none() {
-            self.fail(link, "it could not be connected in time");
-        } else if let Some(&(_, _, sent_at)) = self.links[link].in_flight.front() {
-            if sent_at + ATTEMPT_TIMEOUT <= self.now {
-                self.fail(link, "it left a request unanswered for too long");
-            } else {
-                self.watch(link, sent_at + ATTEMPT_TIMEOUT);
+    pub(super) fn received(&mut self, connection: u64, answer: &Answer) {
+        if let Some(link) = self.link_of(connection) {
+            self.topology.links[link].failures = 0;
+            let id = if answer.is_further { None } else { self.topology.links[link].take_call(answer) };
+            let fits = match id.filter(|id| self.calls.contains_key(id)) {
+                Some(id) => {
+                    self.call(id).in_flight = false;
+                    self.answered(id, link, answer)
+                }
+                None if answer.is_further => self.further_answer(link, answer),
+                None => Some(()),
+            };
+            if fits.is_none() {
+                let reason = format!("it gave an answer that does not fit: 0x{:x}", answer.code);
+                if let Some(id) = id {
+                    self.lost(id, true, &format!("{}: {reason}", self.topology.links[link].address));
+                }
+                self.fail(link, &reason);
             }
         }
     }
 
-    pub(super) fn fail(&mut self, link: usize, reason: &str) {
-        let failed = &mut self.links[link];
-        let why = format!("{}: {}", failed.address, reason);
-        let mut ids = std::mem::take(&mut failed.waiting);
-        ids.extend(std::mem::take(&mut failed.in_flight).into_iter().map(|(_, id, _)| id));
-        failed.connection = None;
-        failed.is_ours = false;
-        failed.frames = None; // the connection's writer ends, and closes the socket
-        failed.failures += 1;
-        failed.rests_until = Some(self.now + pause_of(failed.failures));
-        for group in self.groups.values_mut() {
-            group.leader = group.leader.filter(|&leader| leader != link);
+    pub(super) fn disconnected(&mut self, connection: u64, reason: &str) {
+        if let Some(link) = self.link_of(connection) {
+            self.fail(link, reason);
         }
-        for id in ids {
-            self.lost(id, &why);
+    }
+
+    pub(super) fn check_silence(&mut self, link: usize) {
+        let silent = &self.topology.links[link];
+        match silent.in_flight.front() {
+            Some(oldest) if self.now < oldest.overdue_at => self.timers.set(Timer::Silence(link), oldest.overdue_at),
+            Some(_) => self.fail(link, "it left a request unanswered for too long"),
+            None if !silent.is_open => self.fail(link, "it could not be connected in time"),
+            None => {}
+        }
+    }
+
+    /// Closes a link's connection, and lets its calls and streams try again.
+    pub(super) fn fail(&mut self, link: usize, reason: &str) {
+        let failed = &mut self.topology.links[link];
+        let why = format!("{}: {reason}", failed.address);
+        let (sent, unsent) = (std::mem::take(&mut failed.in_flight), std::mem::take(&mut failed.waiting));
+        let streams = std::mem::take(&mut failed.streams);
+        failed.connection = None;
+        failed.outlet = None;
+        failed.is_open = false;
+        failed.failures += 1;
+        failed.rests_until = Some(self.now + backoff(failed.failures));
+        self.timers.cancel(Timer::Silence(link));
+        streams.into_values().for_each(|stream| self.leave(stream, &why));
+        sent.iter().for_each(|sending| self.lost(sending.call, true, &why));
+        unsent.into_iter().for_each(|id| self.lost(id, false, &why));
+        if self.topology.down(link) && self.calls.values().any(|call| matches!(call.owner, Owner::User(_))) {
+            self.describe();
+        }
+    }
+
+    /// A call gets no answer from its link.
+    fn lost(&mut self, id: u64, was_sent: bool, why: &str) {
+        if let Some(call) = self.calls.get_mut(&id) {
+            call.in_flight = false;
+            call.doubt |= was_sent && call.request.is_write;
+            self.pause(id, why);
         }
     }
 }

@@ -1,133 +1,188 @@
-//! Writes and their sessions.
+//! Writes go under a session of their group. The group remembers the answers, so a write that is sent again is
+//! applied once (Raft, section 8).
 
-use super::{Core, WINDOW};
-use crate::state::{Call, Session};
-use crate::wire::{self, Command};
-use crate::Error;
-use std::collections::{BTreeMap, VecDeque};
-use std::time::Duration;
+use super::calls::Owner;
+use super::timers::Timer;
+use super::Core;
+use crate::request::{Request, Target};
+use crate::wire::{self, Answer, Command, Payload};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+/// Writes of one group that may be unanswered at a time.
+const WINDOW: u32 = 1024;
+
+pub struct Session {
+    id: u64,
+    window: u64,
+    time_to_live: Duration,
+    /// No later than the last use that the group noticed.
+    used_at: Instant,
+    /// The numbers of the writes without a result.
+    unanswered: BTreeSet<u64>,
+    next: u64,
+}
+
+impl Session {
+    pub fn used(&mut self, at: Instant) {
+        self.used_at = self.used_at.max(at);
+    }
+
+    fn lowest_unanswered(&self) -> u64 {
+        self.unanswered.iter().next().copied().unwrap_or(self.next)
+    }
+
+    /// The next number, if the window has room for it.
+    fn take_number(&mut self) -> Option<u64> {
+        let number = Some(self.next).filter(|next| next - self.lowest_unanswered() < self.window)?;
+        self.unanswered.insert(number);
+        self.next += 1;
+        Some(number)
+    }
+
+    /// Whether it was unused for so long that the group may have ended it.
+    fn is_stale(&self, now: Instant) -> bool {
+        self.unanswered.is_empty() && now - self.used_at >= self.time_to_live / 2
+    }
+}
+
+/// A write's place in a session, which need not be its group's present one.
+pub struct Numbered {
+    pub session: Rc<RefCell<Session>>,
+    number: u64,
+}
+
+impl Numbered {
+    /// What stands before the write's own payload.
+    pub fn head(&self, group: u64, command: Command) -> Payload {
+        let session = self.session.borrow();
+        let head = Payload::default().u64(group).u64(session.id).u64(self.number);
+        head.u64(session.lowest_unanswered()).u8(command as u8)
+    }
+}
+
+/// The writes of one group.
+#[derive(Default)]
+pub struct Lane {
+    session: Option<Rc<RefCell<Session>>>,
+    /// The call that asks for a session.
+    opening: Option<u64>,
+    /// Writes without a number.
+    queued: BTreeSet<u64>,
+}
 
 impl Core {
-    /// Gives waiting writes their numbers as far as the session has room; opens one if there is none.
-    pub(super) fn pump(&mut self, number: u64) {
-        while let Some(&id) = self.groups.get(&number).and_then(|group| group.queued.front()) {
-            let now = self.now;
-            let group = self.groups.entry(number).or_default();
-            if group.session.as_ref().map_or(false, |session| session.is_stale(now)) {
-                group.session = None;
-            }
-            match &mut group.session {
-                None => {
-                    if group.opening.is_none() {
-                        self.open_session(number);
-                    }
-                    return;
-                }
-                Some(session) if !session.has_room() => return,
-                Some(session) => {
-                    group.queued.pop_front();
-                    if let Some(call) = self.calls.get_mut(&id) {
-                        call.numbered = Some((session.id, session.next));
-                        session.calls.insert(session.next, id);
-                        session.next += 1;
-                        self.dispatch(id);
-                    }
-                }
-            }
-        }
+    fn lane(&mut self, group: u64) -> &mut Lane {
+        self.lanes.entry(group).or_default()
     }
 
-    pub(super) fn open_session(&mut self, number: u64) {
-        let mut parts = number.to_be_bytes().to_vec();
-        parts.extend_from_slice(&WINDOW.to_be_bytes());
-        parts.extend_from_slice(&[0; 4]);
-        let mut call = Call::new(Command::OpenSession, parts, 0);
-        call.group = number;
-        let id = self.add(call);
-        self.groups.entry(number).or_default().opening = Some(id);
-        self.dispatch(id);
+    pub(super) fn has_queued(&self, group: u64) -> bool {
+        self.lanes.get(&group).map_or(false, |lane| !lane.queued.is_empty())
     }
 
-    pub(super) fn opened(&mut self, id: u64, payload: &[u8]) -> std::result::Result<(), String> {
-        if payload.len() != 24 {
-            return Err("a session is id, window and time to live".into());
-        }
-        if let Some(call) = self.calls.remove(&id) {
-            let group = self.groups.entry(call.group).or_default();
-            if group.opening == Some(id) {
-                group.opening = None;
-                group.session = Some(Session {
-                    id: wire::u64_at(payload, 0),
-                    window: u64::from(wire::u32_at(payload, 8).min(WINDOW)),
-                    time_to_live: Duration::from_millis(wire::u64_at(payload, 16)),
-                    used_at: call.first_sent_at.unwrap_or(self.now),
-                    calls: BTreeMap::new(),
-                    next: 1,
-                });
-                self.pump(call.group);
-            }
-        }
-        Ok(())
+    /// Takes a write whose group is known.
+    pub(super) fn enqueue(&mut self, id: u64) {
+        let group = self.call(id).group;
+        self.lane(group).queued.insert(id);
+        self.pump(group);
     }
 
-    /// The group has not got the call's key. Another one gets it, unless this one may have applied it before.
-    pub(super) fn misplaced(&mut self, id: u64, message: &str) {
-        let call = match self.calls.get_mut(&id) {
-            Some(call) => call,
-            None => return,
-        };
-        let number = call.group;
-        if call.command == Command::OpenSession {
-            self.calls.remove(&id);
-            let group = self.groups.entry(number).or_default();
-            group.opening = None;
-            for each in std::mem::take(&mut group.queued) {
-                self.misplaced(each, message);
+    /// Sends queued writes as far as the session has room. Opens a session if there is none.
+    pub(super) fn pump(&mut self, group: u64) {
+        let now = self.now;
+        while let Some(&id) = self.lane(group).queued.iter().next() {
+            if self.timers.is_due(Timer::Deadline(id), now) {
+                self.expire(id); // sending it now would only make its outcome unknown
+                continue;
             }
-        } else if call.key_bytes == 0 || call.may_be_applied() {
-            self.conclude(id, message);
-        } else {
-            call.group = 0;
-            let numbered = call.numbered.take();
-            let open = self.groups.get_mut(&number).and_then(|group| group.session.as_mut());
-            if let (Some((session, place)), Some(open)) = (numbered, open) {
-                if open.id == session {
-                    open.calls.remove(&place);
-                }
-            }
-            self.pump(number);
-            self.pause(id, message);
-        }
-    }
-
-    /// What may have been applied under the session is unknown; the rest goes under the next one.
-    pub(super) fn session_expired(&mut self, number: u64, session: u64, message: &str) {
-        let group = self.groups.entry(number).or_default();
-        if group.session.as_ref().map(|open| open.id) != Some(session) {
-            return;
-        }
-        let expired = group.session.take();
-        let mut again = VecDeque::new();
-        for each in expired.into_iter().flat_map(|session| session.calls.into_values()) {
-            let deadline = match self.calls.get_mut(&each) {
-                Some(call) if !call.may_be_applied() => {
-                    call.numbered = None;
-                    call.deadline
-                }
-                _ => {
-                    self.end(each, Err(Error::Unknown(message.into())));
-                    continue;
-                }
+            let lane = self.lane(group);
+            lane.session = lane.session.take().filter(|session| !session.borrow().is_stale(now));
+            let session = match &lane.session {
+                Some(session) => Rc::clone(session),
+                None => return self.open_session(group),
             };
-            for link in &mut self.links {
-                link.waiting.retain(|&waits| waits != each);
-            }
-            self.set_timer(each, deadline);
-            again.push_back(each);
+            let number = match session.borrow_mut().take_number() {
+                Some(number) => number,
+                None => return,
+            };
+            lane.queued.remove(&id);
+            self.call(id).numbered = Some(Numbered { session, number });
+            self.dispatch(id);
         }
-        let group = self.groups.entry(number).or_default();
-        again.append(&mut group.queued);
-        group.queued = again;
-        self.pump(number);
+    }
+
+    /// Takes a call out of its lane and its session. Another write may get its room.
+    pub(super) fn withdraw(&mut self, id: u64) {
+        let call = self.call(id);
+        let (group, numbered) = (call.group, call.numbered.take());
+        if let Some(lane) = self.lanes.get_mut(&group) {
+            lane.queued.remove(&id);
+            lane.opening = lane.opening.filter(|&opening| opening != id);
+        }
+        if let Some(numbered) = numbered {
+            numbered.session.borrow_mut().unanswered.remove(&numbered.number);
+            self.pump(group);
+        }
+    }
+
+    fn open_session(&mut self, group: u64) {
+        if self.lane(group).opening.is_none() {
+            let payload = Payload::default().u64(group).u32(WINDOW).u32(0);
+            let id = self.add(Request::new(Command::OpenSession, Target::Group(group), payload), Owner::OpenSession);
+            self.call(id).group = group;
+            self.lane(group).opening = Some(id);
+            self.dispatch(id);
+        }
+    }
+
+    /// Takes the answer to OPEN_SESSION, and returns the session's group.
+    pub(super) fn opened(&mut self, id: u64, answer: &Answer) -> Option<u64> {
+        let (group, used_at) = (self.call(id).group, self.call(id).first_sent_at?);
+        let session = answer.decode(wire::SESSION, |fields| {
+            let (id, window, _zero, millis) = (fields.u64()?, fields.u32()?, fields.u32()?, fields.u64()?);
+            (id > 0 && window > 0 && millis > 0).then(|| Session {
+                id,
+                window: window.min(WINDOW).into(),
+                time_to_live: Duration::from_millis(millis),
+                used_at,
+                unanswered: BTreeSet::new(),
+                next: 1,
+            })
+        })?;
+        self.lane(group).session = Some(Rc::new(RefCell::new(session)));
+        Some(group)
+    }
+
+    /// Ends an OPEN_SESSION that was refused. Returns the writes that waited for it; none of them was applied.
+    pub(super) fn abandon_opening(&mut self, id: u64) -> BTreeSet<u64> {
+        let group = self.remove(id).group;
+        std::mem::take(&mut self.lane(group).queued)
+    }
+
+    /// The group did not apply this sending. The write goes under a new session, unless an earlier sending may have
+    /// been applied. Other writes of the old session will hear the same.
+    pub(super) fn session_expired(&mut self, id: u64, message: &str) {
+        let call = &self.calls[&id];
+        if let (Some(lane), Some(expired)) = (self.lanes.get_mut(&call.group), &call.numbered) {
+            lane.session = lane.session.take().filter(|session| !Rc::ptr_eq(session, &expired.session));
+        }
+        if call.may_be_applied() {
+            self.give_up(id, message);
+        } else {
+            self.withdraw(id);
+            self.enqueue(id);
+        }
+    }
+
+    /// Closes the sessions whose leaders are connected. The others expire.
+    pub(super) fn close_sessions(&mut self) {
+        for (&group, lane) in &self.lanes {
+            if let (Some(session), Some(leader)) = (&lane.session, self.topology.leader(group)) {
+                let payload = Payload::default().u64(group).u64(session.borrow().id);
+                self.topology.links[leader].tell(Command::CloseSession, &payload);
+            }
+        }
     }
 }

@@ -1,0 +1,133 @@
+//! Watches as their reader sees them: docs/watches.md tells what they promise. The core fills the [`Inbox`].
+
+mod event;
+mod inbox;
+mod position;
+mod request;
+
+pub use event::{EventKind, WatchEvent};
+pub use inbox::Inbox;
+pub use position::{Place, WatchPosition};
+pub use request::WatchRequest;
+
+use crate::core::Event;
+use crate::error::CLOSED;
+use crate::monitor::{after, until};
+use crate::request::{index_in, Request};
+use crate::{ApexClient, Error, Result, FOREVER};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Watches.
+impl ApexClient {
+    /// Begins a watch, and returns when all its groups have taken it. A `&str` converts into the watch of that key.
+    ///
+    /// A watch from now sees every write that begins after this returns, and none that was acknowledged before this
+    /// call. So to follow keys, watch first and then read them.
+    pub fn watch(&self, request: impl Into<WatchRequest>) -> Result<Watch> {
+        let request = request.into();
+        request.check()?;
+        let deadline = after(self.timeout);
+        let description = self.describe()?;
+        let groups = request.groups(&description.placement);
+        let places = match request.places(&groups, description.cluster)? {
+            Some(places) => places,
+            None => self.with_timeout(until(deadline)).present_places(&groups)?,
+        };
+        let watch = Watch { client: self.clone(), inbox: Arc::new(Inbox::new(request, description.cluster, places)) };
+        if !self.core.send(Event::Watch(Arc::clone(&watch.inbox))) {
+            return Err(Error::Failed(CLOSED.into()));
+        }
+        watch.inbox.await_beginning(deadline)?;
+        Ok(watch)
+    }
+
+    /// Asks the leaders how far their groups are.
+    fn present_places(&self, groups: &[u64]) -> Result<BTreeMap<u64, Place>> {
+        let ask = |&group| (group, self.ask(Request::read_index(group), |answer| index_in(answer).map(Ok)));
+        let asked: Vec<_> = groups.iter().map(ask).collect();
+        asked.into_iter().map(|(group, index)| Ok((group, Place { version: index.wait()?, seen: 0 }))).collect()
+    }
+}
+
+/// The changes of a key or prefix. Each comes once, and those of one group come in the order of their versions.
+///
+/// After a lost connection the watch goes on at another node. While no node can serve it, no events come. Dropping the
+/// watch ends it. `for event in &watch` reads until the watch or its client is closed.
+pub struct Watch {
+    client: ApexClient,
+    inbox: Arc<Inbox>,
+}
+
+impl Watch {
+    /// Waits for the next event; None if none came in time.
+    ///
+    /// After all events before a gap, the error is [`Error::HistoryGone`]. If the watch or its client is closed, it is
+    /// [`Error::Failed`].
+    pub fn next(&self, timeout: Duration) -> Result<Option<WatchEvent>> {
+        Ok(self.inbox.take(after(timeout))?.map(|(event, is_time_for_credit)| {
+            if is_time_for_credit {
+                self.client.core.send(Event::Taken(self.inbox.id));
+            }
+            event
+        }))
+    }
+
+    /// The events, until the watch or its client is closed. [`Error::HistoryGone`] can be the last item.
+    pub fn iter(&self) -> Events<'_> {
+        Events(Some(self))
+    }
+
+    /// Where this watch is: behind the last event that was taken from it. A new watch with
+    /// [`WatchRequest::after_position`] begins with the next one.
+    pub fn position(&self) -> WatchPosition {
+        self.inbox.position()
+    }
+
+    /// Ends the watch without waiting. Another thread can call this to stop the reader.
+    pub fn close(&self) {
+        self.inbox.close();
+        self.client.core.send(Event::Unwatch(self.inbox.id));
+    }
+}
+
+impl Drop for Watch {
+    fn drop(&mut self) {
+        self.close();
+    }
+}
+
+impl fmt::Debug for Watch {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Watch").field("request", &self.inbox.request).field("position", &self.position()).finish()
+    }
+}
+
+impl<'a> IntoIterator for &'a Watch {
+    type Item = Result<WatchEvent>;
+    type IntoIter = Events<'a>;
+
+    fn into_iter(self) -> Events<'a> {
+        self.iter()
+    }
+}
+
+/// The iterator of a [`Watch`]. It waits for each event.
+#[derive(Debug)]
+pub struct Events<'a>(Option<&'a Watch>);
+
+impl Iterator for Events<'_> {
+    type Item = Result<WatchEvent>;
+
+    fn next(&mut self) -> Option<Result<WatchEvent>> {
+        match self.0?.next(FOREVER).transpose()? {
+            Ok(event) => Some(Ok(event)),
+            Err(error) => {
+                self.0 = None;
+                (error.word() != "CLOSED").then_some(Err(error))
+            }
+        }
+    }
+}
