@@ -16,7 +16,8 @@ impl ApexClient {
         let (name, asked_at) = (name.as_ref().to_vec(), Instant::now());
         let id = self.first_result(&Transaction::new().grant(&name, time_to_live))?.version;
         let guard = Transaction::new().in_lease(&name, id);
-        let terms = Terms { time_to_live, renewal: guard.clone().renew(&name, time_to_live), release: guard.revoke(&name) };
+        let terms =
+            Terms { time_to_live, renewal: guard.clone().renew(&name, time_to_live), release: guard.revoke(&name) };
         let renewals = Renewals::begin(self, terms, asked_at);
         if renewals.is_lost() {
             let message = "LEASE_ENDED: the cluster took longer to answer than the lease lives; try again";

@@ -1,62 +1,104 @@
-use apexkv::{ApexClient, Error};
+//! Tests that need no real cluster.
+
+mod common;
+
+use apexkv::{
+    ApexClient, Error, Lease, Lock, MergedScan, Pending, Scan, Transaction, Watch, WatchPosition, WatchRequest,
+};
+use std::future::Future;
+use std::pin::Pin;
 use std::process::Command;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::task::{Context, Poll, Wake};
+use std::thread::{self, Thread};
+use std::time::Duration;
+
+fn without_a_cluster() -> ApexClient {
+    ApexClient::connect("127.0.0.1:1").unwrap().with_timeout(Duration::from_millis(100))
+}
 
 #[test]
 fn it_passes_the_dialogues_that_all_clients_have_to_pass() {
-    // Cargo builds examples before it runs tests, and puts them beside the tests.
-    let tests = std::env::current_exe().expect("this test's file");
-    let driver = tests.parent().and_then(|deps| deps.parent()).expect("the build's folder").join("examples/driver");
-    let run = Command::new("python3").arg("../conformance/run.py").arg(driver).output().expect("Python 3");
+    let run = Command::new("python3").arg("../conformance/run.py").arg(common::example("driver")).output();
+    let run = run.expect("Python 3");
     let out = String::from_utf8_lossy(&run.stdout);
     assert!(run.status.success() && out.contains(" passed, 0 failed"), "{out}");
 }
 
 #[test]
 fn wrong_arguments_are_refused_with_a_reason() {
-    let client = ApexClient::connect("127.0.0.1:1").unwrap().with_timeout(Duration::from_millis(100));
+    let client = without_a_cluster();
+    let transact = |transaction: Transaction| client.transact(&transaction).err();
+    let largest = vec![0; 1 << 20];
     for (error, reason) in [
         (ApexClient::connect("nowhere").err(), "expected host:port"),
+        (client.metrics_at("host:0").err(), "expected host:port"),
         (client.get("").err(), "a key has 1 to 4096 bytes, not 0"),
         (client.put("k", vec![0; (1 << 20) + 1]).err(), "at most 1048576 bytes"),
+        (client.compare_and_set("k", Some(&largest), &largest).err(), "at most 2 MiB"),
+        (client.compare_and_set_version("k", 0, "v").err(), "a version is 1 to"),
+        (client.expire("k", Duration::ZERO).err(), "1 ms to 100 years"),
+        (client.fenced("lock", 0).put("k", "v").err(), "a token is 1 to"),
+        (transact(Transaction::new()), "1 to 64 comparisons and operations, not 0"),
+        (transact((0..65).fold(Transaction::new(), |many, _| many.get("k"))), "not 65"),
+        (transact(Transaction::new().get("k").if_absent("k")), "comparisons come before"),
+        (transact(Transaction::new().otherwise().otherwise()), "one else-part"),
+        (client.scan(Scan::all().limit(0)).err(), "a limit is 1 or more"),
+        (client.watch(WatchRequest::prefix("a").after(1)).err(), "needs a position"),
+        (client.watch(WatchRequest::key("a").with_window(1)).err(), "64 bytes to 16 MiB"),
+        (client.lease("l", Duration::from_millis(99)).err(), "100 ms to a day"),
+        ("1:2,3".parse::<WatchPosition>().err(), "such as 1:57,2:13"),
     ] {
         let error = error.expect(reason);
         assert!(matches!(&error, Error::Invalid(message) if message.contains(reason)), "{error}");
     }
-    match client.get("k") {
+}
+
+#[test]
+fn a_timeout_tells_what_went_wrong() {
+    match without_a_cluster().with_timeout(Duration::from_secs(1)).put("k", "v") {
         Err(Error::Failed(message)) => assert!(message.contains("TIMEOUT") && message.contains("refused"), "{message}"),
         other => panic!("nobody serves there, but got {other:?}"),
     }
 }
 
-/// Threads count with compare-and-set; each addition that was acknowledged is in the sum, exactly once.
 #[test]
-fn additions_are_counted_once_on_a_real_cluster() {
-    let servers = match std::env::var("APEX_SERVERS") {
-        Ok(servers) => servers,
-        Err(_) => return, // none was named
-    };
-    let seconds = std::env::var("APEX_SECONDS").map_or(5, |text| text.parse().expect("seconds"));
-    let client = ApexClient::connect(&servers).unwrap().with_timeout(Duration::from_secs(10));
-    client.put("rust-counter", "0").unwrap();
-    let added = AtomicU64::new(0);
-    let end = Instant::now() + Duration::from_secs(seconds);
-    thread::scope(|scope| {
-        for _ in 0..8 {
-            scope.spawn(|| {
-                while Instant::now() < end {
-                    let value = client.get("rust-counter").unwrap().expect("the counter");
-                    let next = (value.parse::<u64>().unwrap() + 1).to_string();
-                    if client.compare_and_set("rust-counter", Some(value.as_bytes()), next).unwrap() {
-                        added.fetch_add(1, Ordering::Relaxed);
-                    }
-                }
-            });
+fn closing_ends_pending_and_later_requests_of_all_clones() {
+    let client = without_a_cluster().with_timeout(apexkv::FOREVER);
+    let pending = client.begin_put("k", "v").unwrap();
+    client.clone().close();
+    for error in [pending.wait().unwrap_err(), client.get("k").unwrap_err(), client.watch("k").unwrap_err()] {
+        assert!(matches!(error, Error::Failed(_)) && error.word() == "CLOSED", "{error}");
+    }
+}
+
+#[test]
+fn a_pending_request_wakes_the_task_that_awaits_it() {
+    struct Unpark(Thread);
+    impl Wake for Unpark {
+        fn wake(self: Arc<Self>) {
+            self.0.unpark();
         }
-    });
-    let added = added.into_inner();
-    assert_eq!(client.get("rust-counter").unwrap(), Some(added.to_string()));
-    assert!(added > 0);
+    }
+    let (client, waker) = (without_a_cluster(), Arc::new(Unpark(thread::current())).into());
+    let mut pending = client.begin_get("k").unwrap();
+    loop {
+        match Pin::new(&mut pending).poll(&mut Context::from_waker(&waker)) {
+            Poll::Pending => thread::park(),
+            Poll::Ready(result) => return assert_eq!(result.unwrap_err().word(), "TIMEOUT"),
+        }
+    }
+}
+
+#[test]
+fn a_position_is_the_same_after_it_was_text() {
+    for text in ["1:57", "1:57,2:13+2@0f3c2a1b"] {
+        assert_eq!(text.parse::<WatchPosition>().unwrap().to_string(), text);
+    }
+}
+
+#[test]
+fn threads_can_share_everything() {
+    fn is_shared<T: Send + Sync>() {}
+    is_shared::<(ApexClient, Pending<()>, MergedScan, Watch, Lease, Lock, Error)>();
 }

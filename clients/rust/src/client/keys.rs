@@ -114,7 +114,12 @@ impl ApexClient {
 
     /// Sets a key if nobody has set it since [`get_item`](ApexClient::get_item) told this version; false if somebody
     /// has. Unlike a comparison of values, it notices a value that changed and changed back.
-    pub fn compare_and_set_version(&self, key: impl AsRef<[u8]>, version: u64, value: impl AsRef<[u8]>) -> Result<bool> {
+    pub fn compare_and_set_version(
+        &self,
+        key: impl AsRef<[u8]>,
+        version: u64,
+        value: impl AsRef<[u8]>,
+    ) -> Result<bool> {
         self.begin_compare_and_set_version(key, version, value)?.wait()
     }
 

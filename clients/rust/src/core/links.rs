@@ -153,7 +153,9 @@ impl Core {
         // A node that forwards may wait for a leader, so it gets more time.
         let (flags, attempts) = if call.is_forwarded { (0, 2) } else { (wire::FLAG_DIRECT, 1) };
         let sequence = match &call.numbered {
-            Some(numbered) => to.write(Command::UnderSession, flags, &[&numbered.head(call.group, *command).0, payload]),
+            Some(numbered) => {
+                to.write(Command::UnderSession, flags, &[&numbered.head(call.group, *command).0, payload])
+            }
             None => to.write(*command, flags | read_from.flag(), &[payload]),
         };
         let overdue_at = self.now + attempts * ATTEMPT_TIMEOUT;

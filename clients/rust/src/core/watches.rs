@@ -82,7 +82,11 @@ impl Core {
             (Some(link), _) => self.timers.set(Timer::Stream(id), self.topology.links[link].ready_at(self.now)),
             (None, Some(floor)) => {
                 let why = "nodes keep only recent changes, while a group is watched";
-                self.history_gone(id, &format!("{why}; those of group {} begin after version {floor}", id.group), floor);
+                self.history_gone(
+                    id,
+                    &format!("{why}; those of group {} begin after version {floor}", id.group),
+                    floor,
+                );
             }
             (None, None) => {
                 let failures = round.failures + 1;

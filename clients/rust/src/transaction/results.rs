@@ -41,8 +41,12 @@ impl OperationResult {
             0 => Some(OperationResult::default()),
             1 => Some(done),
             2 => Some(OperationResult { version: fields.u64()?, number: fields.u64()? as i64, ..done }),
-            3 => Item::read(fields)
-                .map(|Item { value, version, created }| OperationResult { value: Some(value), version, created, ..done }),
+            3 => Item::read(fields).map(|Item { value, version, created }| OperationResult {
+                value: Some(value),
+                version,
+                created,
+                ..done
+            }),
             _ => None,
         }
     }

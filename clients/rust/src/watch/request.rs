@@ -101,7 +101,9 @@ impl WatchRequest {
             }
             Start::Position(position) => match position.places.get(&group) {
                 Some(&place) => Ok(Some((group, place))),
-                None => Err(Error::Failed(format!("MALFORMED: the position lacks group {group}; it is of another watch"))),
+                None => {
+                    Err(Error::Failed(format!("MALFORMED: the position lacks group {group}; it is of another watch")))
+                }
             },
         };
         groups.iter().copied().map(place).collect()
