@@ -106,7 +106,7 @@ fn a_watch_sees_each_change_once_and_in_order() -> Result<()> {
     on_a_cluster("watch", |client, name| {
         let key = |writer, side| format!("{name}:{{{writer}}}:{side}");
         let watch = client.watch(WatchRequest::prefix(name).with_previous().with_window(4096))?;
-        let write = || {
+        let write = || -> Result<u64> {
             let both = |writer| Transaction::new().increment(key(writer, "a"), 1).increment(key(writer, "b"), 1);
             let written = repeat(WRITERS, |writer| client.transact(&both(writer)).map(|_| 2))?;
             (0..WRITERS).try_for_each(|writer| client.put(key(writer, "end"), "1"))?;
