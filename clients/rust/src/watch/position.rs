@@ -79,3 +79,12 @@ fn parse(text: &str) -> Option<WatchPosition> {
     let digest = u32::from_str_radix(digest, 16).ok().filter(|_| digest.len() == 8)?;
     Some(WatchPosition { places: places.collect::<Option<_>>()?, digest })
 }
+
+#[cfg(test)]
+mod tests {
+    /// `./apex cli --json WATCH` printed this digest for this cluster.
+    #[test]
+    fn the_digest_is_that_of_the_java_client() {
+        assert_eq!(super::digest(0x4256_edd7_c090_d6d4_3a81_af79_a699_eca1), 0x2a10_abb9);
+    }
+}
