@@ -19,7 +19,7 @@ fn on_a_cluster(name: &str, test: impl FnOnce(&ApexClient, &str) -> Result<()>) 
         .map_or(Ok(()), |servers| test(&ApexClient::connect(&servers)?.with_timeout(PATIENCE), &name))
 }
 
-/// Lets threads repeat a step, each at least once. A step gets the number of its thread. Returns the sum of all results.
+/// Lets threads repeat a step, each at least once. A step gets the number of its thread. Adds up the results.
 fn repeat(threads: usize, step: impl Fn(usize) -> Result<u64> + Sync) -> Result<u64> {
     let seconds = env::var("APEX_SECONDS").map_or(5, |text| text.parse().expect("seconds"));
     let end = Instant::now() + Duration::from_secs(seconds);
