@@ -59,8 +59,7 @@ final class BrowserGuard {
   private String ownHost(HttpCall call) throws HttpRefusal {
     String host = call.header("Host");
     if (host == null) {
-      throw new HttpRefusal(
-          400, "MALFORMED", "The header Host is missing. Send it with this node's address.");
+      throw HttpRefusal.malformed("The header Host is missing. Send it with this node's address.");
     }
     String name = name(host);
     if (!names.contains(name) && !IP_ADDRESS.matcher(name).matches()) {

@@ -20,6 +20,7 @@ final class DashboardFiles {
           "icon.svg",
           "main.js",
           "cluster.js",
+          "ring.js",
           "charts.js",
           "rates.js",
           "console.js",

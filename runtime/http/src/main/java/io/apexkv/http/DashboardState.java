@@ -1,12 +1,16 @@
 package io.apexkv.http;
 
 import io.apexkv.client.core.Address;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DurationCounts;
 import io.apexkv.server.meter.RequestKind;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.core.JacksonException;
@@ -82,11 +86,20 @@ final class DashboardState {
             .toList();
     ObjectNode json = node.identity().put("admin", settings.admin());
     json.set("nodes", survey.cluster().get("nodes"));
+    json.putPOJO("clockwise", survey.own().map(DashboardState::clockwise).orElse(List.of()));
     json.putPOJO(
         "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
     ArrayNode details = json.putArray("details");
     asked.forEach(answer -> answer.join().ifPresent(details::add));
     return json;
+  }
+
+  /** The groups in their order on the ring. */
+  private static List<Long> clockwise(ClusterDescription told) {
+    return told.groups().stream()
+        .map(ClusterDescription.GroupStatus::group)
+        .sorted(Comparator.comparingLong(Ring::position))
+        .toList();
   }
 
   private Optional<ObjectNode> ask(Member member) {

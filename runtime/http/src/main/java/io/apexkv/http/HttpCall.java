@@ -1,18 +1,25 @@
 package io.apexkv.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URLDecoder;
 import java.util.List;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One request and its answer. */
-record HttpCall(HttpExchange exchange) {
+/**
+ * One request and its answer.
+ *
+ * @param sending begins the time that the client has to take an answer, or one event of it
+ */
+record HttpCall(HttpExchange exchange, Runnable sending) {
 
   static final JsonMapper JSON = JsonMapper.shared();
 
@@ -29,12 +36,31 @@ record HttpCall(HttpExchange exchange) {
   }
 
   boolean isRead() {
-    return method().equals("GET") || method().equals("HEAD");
+    return method().equals("GET") || isHead();
+  }
+
+  boolean isHead() {
+    return method().equals("HEAD");
   }
 
   /** With its escapes. */
   String path() {
     return exchange.getRequestURI().getRawPath();
+  }
+
+  /** The rest of the path, as a key. */
+  byte[] keyAfter(String prefix) throws HttpRefusal {
+    // In a path, + is not a space. ISO 8859-1 leaves every byte as it is.
+    String escaped = path().substring(prefix.length()).replace("+", "%2B");
+    byte[] key = URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
+    if (key.length == 0) {
+      throw HttpRefusal.malformed(
+          "The key is missing. Put it into the path: " + prefix + "greeting.");
+    }
+    if (key.length > Limits.MAX_KEY_BYTES) {
+      throw HttpRefusal.tooLong("The key", key.length);
+    }
+    return key;
   }
 
   /** A repeated header is returned as one list, so that no part of it is ignored. */
@@ -75,9 +101,23 @@ record HttpCall(HttpExchange exchange) {
     }
   }
 
-  void send(int status) throws IOException {
+  /** As in the JDK, a length of -1 means no body, and 0 means any length. */
+  private void sendHead(int status, long length) throws IOException {
     skipChunks();
-    exchange.sendResponseHeaders(status, -1);
+    sending.run();
+    exchange.sendResponseHeaders(status, length);
+  }
+
+  void send(int status) throws IOException {
+    sendHead(status, -1);
+  }
+
+  /** Begins an answer with status 200 whose length is not known. */
+  StreamedAnswer stream(String type) throws IOException {
+    setHeader("Content-Type", type);
+    sendHead(200, isHead() ? -1 : 0);
+    return new StreamedAnswer(
+        isHead() ? OutputStream.nullOutputStream() : exchange.getResponseBody());
   }
 
   void send(int status, JsonNode body) throws IOException {
@@ -86,13 +126,12 @@ record HttpCall(HttpExchange exchange) {
 
   void send(int status, String type, byte[] body) throws IOException {
     setHeader("Content-Type", type);
-    if (body.length == 0 || method().equals("HEAD")) {
+    if (body.length == 0 || isHead()) {
       setHeader("Content-Length", Integer.toString(body.length));
       send(status);
       return;
     }
-    skipChunks();
-    exchange.sendResponseHeaders(status, body.length);
+    sendHead(status, body.length);
     try (OutputStream out = exchange.getResponseBody()) {
       for (int at = 0; at < body.length; at += WRITE_BYTES) {
         out.write(body, at, Math.min(WRITE_BYTES, body.length - at));

@@ -5,12 +5,16 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.server.node.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 
 /** The HTTP server of one node. Each request has a virtual thread. */
 public final class HttpFront implements AutoCloseable {
 
   private static final int MOST_CONNECTIONS = 128;
   private static final int FILES_SHARE = 16;
+
+  /** Watches last. So they get only this share of the connections, and health checks get in. */
+  private static final int WATCHES_SHARE = 8;
 
   /** The listener, three selectors, and those by which virtual threads wait. */
   private static final int OWN_FILES = 16;
@@ -27,8 +31,10 @@ public final class HttpFront implements AutoCloseable {
 
   private final HttpServer server;
   private final OnFirstUse<HttpRoutes> routes;
+  private final AnswerWatchdog watchdog;
 
-  private HttpFront(HttpServer server, OnFirstUse<HttpRoutes> routes) {
+  private HttpFront(HttpServer server, OnFirstUse<HttpRoutes> routes, AnswerWatchdog watchdog) {
+    this.watchdog = watchdog;
     this.server = server;
     this.routes = routes;
   }
@@ -52,11 +58,16 @@ public final class HttpFront implements AutoCloseable {
     int port = settings.port().of(node.settings().port());
     HttpServer server =
         HttpServer.create(new InetSocketAddress(node.settings().bind(), port), MOST_CONNECTIONS);
-    OnFirstUse<HttpRoutes> routes = new OnFirstUse<>(() -> new HttpRoutes(settings, node));
-    server.createContext("/", exchange -> routes.get().handle(exchange));
-    server.setExecutor(task -> Thread.ofVirtual().name("http").start(task));
+    int mostWatches = Math.ceilDiv(connections(), WATCHES_SHARE);
+    OnFirstUse<HttpRoutes> routes =
+        new OnFirstUse<>(() -> new HttpRoutes(settings, node, mostWatches));
+    AnswerWatchdog watchdog =
+        new AnswerWatchdog(Duration.ofSeconds(REQUEST_SECONDS), Duration.ofSeconds(ANSWER_SECONDS));
+    server.createContext(
+        "/", exchange -> routes.get().handle(new HttpCall(exchange, watchdog::sending)));
+    server.setExecutor(watchdog);
     server.start();
-    return new HttpFront(server, routes);
+    return new HttpFront(server, routes, watchdog);
   }
 
   /** The JDK's server takes its bounds only from system properties, once for each process. */
@@ -64,7 +75,6 @@ public final class HttpFront implements AutoCloseable {
     set("jdk.httpserver.maxConnections", connections());
     set("sun.net.httpserver.maxReqHeaderSize", HEADER_BYTES);
     set("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
-    set("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
     set("sun.net.httpserver.clockTick", 1000);
     // If a refused body stayed unread, the client would see a reset instead of the reason.
     set("sun.net.httpserver.drainAmount", 8 * ClientRequest.MAX_VALUE_BYTES);
@@ -85,5 +95,6 @@ public final class HttpFront implements AutoCloseable {
   public void close() {
     server.stop(STOP_SECONDS);
     routes.ifMade(HttpRoutes::close);
+    watchdog.close();
   }
 }

@@ -1,7 +1,11 @@
 package io.apexkv.http;
 
+import io.apexkv.client.ApexException;
+import io.apexkv.client.HistoryGoneException;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.Limits;
 import java.io.IOException;
+import tools.jackson.databind.JsonNode;
 
 /** Ends a request with an error. */
 final class HttpRefusal extends Exception {
@@ -24,7 +28,6 @@ final class HttpRefusal extends Exception {
   static HttpRefusal of(Outcome outcome) {
     return switch (outcome) {
       case Outcome.NotFound absent -> new HttpRefusal(404, "NOT_FOUND", "The key does not exist.");
-      case Outcome.CasFailed differs -> conditionFailed();
       case Outcome.Failed(String message) ->
           told(503, message, "Nothing was changed. Try again later.");
       case Outcome.Unknown(String message) ->
@@ -35,6 +38,30 @@ final class HttpRefusal extends Exception {
                   + " a 412 may then mean that this write was applied.");
       default -> throw new IllegalStateException("not an error: " + outcome);
     };
+  }
+
+  /** The error for a read or a watch that did not succeed. */
+  static HttpRefusal of(ApexException failed) {
+    String message = String.valueOf(failed.getMessage());
+    if (failed instanceof HistoryGoneException) {
+      return told(410, message, "Leave out after and Last-Event-ID.");
+    }
+    return message.startsWith("MALFORMED")
+        ? told(400, message, "Send an id of the same key or prefix.")
+        : of(new Outcome.Failed(message));
+  }
+
+  static HttpRefusal malformed(String message) {
+    return new HttpRefusal(400, "MALFORMED", message);
+  }
+
+  /** For a key, or the first bytes of one. */
+  static HttpRefusal tooLong(String what, int bytes) {
+    return new HttpRefusal(
+        414,
+        "TOO_LARGE",
+        "%s has %s bytes, expected at most %s. Use a shorter one."
+            .formatted(what, bytes, Limits.MAX_KEY_BYTES));
   }
 
   static HttpRefusal conditionFailed() {
@@ -52,13 +79,14 @@ final class HttpRefusal extends Exception {
     if (status == 503) {
       call.setHeader("Retry-After", "1");
     }
-    String outcome = status == 500 || status == 504 ? "unknown" : "not-applied";
-    call.send(
-        status,
-        HttpCall.JSON
-            .createObjectNode()
-            .put("error", word)
-            .put("outcome", outcome)
-            .put("message", getMessage()));
+    call.send(status, json());
+  }
+
+  JsonNode json() {
+    return HttpCall.JSON
+        .createObjectNode()
+        .put("error", word)
+        .put("outcome", status == 500 || status == 504 ? "unknown" : "not-applied")
+        .put("message", getMessage());
   }
 }

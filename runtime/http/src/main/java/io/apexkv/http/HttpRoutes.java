@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.apexkv.client.ApexClient;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -18,16 +17,22 @@ final class HttpRoutes {
   private final Quota polls = new Quota(4, "updates of dashboards");
 
   private final BrowserGuard guard;
-  private final OnFirstUse<KeyEndpoint> keys;
+  private final OnFirstUse<ApexClient> client;
+  private final KeyEndpoint keys;
+  private final ListEndpoint lists;
+  private final WatchEndpoint watches;
   private final ClusterSurvey survey;
   private final HealthEndpoint health;
   private final OnFirstUse<MetricsPage> metrics;
   private final OnFirstUse<DashboardFiles> files = new OnFirstUse<>(DashboardFiles::new);
   private final DashboardState dashboard;
 
-  HttpRoutes(HttpSettings settings, ServedNode node) {
+  HttpRoutes(HttpSettings settings, ServedNode node, int mostWatches) {
     guard = new BrowserGuard(settings, node.settings());
-    keys = new OnFirstUse<>(() -> new KeyEndpoint(ApexClient.connect(node.localAddress())));
+    client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));
+    keys = new KeyEndpoint(client);
+    lists = new ListEndpoint(client);
+    watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
     health = new HealthEndpoint(node, survey);
     metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey));
@@ -35,14 +40,13 @@ final class HttpRoutes {
   }
 
   /** An IOException must reach the JDK's server: only then it frees the connection's place. */
-  void handle(HttpExchange exchange) throws IOException {
+  void handle(HttpCall call) throws IOException {
     long beganNanos = System.nanoTime();
-    HttpCall call = new HttpCall(exchange);
     boolean forKey = call.path().startsWith(KeyEndpoint.PREFIX);
     try {
       guard.check(call);
       if (forKey) {
-        keys.get().answer(call);
+        keys.answer(call);
       } else {
         answerOther(call);
       }
@@ -55,7 +59,7 @@ final class HttpRoutes {
     }
     if (forKey) {
       long tookNanos = System.nanoTime() - beganNanos;
-      metrics.get().keyAnswered(call.method(), exchange.getResponseCode(), tookNanos);
+      metrics.get().keyAnswered(call.method(), call.exchange().getResponseCode(), tookNanos);
     }
   }
 
@@ -73,7 +77,11 @@ final class HttpRoutes {
   }
 
   private Page page(String path) throws HttpRefusal {
+    if (path.equals(WatchEndpoint.PATH) || path.startsWith(WatchEndpoint.PATH + "/")) {
+      return watches::answer;
+    }
     return switch (path) {
+      case ListEndpoint.PATH -> lists::answer;
       case "/health/live" -> call -> call.send(200, health.live());
       case "/health/ready" -> call -> call.send(200, health.ready());
       case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
@@ -97,12 +105,13 @@ final class HttpRoutes {
     return new HttpRefusal(
         404,
         "NO_SUCH_PATH",
-        "There is no such path. Use /v1/kv/{key}, /v1/cluster, /health/live, /health/ready,"
-            + " /metrics, or / for the dashboard.");
+        "There is no such path. Use /v1/kv/{key}, /v1/kv?prefix=, /v1/watch/{key},"
+            + " /v1/watch?prefix=, /v1/cluster, /health/live, /health/ready, /metrics, or / for the"
+            + " dashboard.");
   }
 
   void close() {
-    keys.ifMade(KeyEndpoint::close);
+    client.ifMade(ApexClient::close);
     survey.close();
   }
 }

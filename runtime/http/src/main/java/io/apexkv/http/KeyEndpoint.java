@@ -1,19 +1,21 @@
 package io.apexkv.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
-import io.apexkv.kernel.Limits;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClauseKind;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URLDecoder;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * {@code /v1/kv/{key}}. Each connection may hold a small value. Only a few may hold a large one, so
@@ -33,66 +35,35 @@ final class KeyEndpoint {
   /** Any read may bring a large value. */
   private final Quota reads = new Quota(16, "reads");
 
-  private final ApexClient client;
+  private final Supplier<ApexClient> client;
 
-  KeyEndpoint(ApexClient client) {
+  KeyEndpoint(Supplier<ApexClient> client) {
     this.client = client;
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
-    ReadFrom from = readFrom(call);
-    byte[] key = key(call);
+    byte[] key = call.keyAfter(PREFIX);
     Precondition condition = Precondition.of(call);
     try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim()) {
       switch (call.method()) {
-        case "GET", "HEAD" -> send(call, condition, read(key, from, large));
-        case "PUT" -> write(call, put(key, condition, body(call, large)));
-        case "DELETE" -> write(call, delete(key, condition));
+        case "GET", "HEAD" -> send(call, condition, read(key, readFrom(call), large));
+        case "PUT" -> put(call, key, condition, large);
+        case "DELETE" -> delete(call, key, condition);
         default -> throw call.wrongMethod("GET, HEAD, PUT, DELETE");
       }
     }
   }
 
   private static ReadFrom readFrom(HttpCall call) throws HttpRefusal {
-    URI uri = call.exchange().getRequestURI();
-    ReadFrom from =
-        switch (uri.getRawQuery()) {
-          case null -> ReadFrom.LEADER;
-          case "replica" -> ReadFrom.ANY_REPLICA;
-          case "stale" -> ReadFrom.STALE;
-          default -> null;
-        };
-    if (from == null
-        || uri.getRawFragment() != null
-        || (from != ReadFrom.LEADER && !call.isRead())) {
-      throw new HttpRefusal(
-          400,
-          "MALFORMED",
-          "This path takes no parameters, except ?replica or ?stale for a read. In a key, write ?"
-              + " as %3F and # as %23.");
+    QueryString query = new QueryString(call, "replica", "stale");
+    boolean isAtReplica = query.flag("replica");
+    if (isAtReplica && query.has("stale")) {
+      throw HttpRefusal.malformed("The request has both replica and stale. Give only one.");
     }
-    return from;
-  }
-
-  private static byte[] key(HttpCall call) throws HttpRefusal {
-    // In a path, + is not a space. ISO 8859-1 leaves every byte as it is.
-    String escaped = call.path().substring(PREFIX.length()).replace("+", "%2B");
-    byte[] key = URLDecoder.decode(escaped, ISO_8859_1).getBytes(ISO_8859_1);
-    if (key.length == 0) {
-      throw new HttpRefusal(
-          400, "MALFORMED", "The key is missing. Put it into the path: /v1/kv/greeting.");
+    if (query.flag("stale")) {
+      return ReadFrom.STALE;
     }
-    if (key.length > Limits.MAX_KEY_BYTES) {
-      throw new HttpRefusal(
-          414,
-          "TOO_LARGE",
-          "The key has "
-              + key.length
-              + " bytes, expected at most "
-              + Limits.MAX_KEY_BYTES
-              + ". Use a shorter one.");
-    }
-    return key;
+    return isAtReplica ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
   }
 
   /** If there is no room to keep the value, this waits without it, and then reads again. */
@@ -109,7 +80,7 @@ final class KeyEndpoint {
       throws HttpRefusal {
     try (Quota.Claim read = reads.claim()) {
       read.take();
-      Outcome outcome = ask(ClientRequest.getItem(key, from));
+      Outcome outcome = ask(client.get(), ClientRequest.getItem(key, from)).join();
       if (!(outcome instanceof Outcome.Item item)) {
         throw HttpRefusal.of(outcome);
       }
@@ -119,7 +90,7 @@ final class KeyEndpoint {
 
   private static void send(HttpCall call, Precondition condition, Outcome.Item item)
       throws IOException, HttpRefusal {
-    call.setHeader("ETag", "\"" + item.version() + "\"");
+    setTag(call, item.version());
     switch (condition) {
       case Precondition.IfVersion(long version) when version != item.version() ->
           throw HttpRefusal.conditionFailed();
@@ -128,6 +99,10 @@ final class KeyEndpoint {
       case Precondition.IfAbsent() -> call.send(304);
       default -> call.send(200, "application/octet-stream", item.value());
     }
+  }
+
+  private static void setTag(HttpCall call, long version) {
+    call.setHeader("ETag", "\"" + version + "\"");
   }
 
   private static byte[] body(HttpCall call, Quota.Claim large) throws IOException, HttpRefusal {
@@ -173,47 +148,72 @@ final class KeyEndpoint {
         "The value has more than " + MOST_BYTES + " bytes. Divide it among several keys.");
   }
 
-  private static ClientRequest put(byte[] key, Precondition condition, byte[] value)
-      throws HttpRefusal {
-    return switch (condition) {
-      case Precondition.Always() -> ClientRequest.put(key, value);
-      case Precondition.IfAbsent() -> ClientRequest.compareAndSet(key, null, value);
-      case Precondition.IfVersion(long version) -> ClientRequest.compareAndSet(key, version, value);
-      case Precondition.UnlessVersion unless ->
-          throw new HttpRefusal(
-              400,
-              "UNSUPPORTED",
-              "If-None-Match of a PUT is a version, expected *. To compare versions, use"
-                  + " If-Match.");
-    };
+  /** Always a transaction, because only its result tells the new version. */
+  private void put(HttpCall call, byte[] key, Precondition condition, Quota.Claim large)
+      throws IOException, HttpRefusal {
+    Duration timeToLive = timeToLive(new QueryString(call, "ttl"));
+    Transaction put = comparing(key, condition);
+    byte[] value = body(call, large);
+    setTag(
+        call,
+        write(timeToLive == null ? put.put(key, value) : put.put(key, value, timeToLive))
+            .version());
+    call.send(204);
   }
 
-  private static ClientRequest delete(byte[] key, Precondition condition) throws HttpRefusal {
-    if (!(condition instanceof Precondition.Always)) {
-      throw new HttpRefusal(
-          400,
-          "UNSUPPORTED",
-          "A DELETE can't have a condition. Leave it out, or PUT an empty value with it.");
+  private static @Nullable Duration timeToLive(QueryString query) throws HttpRefusal {
+    String expected = "seconds such as 30 or 0.5, from 1 ms to 100 years";
+    String seconds = query.matching("ttl", "[0-9]{1,10}(\\.[0-9]{1,3})?", expected);
+    if (seconds == null) {
+      return null;
     }
-    return ClientRequest.delete(key);
+    long millis = new BigDecimal(seconds).movePointRight(3).longValueExact();
+    if (millis == 0 || millis > ClauseKind.MOST_TIME_TO_LIVE_MILLIS) {
+      throw query.invalid("ttl", expected);
+    }
+    return Duration.ofMillis(millis);
   }
 
-  private void write(HttpCall call, ClientRequest request) throws IOException, HttpRefusal {
-    Outcome outcome = ask(request);
-    if (!(outcome instanceof Outcome.Done)) {
-      throw HttpRefusal.of(outcome);
+  private void delete(HttpCall call, byte[] key, Precondition condition)
+      throws IOException, HttpRefusal {
+    var _ = new QueryString(call); // it takes no parameters
+    if (!write(comparing(key, condition).delete(key)).found()) {
+      throw HttpRefusal.of(new Outcome.NotFound());
     }
     call.send(204);
   }
 
-  /** The client ends every request within its timeout. */
-  private Outcome ask(ClientRequest request) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    client.submit(request, outcome::complete);
-    return outcome.join();
+  private static Transaction comparing(byte[] key, Precondition condition) throws HttpRefusal {
+    return switch (condition) {
+      case Precondition.Always() -> new Transaction();
+      case Precondition.IfAbsent() -> new Transaction().ifAbsent(key);
+      case Precondition.IfPresent() -> new Transaction().ifPresent(key);
+      case Precondition.IfVersion(long version) -> new Transaction().ifVersion(key, version);
+      case Precondition.UnlessVersion unless ->
+          throw new HttpRefusal(
+              400,
+              "UNSUPPORTED",
+              "If-None-Match of a write is a version, expected *. To compare versions, use"
+                  + " If-Match.");
+    };
   }
 
-  void close() {
-    client.close();
+  /** Runs a transaction that has one operation. */
+  private OperationResult write(Transaction transaction) throws HttpRefusal {
+    Outcome outcome = ask(client.get(), ClientRequest.transact(transaction)).join();
+    if (!(outcome instanceof TransactionResult result)) {
+      throw HttpRefusal.of(outcome);
+    }
+    if (!result.succeeded()) {
+      throw HttpRefusal.conditionFailed();
+    }
+    return result.get(0);
+  }
+
+  /** The client ends every request within its timeout. */
+  static CompletableFuture<Outcome> ask(ApexClient client, ClientRequest request) {
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    client.submit(request, outcome::complete);
+    return outcome;
   }
 }

@@ -13,6 +13,7 @@ import io.apexkv.server.meter.DurationCounts;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.meter.RequestKind;
 import io.apexkv.server.meter.RequestTimes;
+import io.apexkv.server.meter.SnapshotTimes;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -23,6 +24,8 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot;
+import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -43,6 +46,7 @@ final class NodeScrape {
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());
+    scrape.snapshots(node.meters().snapshots());
     scrape.events(node.meters());
     scrape.resources(node);
     description.ifPresent(scrape::state);
@@ -94,6 +98,23 @@ final class NodeScrape {
     metrics.add(times.build());
   }
 
+  /** No histogram: a large snapshot takes longer than the last bucket of the others. */
+  private void snapshots(SnapshotTimes snapshots) {
+    var times =
+        SummarySnapshot.builder()
+            .name(PREFIX + "snapshot_duration_seconds")
+            .help("Time from the first write of a snapshot until it is durable.");
+    for (SnapshotTimes.Origin origin : SnapshotTimes.Origin.values()) {
+      times.dataPoint(
+          SummaryDataPointSnapshot.builder()
+              .labels(Labels.of("origin", label(origin)))
+              .count(snapshots.of(origin).count())
+              .sum(snapshots.of(origin).sumSeconds())
+              .build());
+    }
+    metrics.add(times.build());
+  }
+
   private void events(NodeMeters meters) {
     var events =
         CounterSnapshot.builder()
@@ -129,6 +150,7 @@ final class NodeScrape {
         told.state() == ClusterDescription.State.SERVING ? 1 : 0);
     gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
     gauge("log_bytes", "Size of the log on disk.", told.logBytes());
+    gauge("snapshot_bytes", "Size of the snapshots on disk.", told.snapshotBytes());
     gauge("log_budget_bytes", "The value of --log-budget.", told.logBudgetBytes());
     gauge(
         "disk_full",

@@ -11,6 +11,8 @@ sealed interface Precondition {
 
   record IfAbsent() implements Precondition {}
 
+  record IfPresent() implements Precondition {}
+
   record IfVersion(long version) implements Precondition {}
 
   record UnlessVersion(long version) implements Precondition {}
@@ -28,7 +30,7 @@ sealed interface Precondition {
           400, "UNSUPPORTED", "Keys have no time for If-Unmodified-Since. Use If-Match.");
     }
     if (match != null) {
-      return new IfVersion(parse("If-Match", match));
+      return match.equals("*") ? new IfPresent() : new IfVersion(parse("If-Match", match));
     }
     if (noneMatch == null) {
       return new Always();
@@ -46,7 +48,7 @@ sealed interface Precondition {
           header
               + " is '"
               + value
-              + "', expected one version in double quotes. Send the ETag of a GET.");
+              + "', expected * or one version in double quotes. Send the ETag of a GET.");
     }
     return Long.parseLong(value.substring(1, value.length() - 1));
   }

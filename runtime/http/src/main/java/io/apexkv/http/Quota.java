@@ -36,7 +36,11 @@ final class Quota {
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
       }
-      if (!held) {
+      takeAtOnce();
+    }
+
+    void takeAtOnce() throws HttpRefusal {
+      if (!tryTake()) {
         throw new HttpRefusal(
             503,
             "BUSY",

@@ -6,8 +6,11 @@
  *
  * <pre>
  *   HttpFront         listens, and sets the bounds of the JDK's server
+ *   AnswerWatchdog    closes the connection of a client that does not read
  *   HttpRoutes        asks BrowserGuard, finds the endpoint, turns an HttpRefusal into JSON
  *     KeyEndpoint       /v1/kv/{key}
+ *     ListEndpoint      /v1/kv?prefix=, with FirstKeys to merge the groups
+ *     WatchEndpoint     /v1/watch
  *     HealthEndpoint    /health/live, /health/ready
  *     ClusterSurvey     /v1/cluster
  *     MetricsPage       /metrics

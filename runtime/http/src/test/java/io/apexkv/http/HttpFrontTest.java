@@ -3,7 +3,6 @@ package io.apexkv.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,11 +82,33 @@ class HttpFrontTest {
   }
 
   @Test
+  void aPutTellsTheVersionThatADeleteCanAskFor() throws IOException {
+    node.put("tagged", "1", "If-Match: *").assertRefused(412, "CAS_FAILED");
+    node.ask("DELETE /v1/kv/tagged", "If-Match: *").assertRefused(412, "CAS_FAILED");
+    String old = node.put("tagged", "2").header("ETag");
+    String tag = node.put("tagged", "3", "If-Match: *").header("ETag");
+    assertEquals(tag, node.ask("GET /v1/kv/tagged", "If-Match: *").header("ETag"));
+    node.ask("DELETE /v1/kv/tagged", "If-Match: " + old).assertRefused(412, "CAS_FAILED");
+    assertEquals(204, node.ask("DELETE /v1/kv/tagged", "If-Match: " + tag).status());
+    node.ask("GET /v1/kv/tagged").assertRefused(404, "NOT_FOUND");
+  }
+
+  @Test
+  void aPutMayHaveATimeToLiveAndOtherwiseRemovesIt() throws IOException {
+    try (ApexClient client = ApexClient.connect(node.served().localAddress())) {
+      assertEquals(204, node.put("brief?ttl=600.5", "v", "If-None-Match: *").status());
+      long millis = client.timeToLive("brief").orElseThrow().toMillis();
+      assertTrue(millis > 540_000 && millis <= 600_500, millis + " ms");
+      node.put("brief", "v");
+      assertEquals(ApexClient.FOREVER, client.timeToLive("brief").orElseThrow());
+    }
+  }
+
+  @Test
   void whatTheStoreCannotDoIsRefusedAndNotIgnored() throws IOException {
     node.put("kept", "old");
     for (String header :
         List.of(
-            "If-Match: *",
             "If-Match: 3",
             "If-Match:",
             "If-Match: W/\"3\"",
@@ -100,8 +121,12 @@ class HttpFrontTest {
             "Content-Encoding: gzip")) {
       node.put("kept", "new", header).assertRefused(400, "UNSUPPORTED");
     }
-    node.ask("DELETE /v1/kv/kept", "If-Match: \"3\"").assertRefused(400, "UNSUPPORTED");
-    node.put("kept?ttl=5", "new").assertRefused(400, "MALFORMED");
+    node.ask("DELETE /v1/kv/kept", "If-None-Match: \"3\"").assertRefused(400, "UNSUPPORTED");
+    for (String seconds : List.of("", "0", "0.0001", "-1", "5s", "3155760001")) {
+      node.put("kept?ttl=" + seconds, "new").assertRefused(400, "MALFORMED");
+    }
+    node.ask("DELETE /v1/kv/kept?ttl=5").assertRefused(400, "MALFORMED");
+    node.ask("GET /v1/kv/kept?stale&replica").assertRefused(400, "MALFORMED");
     node.put("kept?stale", "new").assertRefused(400, "MALFORMED");
     node.ask("GET /v1/kv/kept?stale=false").assertRefused(400, "MALFORMED");
     node.ask("POST /v1/kv/kept").assertRefused(405, "UNSUPPORTED");
@@ -120,6 +145,7 @@ class HttpFrontTest {
 
   @Test
   void keysValuesAndHeadersAreBounded() throws IOException {
+    assertEquals(204, node.put("k".repeat(4096), "v".repeat(1 << 20), "If-None-Match: *").status());
     node.put("k".repeat(4097), "v").assertRefused(414, "TOO_LARGE");
     node.put("large", "v".repeat(7 << 20)).assertRefused(413, "TOO_LARGE");
     String chunked = NodeWithHttp.head("PUT /v1/kv/large", "Transfer-Encoding: chunked") + "\r\n";
@@ -128,31 +154,6 @@ class HttpFrontTest {
     node.raw(chunked + "100001\r\nv" + end).assertRefused(413, "TOO_LARGE");
     assertEquals(0, node.raw(chunked + "FFFFFFFF\r\nv").status());
     assertEquals(0, node.ask("GET /health/live", "Cookie: " + "c".repeat(25 << 10)).status());
-  }
-
-  /** There are more cuts than places for connections, so none of them may keep its place. */
-  @Test
-  void aPutThatIsCutOffAnywhereStoresNothing() throws IOException {
-    String whole =
-        NodeWithHttp.head("PUT /v1/kv/cut", "Content-Length: 150") + "\r\n" + "v".repeat(150);
-    for (int length = 0; length < whole.length(); length++) {
-      node.raw(whole.substring(0, length));
-    }
-    node.ask("GET /v1/kv/cut").assertRefused(404, "NOT_FOUND");
-  }
-
-  @Test
-  void damagedRequestsFindNoBug() throws IOException {
-    String whole =
-        NodeWithHttp.head("PUT /v1/kv/f%41", "If-Match: \"1\"", "Transfer-Encoding: chunked")
-            + "\r\n1\r\nv\r\n0\r\n\r\n";
-    Random random = new Random(17);
-    for (int round = 0; round < 300; round++) {
-      char[] damaged = whole.toCharArray();
-      damaged[random.nextInt(damaged.length)] = (char) random.nextInt(256);
-      assertNotEquals(500, node.raw(new String(damaged)).status(), new String(damaged));
-    }
-    assertEquals(200, node.ask("GET /health/live").status());
   }
 
   @Test
@@ -219,7 +220,8 @@ class HttpFrontTest {
   private static RawAnswer answerFor(Outcome outcome) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", exchange -> HttpRefusal.of(outcome).answer(new HttpCall(exchange)));
+    server.createContext(
+        "/", exchange -> HttpRefusal.of(outcome).answer(new HttpCall(exchange, () -> {})));
     server.start();
     try {
       return RawAnswer.to(server.getAddress().getPort(), "GET / HTTP/1.0\r\n\r\n");

@@ -2,9 +2,13 @@ package io.apexkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.Trace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -15,6 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -24,13 +29,24 @@ class MetricsPageTest {
 
   private String text = "";
 
+  /** Transactions that made the log long enough for a snapshot. */
+  private int fillers;
+
   @BeforeAll
+  @Timeout(120)
   void scrape(@TempDir Path directory) throws Exception {
     try (NodeWithHttp node = NodeWithHttp.start(directory, 1)) {
       node.ask("INVENTED /v1/kv/a");
       node.put("a", "1");
       node.put("a", "2", "If-None-Match: *");
       node.ask("GET /v1/kv/b");
+      try (ApexClient client = ApexClient.connect(node.served().localAddress())) {
+        assertFalse(client.compareAndSet("a", "0", "2"));
+        while (node.served().meters().events(Trace.SNAPSHOT_WRITTEN) == 0) {
+          client.transact(new Transaction().put("large", "v".repeat(1 << 20)));
+          fillers++;
+        }
+      }
       // Groups are missing if the node did not describe itself in time.
       for (int tries = 0; tries < 20 && !text.contains("apexkv_group_role{"); tries++) {
         text = node.ask("GET /metrics").body();
@@ -47,7 +63,8 @@ class MetricsPageTest {
 
   @Test
   void requestsOfBothProtocolsAreCounted() {
-    assertEquals(2, value("requests_total{command='put',outcome='ok'}"));
+    assertEquals(1, value("requests_total{command='put',outcome='ok'}"));
+    assertEquals(2 + fillers, value("requests_total{command='txn',outcome='ok'}"));
     assertEquals(1, value("requests_total{command='cas',outcome='cas_failed'}"));
     assertEquals(1, value("request_duration_seconds_count{command='get',outcome='not_found'}"));
     assertTrue(value("request_duration_seconds_sum{command='get',outcome='not_found'}") > 0);
@@ -59,11 +76,19 @@ class MetricsPageTest {
     assertEquals(1, value("group_role{group='1',role='leader'}"));
     assertEquals(0, value("group_role{group='1',role='follower'}"));
     assertEquals(1, value("elections_won_total"));
-    assertEquals(2, value("client_connections"), "HTTP's own two; the first client has left");
+    assertEquals(2, value("client_connections"), "HTTP's own two; the other clients have left");
     assertTrue(value("group_applied_index{group='1'}") >= 4);
     assertTrue(value("disk_duration_seconds_count{file='wal',operation='write'}") >= 4);
     assertTrue(value("memory_taken_bytes") > 0);
     assertTrue(value("memory_taken_bytes") < value("memory_budget_bytes") / 2);
+  }
+
+  @Test
+  void wholeSnapshotsAreTimed() {
+    assertTrue(value("snapshot_duration_seconds_count{origin='saved'}") >= 1);
+    assertTrue(value("snapshot_duration_seconds_sum{origin='saved'}") > 0);
+    assertEquals(0, value("snapshot_duration_seconds_count{origin='fetched'}"));
+    assertTrue(value("snapshot_bytes") > 1 << 20);
   }
 
   @Test

@@ -15,7 +15,11 @@ record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
     implements AutoCloseable {
 
   static NodeWithHttp start(Path directory, int members) throws Exception {
-    DataDirectory.format(directory, RunningNode.CLUSTER, 1, 1);
+    return start(directory, members, 1);
+  }
+
+  static NodeWithHttp start(Path directory, int members, int groups) throws Exception {
+    DataDirectory.format(directory, RunningNode.CLUSTER, 1, groups);
     NodeSettings settings = RunningNode.settings(1, RunningNode.members(members), directory);
     RunningNode running = RunningNode.start(settings);
     if (members == 1) {

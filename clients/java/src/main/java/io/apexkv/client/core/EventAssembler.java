@@ -41,6 +41,11 @@ final class EventAssembler {
     return isBroken;
   }
 
+  /** How much of the next event has come. */
+  int partBytes() {
+    return bytes.remaining();
+  }
+
   /** The length of the last event on the wire. */
   int lastBytes() {
     return lastBytes;
@@ -54,8 +59,8 @@ final class EventAssembler {
     end = end < 0 ? end : behindString(end, ClientRequest.MAX_VALUE_BYTES);
     end = end < 0 || !hasPrevious ? end : behindString(end + 8, ClientRequest.MAX_VALUE_BYTES);
     if (end < 0) {
-      if (!bytes.hasRemaining() && bytes.capacity() > KEPT_BYTES) {
-        bytes = ByteBuffer.allocate(0);
+      if (bytes.capacity() > KEPT_BYTES + 4 * bytes.remaining()) {
+        bytes = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
       }
       return null;
     }

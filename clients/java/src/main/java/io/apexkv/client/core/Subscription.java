@@ -4,7 +4,9 @@ import io.apexkv.client.core.WatchInbox.End;
 import io.apexkv.client.core.WatchPosition.Place;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 /** One watch of a user: a {@link WatchStream} for each of its groups. If one fails, all end. */
 final class Subscription extends WatchCore.Sleeper {
@@ -16,6 +18,9 @@ final class Subscription extends WatchCore.Sleeper {
 
   /** What went wrong last, for the message if the watch does not begin in time. */
   String trouble = "no node has answered";
+
+  /** Streams with a long change, in the order in which they may receive the rest of it. */
+  private final SequencedSet<WatchStream> inTurn = new LinkedHashSet<>();
 
   private int unbegun;
 
@@ -76,6 +81,18 @@ final class Subscription extends WatchCore.Sleeper {
       sleep();
       inbox.begin(watches.core.topology.clusterDigest());
     }
+  }
+
+  /** Whether a stream may receive more of a long change now. If not, it is in line for that. */
+  boolean isTurnOf(WatchStream stream) {
+    if (!inbox.request.takesTurns()) {
+      return true;
+    }
+    while (!inTurn.isEmpty() && !inTurn.getFirst().holdsLongChange()) {
+      inTurn.removeFirst();
+    }
+    inTurn.add(stream);
+    return inTurn.getFirst() == stream;
   }
 
   /** Ends the watch, unless it has ended. */

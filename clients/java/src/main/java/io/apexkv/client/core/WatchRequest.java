@@ -24,20 +24,27 @@ public final class WatchRequest {
   private final long version;
   private final @Nullable WatchPosition position;
   private final int windowBytes;
+  private final boolean takesTurns;
 
   private WatchRequest(
-      byte[] key, int options, long version, @Nullable WatchPosition position, int windowBytes) {
+      byte[] key,
+      int options,
+      long version,
+      @Nullable WatchPosition position,
+      int windowBytes,
+      boolean takesTurns) {
     this.key = key;
     this.options = options;
     this.version = version;
     this.position = position;
     this.windowBytes = windowBytes;
+    this.takesTurns = takesTurns;
   }
 
   /** Watches one key of 1 to 4,096 bytes. */
   public static WatchRequest key(byte[] key) {
     ClientRequest.checkKey(key);
-    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES);
+    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES, false);
   }
 
   /** See {@link #key(byte[])}. */
@@ -52,7 +59,7 @@ public final class WatchRequest {
           "a prefix has at most 4096 bytes, this one has " + prefix.length);
     }
     return new WatchRequest(
-        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES);
+        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES, false);
   }
 
   /** See {@link #prefix(byte[])}. */
@@ -62,7 +69,8 @@ public final class WatchRequest {
 
   /** Each event also has the value that the key had before. */
   public WatchRequest withPrevious() {
-    return new WatchRequest(key, options | WatchFrames.PREVIOUS, version, position, windowBytes);
+    return new WatchRequest(
+        key, options | WatchFrames.PREVIOUS, version, position, windowBytes, takesTurns);
   }
 
   /**
@@ -81,12 +89,12 @@ public final class WatchRequest {
           "each group counts its own versions, so a prefix without a part in braces needs a"
               + " position such as 1:57,2:13");
     }
-    return new WatchRequest(key, options, version, null, windowBytes);
+    return new WatchRequest(key, options, version, null, windowBytes, takesTurns);
   }
 
   /** Goes on where an earlier watch of the same key or prefix was. */
   public WatchRequest after(WatchPosition position) {
-    return new WatchRequest(key, options, NO_VERSION, position, windowBytes);
+    return new WatchRequest(key, options, NO_VERSION, position, windowBytes, takesTurns);
   }
 
   /**
@@ -97,7 +105,19 @@ public final class WatchRequest {
     if (bytes < LEAST_WINDOW_BYTES || bytes > WatchFrames.MOST_CREDIT_BYTES) {
       throw new IllegalArgumentException("a window is 64 bytes to 16 MiB, this one is " + bytes);
     }
-    return new WatchRequest(key, options, version, position, bytes);
+    return new WatchRequest(key, options, version, position, bytes, takesTurns);
+  }
+
+  /**
+   * Receives a change that is longer than two windows from only one group at a time. So a watch of
+   * many groups holds one long change, and not one for each group. Default: all groups at once.
+   */
+  public WatchRequest withLongChangesInTurn() {
+    return new WatchRequest(key, options, version, position, windowBytes, true);
+  }
+
+  boolean takesTurns() {
+    return takesTurns;
   }
 
   int windowBytes() {

@@ -150,7 +150,19 @@ final class WatchStream extends WatchCore.Sleeper {
     at.sequence = at.asked;
   }
 
+  private boolean isInLongChange() {
+    return visit != null && visit.events.partBytes() > inbox.request.windowBytes();
+  }
+
+  /** Whether a change that is longer than a window is on its way, or waits for the reader. */
+  boolean holdsLongChange() {
+    return isInLongChange() || inbox.waitingBytes(group) > inbox.request.windowBytes();
+  }
+
   private int roomBytes() {
+    if (isInLongChange() && !subscription.isTurnOf(this)) {
+      return 0;
+    }
     return (int) Math.max(0, inbox.request.windowBytes() - inbox.waitingBytes(group));
   }
 

@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -51,6 +52,7 @@ class HttpEndToEndTest {
   /** Opened first and checked last, so that no test only waits for their time limits. */
   private final List<Socket> stalled = new ArrayList<>();
 
+  private Iterator<String> watched;
   private Path directory;
   private PortList ports;
   private String welcome;
@@ -74,6 +76,13 @@ class HttpEndToEndTest {
     stall("GET / HT");
     stall("PUT /v1/kv/half HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\nv");
     stall("GET /v1/kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(40));
+    stall("GET /v1/watch/large HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    assertEquals('H', stalled.getLast().getInputStream().read());
+    for (int i = 0; i < 3; i++) { // each has 6 MiB as JSON, which is more than the sockets hold
+      put(follower, "large", "\0".repeat(1 << 20));
+    }
+    var request = HttpRequest.newBuilder(URI.create(url(follower) + "v1/watch?prefix=seen:"));
+    watched = http.send(request.build(), HttpResponse.BodyHandlers.ofLines()).body().iterator();
   }
 
   @AfterAll
@@ -109,6 +118,9 @@ class HttpEndToEndTest {
       type(page, "value", VALUE);
       page.click("put");
       awaitText(page, "#answers", "OK");
+      page.click("list");
+      awaitText(page, "#answers", "LIST a/b?a/b?1 key");
+      awaitText(page, "#ring .leads", "Node " + leader + " leads partition 1");
       while (page.eval("String(!document.querySelector('.chart.empty'))").equals("false")) {
         put(follower, "load", "v"); // a chart needs requests between two polls that both succeed
         Thread.sleep(100);
@@ -117,6 +129,8 @@ class HttpEndToEndTest {
       apex("kill", "" + leader);
       awaitText(page, "#node-" + leader, "unreachable");
       awaitText(page, "#health", "degraded");
+      awaitText(page, "#ring .unknown", "Node " + leader + " does not answer");
+      await(page, "document.querySelectorAll('#ring .leads').length === 1");
       page.click("get");
       awaitText(page, "#answers", VALUE);
 
@@ -186,14 +200,31 @@ class HttpEndToEndTest {
       assertEquals(-1, half.getInputStream().read());
     }
     // To read would end the stall. A write fails as soon as the node has closed the connection.
-    assertThrows(
-        SocketException.class,
-        () -> {
-          for (int i = 0; i < 300; i++) {
-            stalled.getLast().getOutputStream().write(' ');
-            Thread.sleep(100);
-          }
-        });
+    for (Socket slow : stalled.subList(3, stalled.size())) {
+      assertThrows(
+          SocketException.class,
+          () -> {
+            for (int i = 0; i < 300; i++) {
+              slow.getOutputStream().write(' ');
+              Thread.sleep(100);
+            }
+          });
+    }
+  }
+
+  /** It outlives the leader, and the time that a slow reader gets. */
+  @Test
+  @Order(6)
+  void aWatchThatIsReadGoesOn() throws Exception {
+    for (int keepAlives = 0;
+        keepAlives < 5; ) { // the first id and 20 s, however fast the other tests were
+      keepAlives += watched.next().startsWith("id: ") ? 1 : 0;
+    }
+    put(follower, "seen:last", "v");
+    String line = "";
+    while (!line.contains("\"key\":\"seen:last\"")) {
+      line = watched.next();
+    }
   }
 
   private void assertServes(int node) throws Exception {

@@ -1,5 +1,6 @@
-// Shows nodes, leaders and logs.
+// Shows nodes, leaders, the ring and logs.
 import { detailOf } from "./rates.js";
+import { ringLegend, ringPicture } from "./ring.js";
 import { byId, bytes, clock, count, duration, element, sum, whole } from "./text.js";
 
 const TONES = { WARN: "warning", ERROR: "bad" };
@@ -66,12 +67,6 @@ function nodeCard(state, node, leaders) {
   return card;
 }
 
-function groupSquare([group, leader]) {
-  const square = element("span", `badge ${leader ? "accent" : "bad"}`, leader || "–");
-  square.title = `group ${group}`;
-  return square;
-}
-
 const messageLine = (message) => element("li", "",
   element("span", "quiet", clock(message.time)),
   element("span", "quiet", `node ${message.node}`),
@@ -101,8 +96,8 @@ export function showCluster(state) {
     `seen from node ${state.node}`,
   ].join(" · ");
   fill("nodes", state.nodes.map((node) => nodeCard(state, node, leaders)));
-  byId("groups-card").hidden = leaders.size < 2;
-  fill("groups", [...leaders].map(groupSquare));
+  fill("ring", [ringPicture(state, leaders)]);
+  fill("ring-legend", ringLegend(state, leaders));
   for (const id of messages.keys()) {
     if (!state.nodes.some((node) => node.node === id)) messages.delete(id); // it has left
   }

@@ -1,7 +1,8 @@
-// Reads and writes single keys, through /v1/kv.
-import { byId, bytes, duration, element } from "./text.js";
+// Reads, lists and writes keys, through /v1/kv.
+import { byId, bytes, count, duration, element } from "./text.js";
 
 const KEPT_ANSWERS = 50;
+const LISTED_KEYS = 100;
 const SHOWN_BYTES = 2000;
 const PATIENCE_MILLIS = 20000;
 
@@ -17,7 +18,23 @@ function shown(value) {
   }
 }
 
+async function refusal(answer) {
+  return { tone: answer.status === 404 ? "quiet" : "bad", text: (await answer.json()).message };
+}
+
+async function list(prefix) {
+  const answer = await fetch(`v1/kv?keys&limit=${LISTED_KEYS}&prefix=${encodeURIComponent(prefix)}`, {
+    signal: AbortSignal.timeout(PATIENCE_MILLIS),
+  });
+  if (!answer.ok) return refusal(answer);
+  const { items, next } = await answer.json();
+  const keys = items.map(({ key, keyBase64 }) => key ?? shown(Uint8Array.from(atob(keyBase64), (each) => each.charCodeAt(0))));
+  const note = `${next ? "the first " : ""}${count(keys.length, "key")}`;
+  return keys.length > 0 ? { tone: "", text: keys.join("\n"), note } : { tone: "quiet", text: "No key begins so." };
+}
+
 async function ask(method, key, value) {
+  if (method === "LIST") return list(key);
   if (key === "." || key === "..") {
     return { tone: "bad", text: "A browser can't put this key into a path. Use ./apex cli." };
   }
@@ -26,9 +43,7 @@ async function ask(method, key, value) {
     body: method === "PUT" ? value : undefined,
     signal: AbortSignal.timeout(PATIENCE_MILLIS),
   });
-  if (!answer.ok) {
-    return { tone: answer.status === 404 ? "quiet" : "bad", text: (await answer.json()).message };
-  }
+  if (!answer.ok) return refusal(answer);
   if (method !== "GET") return { tone: "good", text: "OK" };
   const text = shown(new Uint8Array(await answer.arrayBuffer()));
   return { tone: "", text, note: `version ${answer.headers.get("ETag").replaceAll('"', "")}` };
@@ -42,7 +57,7 @@ async function submit(event) {
   byId("answers").prepend(line);
   byId("answers").children[KEPT_ANSWERS]?.remove();
   const began = performance.now();
-  const lost = { tone: "bad", text: method === "GET" ? "No answer." : "No answer. The write may have been applied." };
+  const lost = { tone: "bad", text: ["GET", "LIST"].includes(method) ? "No answer." : "No answer. The write may have been applied." };
   const { tone, text, note } = await ask(method, key, byId("value").value).catch(() => lost);
   const took = duration((performance.now() - began) / 1000);
   line.lastChild.replaceWith(element("span", tone, text), element("span", "quiet", note ?? took));

@@ -87,7 +87,7 @@ public final class RuntimeHost extends DiskHost {
       int offset,
       int length,
       boolean durable) {
-    meters.diskBegan(ticket, file, DiskTimes.Access.WRITE);
+    meters.writeBegan(ticket, file, fileOffset);
     super.diskWrite(ticket, file, fileOffset, buffer, offset, length, durable);
   }
 
@@ -112,7 +112,7 @@ public final class RuntimeHost extends DiskHost {
     if (event == Trace.SERVER_GONE) {
       transport.serverGone((int) first);
     }
-    meters.traced(event);
+    meters.traced(event, group);
     traces.trace(event, group, first, second);
   }
 

@@ -13,6 +13,7 @@ public final class NodeMeters {
   private final LongSupplier nanoClock;
   private final RequestTimes requests = new RequestTimes();
   private final DiskTimes disk = new DiskTimes();
+  private final SnapshotTimes snapshots = new SnapshotTimes();
   private final AtomicLongArray events = new AtomicLongArray(Trace.values().length);
   private final AtomicLong clients = new AtomicLong();
   private final AtomicLong memoryBytes = new AtomicLong();
@@ -39,6 +40,11 @@ public final class NodeMeters {
   /** Operations on this node's files. */
   public DiskTimes disk() {
     return disk;
+  }
+
+  /** Snapshots that this node has saved or fetched. */
+  public SnapshotTimes snapshots() {
+    return snapshots;
   }
 
   /** How often the kernel reported an event. */
@@ -70,13 +76,25 @@ public final class NodeMeters {
     requests.answered(answersNanos, connection, frame, offset, length);
   }
 
-  /** For the host: the kernel asked for a disk operation. */
+  /** For the host: the kernel asked for a read or a sync. */
   public void diskBegan(long ticket, FileId file, DiskTimes.Access access) {
     disk.began(nanoClock.getAsLong(), ticket, file, access);
   }
 
+  /** For the host: the kernel asked for a write at this offset of a file. */
+  public void writeBegan(long ticket, FileId file, long fileOffset) {
+    long nowNanos = nanoClock.getAsLong();
+    disk.began(nowNanos, ticket, file, DiskTimes.Access.WRITE);
+    snapshots.writing(nowNanos, file, fileOffset);
+  }
+
   /** For the host: the kernel reported an event. */
-  public void traced(Trace event) {
+  public void traced(Trace event, long group) {
+    if (event == Trace.SNAPSHOT_WRITTEN) {
+      snapshots.ended(nanoClock.getAsLong(), group, SnapshotTimes.Origin.SAVED);
+    } else if (event == Trace.SNAPSHOT_FETCHED) {
+      snapshots.ended(nanoClock.getAsLong(), group, SnapshotTimes.Origin.FETCHED);
+    }
     events.setOpaque(event.ordinal(), events.getPlain(event.ordinal()) + 1);
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.server.loop;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +106,35 @@ class CrowdTest {
       }
     }
     assertEquals(10, node.kernel.largestBatch);
+  }
+
+  /** The kernel never sees these commands. In one batch, they kept a leader from its heartbeats. */
+  @Test
+  void aFloodOfConfigGetIsSpreadOverManyBatches() throws Exception {
+    ToyNode node = start(ToyNode.BOUNDS);
+    List<RawSocketClient> crowd = new ArrayList<>();
+    for (int i = 1; i <= 32; i++) {
+      crowd.add(connect(node));
+      crowd.getLast().send("\r\n".getBytes(US_ASCII));
+      node.kernel.await("opened " + i);
+    }
+    CompletableFuture<Long> held = new CompletableFuture<>();
+    CompletableFuture<Boolean> sent = new CompletableFuture<>();
+    node.kernel.post(
+        host -> {
+          held.complete(node.kernel.flushes.get());
+          sent.join(); // so the loop finds the whole flood at once
+        });
+    long flushesBefore = held.get();
+    for (RawSocketClient each : crowd) {
+      each.send(("CONFIG GET *\r\n".repeat(127) + "QUIT\r\n").getBytes(US_ASCII));
+    }
+    sent.complete(true);
+    for (RawSocketClient each : crowd) {
+      assertTrue(new String(each.stream().readAllBytes(), US_ASCII).endsWith("+OK\r\n"));
+    }
+    long batches = node.kernel.flushes.get() - flushesBefore;
+    assertTrue(batches >= crowd.size() - 1, batches + " batches, of which each may have 128");
   }
 
   @Test

@@ -1,10 +1,14 @@
 package io.apexkv.server.protocol;
 
 import static io.apexkv.server.protocol.RedisSocket.array;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.loop.RawSocketClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -91,6 +95,47 @@ class RedisAbuseTest {
       }
     }
     sent.get();
+  }
+
+  @Test
+  void aLineOfTextMayComeByteByByteAndHalfOfOneIsNeverRun() throws IOException {
+    for (char each : "SET a hello world\nSET a hello".toCharArray()) {
+      bad.send(String.valueOf(each));
+      assertEquals("+PONG", good.call("PING"));
+    }
+    bad.socket.shutdownOutput();
+    assertEquals("OK\n", bad.rest());
+    assertEquals("\"hello world\"", good.call("GET a"));
+  }
+
+  @Test
+  void aHugePipelineOfTextIsAnsweredInOrder() throws Exception {
+    int rounds = 10_000;
+    CompletableFuture<Void> sent = sendMeanwhile("SET a b c\nGET a\nDEL a\nGET a\n", rounds);
+    for (int round = 0; round < rounds; round++) {
+      for (String reply : List.of("OK", "VALUE b c", "DELETED", "NOT_FOUND")) {
+        assertEquals(reply, bad.line());
+      }
+    }
+    sent.get();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PING\r\n", "PING\n"})
+  void aBinaryFrameInAnotherProtocolIsNeverRun(String ping) throws IOException {
+    byte[] keyAndValue = {0, 0, 0, 1, 'a', 0, 0, 0, 1, 'v'};
+    byte[] frame = RawSocketClient.frame(ClientCommand.PUT, 1, keyAndValue);
+    bad.send(ping + new String(frame, ISO_8859_1) + ping.substring(4));
+    assertTrue(bad.line().contains("PONG"));
+    assertTrue(bad.line().matches("(?s)(-ERR|ERROR) .*"));
+    assertEquals(":0", good.call("DBSIZE"));
+  }
+
+  @Test
+  void aClientThatBeginsWithTlsIsClosed() throws IOException {
+    bad.send("\u0016\u0003\u0001\u0002\0\u0001\r\nSET a 1\r\n");
+    assertFalse(bad.rest().contains("+OK"));
+    assertEquals(":0", good.call("DBSIZE"));
   }
 
   /** Without a pause, the node would close the client at 64 MiB of replies. */

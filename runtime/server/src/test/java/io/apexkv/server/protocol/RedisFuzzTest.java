@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,9 @@ class RedisFuzzTest {
           ("0 1 2 3 -1 100000 9223372036854775807 -9223372036854775808 NX XX GET EX PXAT KEEPTTL"
                   + " MATCH COUNT TYPE INFO HELP SETNAME AUTH * [ [^ [a- \\ ?* \" \r\n \0 \u00ff ")
               .split(" ", -1));
+
+  private static final Pattern TEXT_REPLY =
+      Pattern.compile("(?s)PONG|OK|DELETED|NOT_FOUND|KEYS|(KEYS|VALUE|ERROR) .*");
 
   private static RedisNodes nodes;
 
@@ -67,6 +71,28 @@ class RedisFuzzTest {
         for (int i = 0; i < COMMANDS; i++) {
           String reply = client.reply();
           assertTrue(!reply.contains("MALFORMED"), "seed " + seed + ": " + reply);
+        }
+        assertEquals("", client.rest(), "seed " + seed);
+      }
+    }
+  }
+
+  @Test
+  void eachLineOfTextGetsExactlyOneLine() throws IOException {
+    List<String> verbs = List.of("PING", "SET", "GET", "DEL", "KEYS", "set", "MULTI", "DANCE");
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Random random = new Random(seed);
+      StringBuilder lines = new StringBuilder();
+      for (int i = 0; i < COMMANDS; i++) {
+        String[] words = command(random);
+        words[0] = verbs.get(random.nextInt(verbs.size()));
+        lines.append(String.join(" ", words).replace("\r\n", "\r-")).append('\n');
+      }
+      try (RedisSocket client = nodes.connect(1)) {
+        sendInPieces(client, lines.toString(), random);
+        for (int i = 0; i < COMMANDS; i++) {
+          String reply = client.line();
+          assertTrue(TEXT_REPLY.matcher(reply).matches(), "seed " + seed + ": " + reply);
         }
         assertEquals("", client.rest(), "seed " + seed);
       }

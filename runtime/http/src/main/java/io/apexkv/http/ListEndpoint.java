@@ -1,0 +1,106 @@
+package io.apexkv.http;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
+import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.wire.ScanRange;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code /v1/kv?prefix=}: keys in order, a bounded part with each request. */
+final class ListEndpoint {
+
+  static final String PATH = "/v1/kv";
+
+  /** Each may bring a value of 1 MiB. */
+  private static final int PAGES_AT_ONCE = 4;
+
+  private final Quota lists = new Quota(4, "lists of keys");
+  private final Supplier<ApexClient> client;
+
+  ListEndpoint(Supplier<ApexClient> client) {
+    this.client = client;
+  }
+
+  void answer(HttpCall call) throws IOException, HttpRefusal {
+    QueryString query = new QueryString(call, "prefix", "from", "to", "limit", "reverse", "keys");
+    boolean isBackwards = query.flag("reverse");
+    boolean keysOnly = query.flag("keys");
+    int limit = limit(query);
+    Scan scan = Scan.prefix(query.key("prefix")).from(query.key("from")).to(query.key("to"));
+    scan = isBackwards ? scan.backwards() : scan;
+    scan = keysOnly ? scan.keysOnly() : scan;
+    try (Quota.Claim claim = lists.claim()) {
+      claim.take();
+      FirstKeys first = new FirstKeys(isBackwards, limit);
+      read(scan.limit(limit), first);
+      byte[] rest = first.rest();
+      StreamedAnswer answer = call.stream("application/json");
+      answer.object(
+          json -> {
+            json.writeArrayPropertyStart("items");
+            first.items().forEach(item -> write(json, item, keysOnly));
+            json.writeEndArray();
+            if (rest != null) {
+              String bound = isBackwards ? "to" : "from";
+              json.writeStringProperty("next", PATH + "?" + query.with(bound, rest));
+            }
+          });
+      answer.end();
+    }
+  }
+
+  private static int limit(QueryString query) throws HttpRefusal {
+    String expected = "1 to " + ScanRange.MOST_KEYS + ". For more keys, follow the link in next";
+    String text = query.matching("limit", "[1-9][0-9]{0,8}", expected);
+    int limit = text == null ? ScanRange.MOST_KEYS : Integer.parseInt(text);
+    if (limit > ScanRange.MOST_KEYS) {
+      throw query.invalid("limit", expected);
+    }
+    return limit;
+  }
+
+  private void read(Scan scan, FirstKeys first) throws HttpRefusal {
+    for (List<Long> some :
+        groups(scan).stream().gather(Gatherers.windowFixed(PAGES_AT_ONCE)).toList()) {
+      Scan narrowed = first.narrow(scan);
+      for (var asked : some.stream().map(group -> ask(group, narrowed)).toList()) {
+        Outcome outcome = asked.join();
+        if (!(outcome instanceof Page page)) {
+          throw HttpRefusal.of(outcome);
+        }
+        first.add(page);
+      }
+    }
+  }
+
+  private List<Long> groups(Scan scan) throws HttpRefusal {
+    try {
+      return client.get().groups(scan);
+    } catch (FailedException failed) {
+      throw HttpRefusal.of(failed);
+    }
+  }
+
+  private CompletableFuture<Outcome> ask(long group, Scan scan) {
+    return KeyEndpoint.ask(client.get(), ClientRequest.scan(group, scan));
+  }
+
+  private static void write(JsonGenerator json, KeyValue item, boolean keysOnly) {
+    json.writeStartObject();
+    StreamedAnswer.bytes(json, "key", item.key());
+    if (!keysOnly) {
+      StreamedAnswer.bytes(json, "value", item.value());
+      json.writeNumberProperty("version", item.version());
+    }
+    json.writeEndObject();
+  }
+}

@@ -1,0 +1,90 @@
+package io.apexkv.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/** The parameters of a request. ISO 8859-1 leaves every byte of their values as it is. */
+final class QueryString {
+
+  private final Map<String, String> values = new LinkedHashMap<>();
+
+  /** Refuses what it does not know: a mistyped parameter must not be ignored. */
+  QueryString(HttpCall call, String... known) throws HttpRefusal {
+    URI uri = call.exchange().getRequestURI();
+    if (uri.getRawFragment() != null) {
+      throw HttpRefusal.malformed("The URL has a #. In a key, write it as %23.");
+    }
+    if (uri.getRawQuery() == null) {
+      return;
+    }
+    for (String parameter : uri.getRawQuery().split("&", -1)) {
+      String[] parts = parameter.split("=", 2);
+      if (!List.of(known).contains(parts[0])) {
+        throw HttpRefusal.malformed(
+            "The parameter '%s' is unknown here, expected %s. In a key, write ? as %%3F and & as %%26."
+                .formatted(parts[0], known.length == 0 ? "none" : String.join(", ", known)));
+      }
+      String value = parts.length == 1 ? "" : URLDecoder.decode(parts[1], ISO_8859_1);
+      if (values.put(parts[0], value) != null) {
+        throw HttpRefusal.malformed("The parameter " + parts[0] + " is repeated. Give it once.");
+      }
+    }
+  }
+
+  boolean has(String name) {
+    return values.containsKey(name);
+  }
+
+  /** Whether a parameter is there that needs no value. */
+  boolean flag(String name) throws HttpRefusal {
+    return matching(name, "(true)?", "no value, or true") != null;
+  }
+
+  /**
+   * The value of a parameter; null if it is absent.
+   *
+   * @param expected the pattern in words
+   */
+  @Nullable
+  String matching(String name, String pattern, String expected) throws HttpRefusal {
+    String value = values.get(name);
+    if (value != null && !value.matches(pattern)) {
+      throw invalid(name, expected);
+    }
+    return value;
+  }
+
+  HttpRefusal invalid(String name, String expected) {
+    return HttpRefusal.malformed(
+        "The parameter " + name + " is '" + values.get(name) + "', expected " + expected + ".");
+  }
+
+  /** A key, or the first bytes of one. Empty if the parameter is absent. */
+  byte[] key(String name) throws HttpRefusal {
+    byte[] key = values.getOrDefault(name, "").getBytes(ISO_8859_1);
+    if (key.length > Limits.MAX_KEY_BYTES) {
+      throw HttpRefusal.tooLong("The parameter " + name, key.length);
+    }
+    return key;
+  }
+
+  /** The same parameters, escaped, with this key as the value of one. */
+  String with(String name, byte[] key) {
+    Map<String, String> changed = new LinkedHashMap<>(values);
+    changed.put(name, new String(key, ISO_8859_1));
+    StringJoiner text = new StringJoiner("&");
+    changed.forEach(
+        (each, value) ->
+            text.add(value.isEmpty() ? each : each + "=" + URLEncoder.encode(value, ISO_8859_1)));
+    return text.toString();
+  }
+}

@@ -1,0 +1,198 @@
+package io.apexkv.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.Watch;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.WatchRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Each test has its own node, because a closed watch keeps its place for some seconds. */
+@Timeout(120)
+class WatchEndpointTest {
+
+  private static final int GROUPS = 4;
+
+  private NodeWithHttp node;
+  private ApexClient client;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    node = NodeWithHttp.start(directory, 1, GROUPS);
+    client = ApexClient.connect(node.served().localAddress());
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    client.close();
+    node.close();
+  }
+
+  private long put(String key, String value) throws IOException {
+    return Long.parseLong(node.put(key, value).header("ETag").replace("\"", ""));
+  }
+
+  private static void assertEvent(String expected, JsonNode event) {
+    assertEquals(HttpCall.JSON.readTree(expected.replace('\'', '"')), event);
+  }
+
+  @Test
+  void aKeyIsWatchedWithItsPreviousValuesOrAfterAVersion() throws IOException {
+    try (EventReader events = new EventReader(node, "/v1/watch/a%FF?previous")) {
+      node.put("a%FFother", "not watched");
+      long first = put("a%FF", "two\nlines");
+      assertEvent(
+          "{'kind':'put','keyBase64':'Yf8=','value':'two\\nlines','version':" + first + "}",
+          events.next());
+      long second = put("a%FF?ttl=0.05", "\u00fe");
+      assertEvent(
+          ("{'kind':'put','keyBase64':'Yf8=','valueBase64':'/g==','version':%s,"
+                  + "'previous':'two\\nlines','previousVersion':%s}")
+              .formatted(second, first),
+          events.next());
+      JsonNode expired = events.next();
+      assertEquals("expired", expired.get("kind").asString());
+      assertFalse(expired.has("value"));
+      try (EventReader later = new EventReader(node, "/v1/watch/a%FF?after=" + first)) {
+        assertEquals(second, later.next().get("version").asLong());
+      }
+    }
+  }
+
+  @Test
+  void lastEventIdGoesOnWithoutAGapInAllGroupsAndInsideOfATransaction() throws IOException {
+    String path = "/v1/watch?prefix=k";
+    List<String> written = new ArrayList<>();
+    String firstId;
+    try (EventReader events = new EventReader(node, path)) {
+      firstId = events.lastId;
+    }
+    assertEquals(GROUPS, firstId.split(",", -1).length, firstId);
+    for (int tag = 0; tag < 10; tag++) {
+      List<String> keys = List.of("k{" + tag + "}a", "k{" + tag + "}b", "k{" + tag + "}c");
+      Transaction transaction = new Transaction();
+      keys.forEach(key -> transaction.put(key, "v"));
+      client.transact(transaction);
+      written.addAll(keys);
+    }
+    List<String> seen = new ArrayList<>();
+    String id = firstId;
+    while (seen.size() < written.size()) {
+      try (EventReader events =
+          new EventReader(node, path + "&after=" + firstId, Map.of("Last-Event-ID", id))) {
+        for (int i = 0; i < 5; i++) {
+          seen.add(events.next().get("key").asString());
+        }
+        id = events.lastId;
+      }
+    }
+    assertEquals(written, seen.stream().sorted().toList());
+    try (EventReader events = new EventReader(node, path + "&after=" + id)) {
+      node.put("knew", "v");
+      assertEquals("knew", events.next().get("key").asString());
+    }
+  }
+
+  @Test
+  void whatCannotBeWatchedIsRefused() throws IOException {
+    long old = put("a", "1");
+    put("a", "2");
+    node.ask("GET /v1/watch/a?after=" + old).assertRefused(410, "HISTORY_GONE");
+    node.ask("GET /v1/watch?prefix=", "Last-Event-ID: 1:1,2:1,3:1,4:1@00000001")
+        .assertRefused(410, "HISTORY_GONE");
+    for (String rest :
+        List.of(
+            "",
+            "/",
+            "/a?prefix=a",
+            "/a?after=",
+            "/a?after=x",
+            "?prefix=&after=1",
+            "?prefix=&after=9:1")) {
+      node.ask("GET /v1/watch" + rest).assertRefused(400, "MALFORMED");
+    }
+    node.ask("PUT /v1/watch/a").assertRefused(405, "UNSUPPORTED");
+    assertEquals("text/event-stream", node.ask("HEAD /v1/watch/a").header("Content-Type"));
+  }
+
+  @Test
+  void watchesLeaveRoomForOthersAndQuietOnesNoticeThatTheirReadersHaveLeft() throws Exception {
+    try (EventReader stays = new EventReader(node, "/v1/watch/%7Bq%7Dquiet")) {
+      String firstId = stays.lastId;
+      node.put("%7Bq%7Dother", "v");
+      List<Socket> crowd = new ArrayList<>();
+      while (node.ask("HEAD /v1/watch/a").status() == 200) {
+        crowd.add(stalledWatch("/v1/watch/a"));
+      }
+      assertTrue(crowd.size() <= 16, crowd.size() + " watches");
+      node.ask("GET /v1/watch/a").assertRefused(503, "BUSY");
+      assertEquals(200, node.ask("GET /health/live").status());
+      for (Socket socket : crowd) {
+        socket.setSoLinger(true, 0);
+        socket.close();
+      }
+
+      assertEquals(Set.of("id"), stays.block().keySet(), "a keep-alive");
+      assertNotEquals(firstId, stays.lastId);
+      while (node.ask("HEAD /v1/watch/a").status() != 200) {
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  /** Returns when the answer has begun, and reads no more of it. */
+  private Socket stalledWatch(String path) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.front().port());
+    socket
+        .getOutputStream()
+        .write((NodeWithHttp.head("GET " + path) + "\r\n").getBytes(ISO_8859_1));
+    assertEquals('H', socket.getInputStream().read());
+    return socket;
+  }
+
+  @Test
+  void aReaderThatDoesNotReadDelaysNeitherWritersNorOtherReaders() throws IOException {
+    String value = "v".repeat(1 << 20);
+    try (Socket _ = stalledWatch("/v1/watch?prefix=");
+        EventReader events = new EventReader(node, "/v1/watch?prefix=")) {
+      for (int i = 0; i < 12; i++) {
+        client.put("k" + i, value);
+      }
+      for (int i = 0; i < 12; i++) {
+        assertEquals(value, events.next().get("value").asString());
+      }
+    }
+  }
+
+  @Test
+  void aWatchThatIsNotReadHoldsOneLongChangeAndNotOneForEachGroup() {
+    Watch watch = client.watch(WatchRequest.prefix("k").withWindow(4096).withLongChangesInTurn());
+    IntStream.range(0, 20).forEach(i -> client.put("k" + i, "v".repeat(20_000)));
+    IntStream.range(0, 100).forEach(i -> client.ping()); // a long change needs 5 round trips
+    client.close();
+    assertTrue(watch.next(Duration.ZERO).isPresent());
+    assertThrows(FailedException.class, () -> watch.next(Duration.ofSeconds(30)));
+  }
+}
