@@ -120,7 +120,7 @@ class HttpEndToEndTest {
       awaitText(page, "#answers", "OK");
       page.click("list");
       awaitText(page, "#answers", "LIST a/b?a/b?1 key");
-      awaitText(page, "#ring .leads", "Node " + leader + " leads partition 1");
+      awaitText(page, "#ring .leads", "Node " + leader + " leads group 1");
       while (page.eval("String(!document.querySelector('.chart.empty'))").equals("false")) {
         put(follower, "load", "v"); // a chart needs requests between two polls that both succeed
         Thread.sleep(100);

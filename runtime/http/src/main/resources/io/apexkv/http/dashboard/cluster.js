@@ -35,7 +35,7 @@ const roleWord = (role) => (role === "no_replica" ? "no replica" : role.replace(
 
 function role(node, led) {
   if (node.state !== "serving") return [node.state, node.groups ? "warning" : "bad"];
-  const text = node.groups.length === 1 ? roleWord(node.groups[0].role) : `leads ${count(led, "group")}`;
+  const text = node.groups.length === 1 ? roleWord(node.groups[0].role) : `leads ${whole(led)}`;
   return [text, led > 0 ? "accent" : "quiet"];
 }
 

@@ -1,12 +1,18 @@
-// Draws the ring: a sector for each partition, and a track for each server.
+// Draws the ring: a sector for each group, and a track for each server.
 import { element, whole } from "./text.js";
 
 const OUTER = 100;
 const INNER = 42;
-const LABELLED_PARTITIONS = 32;
+const LABELLED_GROUPS = 32;
 const HUES = [222, 28, 158, 292, 350, 190, 75, 255];
 
-const WORDS = { leads: "leads", votes: "votes in", learns: "copies", absent: "has no replica of", unknown: "does not answer for" };
+const WORDS = {
+  leads: "leads",
+  votes: "votes in",
+  learns: "has no vote in",
+  absent: "has no replica of",
+  unknown: "does not answer for",
+};
 
 function shape(tag, attributes, ...children) {
   const made = document.createElementNS("http://www.w3.org/2000/svg", tag);
@@ -44,7 +50,7 @@ function track(node, place, state, leaders) {
   const cells = state.clockwise.map((group, i) => {
     const duty = duties.get(group) ?? "unknown";
     return shape("path", { class: duty, d: arc(radius, i * sector + gap, (i + 1) * sector - gap) },
-      shape("title", {}, `Node ${node.node} ${WORDS[duty]} partition ${group}`));
+      shape("title", {}, `Node ${node.node} ${WORDS[duty]} group ${group}`));
   });
   return inColourOf(node, shape("g", { "stroke-width": Math.max(width - 1.8, 0.8 * width) }, ...cells));
 }
@@ -58,12 +64,12 @@ function labels(groups, leaders) {
 
 export function ringPicture(state, leaders) {
   const groups = state.clockwise;
-  const isLabelled = groups.length > 1 && groups.length <= LABELLED_PARTITIONS;
+  const isLabelled = groups.length > 1 && groups.length <= LABELLED_GROUPS;
   return shape("svg", { viewBox: "-117 -117 234 234", role: "img", "aria-label": "The ring" },
     ...state.nodes.map((node, place) => track(node, place, state, leaders)),
     ...(isLabelled ? labels(groups, leaders) : []),
     shape("text", { class: "total", y: -6 }, whole(groups.length)),
-    shape("text", { class: "quiet", y: 14 }, groups.length === 1 ? "partition" : "partitions"));
+    shape("text", { class: "quiet", y: 14 }, groups.length === 1 ? "group" : "groups"));
 }
 
 export const ringLegend = (state, leaders) => state.nodes.map((node) => {
@@ -74,5 +80,5 @@ export const ringLegend = (state, leaders) => state.nodes.map((node) => {
     : "no answer";
   return inColourOf(node, element("li", "", `Node ${node.node}`,
     element("small", node.groups ? "" : "bad", text),
-    number("learns") > 0 ? element("small", "warning", `copies ${number("learns")}`) : ""));
+    number("learns") > 0 ? element("small", "warning", `${number("learns")} moving`) : ""));
 });
