@@ -86,7 +86,11 @@ class RedisFuzzTest {
       for (int i = 0; i < COMMANDS; i++) {
         String[] words = command(random);
         words[0] = verbs.get(random.nextInt(verbs.size()));
-        lines.append(String.join(" ", words).replace("\r\n", "\r-")).append('\n');
+        String line = String.join(" ", words).replace("\r\n", "\r-");
+        if (line.length() >= CommandFramer.MOST_LINE_BYTES) {
+          line = "PING"; // the other would end the connection
+        }
+        lines.append(line).append('\n');
       }
       try (RedisSocket client = nodes.connect(1)) {
         sendInPieces(client, lines.toString(), random);
