@@ -1,7 +1,6 @@
 package io.apexkv.http;
 
 import io.apexkv.client.core.Address;
-import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
@@ -85,8 +84,9 @@ final class DashboardState {
                     CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
             .toList();
     ObjectNode json = node.identity().put("admin", settings.admin());
-    json.set("nodes", survey.cluster().get("nodes"));
-    json.putPOJO("clockwise", survey.own().map(DashboardState::clockwise).orElse(List.of()));
+    JsonNode nodes = survey.cluster().get("nodes");
+    json.set("nodes", nodes);
+    json.putPOJO("clockwise", clockwise(nodes));
     json.putPOJO(
         "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
     ArrayNode details = json.putArray("details");
@@ -95,9 +95,10 @@ final class DashboardState {
   }
 
   /** The groups in their order on the ring. */
-  private static List<Long> clockwise(ClusterDescription told) {
-    return told.groups().stream()
-        .map(ClusterDescription.GroupStatus::group)
+  private static List<Long> clockwise(JsonNode nodes) {
+    return nodes.findValues("group").stream()
+        .map(JsonNode::asLong)
+        .distinct()
         .sorted(Comparator.comparingLong(Ring::position))
         .toList();
   }

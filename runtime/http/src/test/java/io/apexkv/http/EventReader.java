@@ -24,8 +24,8 @@ final class EventReader implements AutoCloseable {
   private final BufferedReader lines;
 
   /** Returns when the watch has begun. */
-  EventReader(NodeWithHttp node, String path, Map<String, String> headers) throws IOException {
-    URI uri = URI.create("http://127.0.0.1:" + node.front().port() + path);
+  EventReader(int port, String path, Map<String, String> headers) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     connection.setReadTimeout(30_000);
     headers.forEach(connection::setRequestProperty);
@@ -35,7 +35,7 @@ final class EventReader implements AutoCloseable {
   }
 
   EventReader(NodeWithHttp node, String path) throws IOException {
-    this(node, path, Map.of());
+    this(node.front().port(), path, Map.of());
   }
 
   /** The fields up to the next empty line. */

@@ -192,6 +192,18 @@ class HttpFrontTest {
   }
 
   @Test
+  @Timeout(60)
+  void theDashboardGetsTheGroupsInTheirOrderOnTheRing(@TempDir Path directory) throws Exception {
+    try (NodeWithHttp other = NodeWithHttp.start(directory, 1, 6)) {
+      String clockwise = "[]";
+      while (clockwise.equals("[]")) { // if the node did not describe itself in time
+        clockwise = other.ask("GET /dashboard/state").json().get("clockwise").toString();
+      }
+      assertEquals("[2,4,3,5,1,6]", clockwise);
+    }
+  }
+
+  @Test
   void itListensOnlyOnTheInterfaceOfTheNode() throws IOException {
     try (Socket socket = new Socket()) {
       var other = new InetSocketAddress("127.0.0.2", node.front().port());

@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
     implements AutoCloseable {
 
+  static final HttpSettings SETTINGS =
+      new HttpSettings(new HttpPort(HttpPort.Rule.FIXED, 0), List.of("kv.example"), false);
+
   static NodeWithHttp start(Path directory, int members) throws Exception {
     return start(directory, members, 1);
   }
@@ -29,9 +32,7 @@ record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
     }
     ServedNode served =
         new ServedNode(settings, RunningNode.CLUSTER, running.node.meters(), List::of);
-    HttpSettings http =
-        new HttpSettings(new HttpPort(HttpPort.Rule.FIXED, 0), List.of("kv.example"), false);
-    return new NodeWithHttp(running, served, HttpFront.open(http, served));
+    return new NodeWithHttp(running, served, HttpFront.open(SETTINGS, served));
   }
 
   RawAnswer raw(String request) throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
@@ -14,6 +15,7 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.WatchRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,7 +103,8 @@ class WatchEndpointTest {
     String id = firstId;
     while (seen.size() < written.size()) {
       try (EventReader events =
-          new EventReader(node, path + "&after=" + firstId, Map.of("Last-Event-ID", id))) {
+          new EventReader(
+              node.front().port(), path + "&after=" + firstId, Map.of("Last-Event-ID", id))) {
         for (int i = 0; i < 5; i++) {
           seen.add(events.next().get("key").asString());
         }
@@ -183,6 +186,34 @@ class WatchEndpointTest {
       for (int i = 0; i < 12; i++) {
         assertEquals(value, events.next().get("value").asString());
       }
+    }
+  }
+
+  /** On a server without a watchdog, so that a busy machine does not close the reader first. */
+  @Test
+  void aReaderThatFallsOutOfTheHistoryIsToldSoAndMissesNothingBefore() throws IOException {
+    HttpRoutes routes = new HttpRoutes(NodeWithHttp.SETTINGS, node.served(), 1);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", exchange -> routes.handle(new HttpCall(exchange, () -> {})));
+    server.setExecutor(Thread::startVirtualThread);
+    server.start();
+    try (EventReader slow =
+        new EventReader(server.getAddress().getPort(), "/v1/watch/a", Map.of())) {
+      for (int i = 0; i < 48; i++) { // with its previous value, each takes 2 MiB of the history
+        client.put("a", i + "\0".repeat(1_000_000));
+      }
+      JsonNode event = slow.next();
+      for (int i = 0; event.has("value"); i++) {
+        assertEquals(i + "", event.get("value").asString().trim());
+        event = slow.next();
+      }
+      assertEquals("HISTORY_GONE", event.get("error").asString());
+      node.ask("GET /v1/watch/a", "Last-Event-ID: " + slow.lastId)
+          .assertRefused(410, "HISTORY_GONE");
+    } finally {
+      server.stop(0);
+      routes.close();
     }
   }
 
