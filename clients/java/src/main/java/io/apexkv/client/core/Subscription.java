@@ -3,10 +3,9 @@ package io.apexkv.client.core;
 import io.apexkv.client.core.WatchInbox.End;
 import io.apexkv.client.core.WatchPosition.Place;
 import io.apexkv.kernel.wire.Placement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 
 /** One watch of a user: a {@link WatchStream} for each of its groups. If one fails, all end. */
 final class Subscription extends WatchCore.Sleeper {
@@ -20,7 +19,7 @@ final class Subscription extends WatchCore.Sleeper {
   String trouble = "no node has answered";
 
   /** Streams with a long change, in the order in which they may receive the rest of it. */
-  private final SequencedSet<WatchStream> inTurn = new LinkedHashSet<>();
+  private final ArrayDeque<WatchStream> inTurn = new ArrayDeque<>();
 
   private int unbegun;
 
@@ -91,7 +90,9 @@ final class Subscription extends WatchCore.Sleeper {
     while (!inTurn.isEmpty() && !inTurn.getFirst().holdsLongChange()) {
       inTurn.removeFirst();
     }
-    inTurn.add(stream);
+    if (!inTurn.contains(stream)) {
+      inTurn.addLast(stream);
+    }
     return inTurn.getFirst() == stream;
   }
 
