@@ -2,11 +2,14 @@ package io.apexkv.http;
 
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.ring.Ring;
 import io.apexkv.server.meter.AnswerKind;
 import io.apexkv.server.meter.DurationCounts;
 import io.apexkv.server.meter.RequestKind;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.core.JacksonException;
@@ -81,12 +84,23 @@ final class DashboardState {
                     CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
             .toList();
     ObjectNode json = node.identity().put("admin", settings.admin());
-    json.set("nodes", survey.cluster().get("nodes"));
+    JsonNode nodes = survey.cluster().get("nodes");
+    json.set("nodes", nodes);
+    json.putPOJO("clockwise", clockwise(nodes));
     json.putPOJO(
         "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
     ArrayNode details = json.putArray("details");
     asked.forEach(answer -> answer.join().ifPresent(details::add));
     return json;
+  }
+
+  /** The groups in their order on the ring. */
+  private static List<Long> clockwise(JsonNode nodes) {
+    return nodes.findValues("group").stream()
+        .map(JsonNode::asLong)
+        .distinct()
+        .sorted(Comparator.comparingLong(Ring::position))
+        .toList();
   }
 
   private Optional<ObjectNode> ask(Member member) {

@@ -3,6 +3,7 @@ package io.apexkv.client.core;
 import io.apexkv.client.core.WatchInbox.End;
 import io.apexkv.client.core.WatchPosition.Place;
 import io.apexkv.kernel.wire.Placement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,6 +17,9 @@ final class Subscription extends WatchCore.Sleeper {
 
   /** What went wrong last, for the message if the watch does not begin in time. */
   String trouble = "no node has answered";
+
+  /** Streams with a long change, in the order in which they may receive the rest of it. */
+  private final ArrayDeque<WatchStream> inTurn = new ArrayDeque<>();
 
   private int unbegun;
 
@@ -76,6 +80,20 @@ final class Subscription extends WatchCore.Sleeper {
       sleep();
       inbox.begin(watches.core.topology.clusterDigest());
     }
+  }
+
+  /** Whether a stream may receive more of a long change now. If not, it is in line for that. */
+  boolean isTurnOf(WatchStream stream) {
+    if (!inbox.request.takesTurns()) {
+      return true;
+    }
+    while (!inTurn.isEmpty() && !inTurn.getFirst().holdsLongChange()) {
+      inTurn.removeFirst();
+    }
+    if (!inTurn.contains(stream)) {
+      inTurn.addLast(stream);
+    }
+    return inTurn.getFirst() == stream;
   }
 
   /** Ends the watch, unless it has ended. */

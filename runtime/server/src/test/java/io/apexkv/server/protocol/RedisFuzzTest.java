@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,9 @@ class RedisFuzzTest {
                   + " LT MATCH COUNT TYPE INFO HELP SETNAME AUTH * [ [^ [a- \\ ?* \" \r\n"
                   + " \0 \u00ff ")
               .split(" ", -1));
+
+  private static final Pattern TEXT_REPLY =
+      Pattern.compile("(?s)PONG|OK|DELETED|NOT_FOUND|KEYS|(KEYS|VALUE|ERROR) .*");
 
   private static RedisNodes nodes;
 
@@ -68,6 +72,32 @@ class RedisFuzzTest {
         for (int i = 0; i < COMMANDS; i++) {
           String reply = client.reply();
           assertTrue(!reply.contains("MALFORMED"), "seed " + seed + ": " + reply);
+        }
+        assertEquals("", client.rest(), "seed " + seed);
+      }
+    }
+  }
+
+  @Test
+  void eachLineOfTextGetsExactlyOneLine() throws IOException {
+    List<String> verbs = List.of("PING", "SET", "GET", "DEL", "KEYS", "set", "MULTI", "DANCE");
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Random random = new Random(seed);
+      StringBuilder lines = new StringBuilder();
+      for (int i = 0; i < COMMANDS; i++) {
+        String[] words = command(random);
+        words[0] = verbs.get(random.nextInt(verbs.size()));
+        String line = String.join(" ", words).replace("\r\n", "\r-");
+        if (line.length() >= CommandFramer.MOST_LINE_BYTES) {
+          line = "PING"; // the other would end the connection
+        }
+        lines.append(line).append('\n');
+      }
+      try (RedisSocket client = nodes.connect(1)) {
+        sendInPieces(client, lines.toString(), random);
+        for (int i = 0; i < COMMANDS; i++) {
+          String reply = client.line();
+          assertTrue(TEXT_REPLY.matcher(reply).matches(), "seed " + seed + ": " + reply);
         }
         assertEquals("", client.rest(), "seed " + seed);
       }
