@@ -13,6 +13,9 @@ final class GossipPeer {
    */
   static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** How often the name is resolved while the server's datagrams come from another address. */
+  private static final long MOVED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /** Null for a server that joined after this one. */
   private final @Nullable PeerAddress configured;
 
@@ -46,7 +49,10 @@ final class GossipPeer {
       return source;
     }
     SocketAddress known = configured.current();
-    if (known == null || nowNanos - Math.max(heardNanos, resolvedNanos) >= SILENCE_NANOS) {
+    boolean isSilent = nowNanos - Math.max(heardNanos, resolvedNanos) >= SILENCE_NANOS;
+    boolean hasMoved =
+        source != null && !source.equals(known) && nowNanos - resolvedNanos >= MOVED_NANOS;
+    if (known == null || isSilent || hasMoved) {
       resolvedNanos = nowNanos;
       configured.refresh();
     }

@@ -4,6 +4,9 @@ import io.apexkv.kernel.base.Nullable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The address of a server. A separate thread resolves names, at the start and after every failed
@@ -11,6 +14,17 @@ import java.net.UnknownHostException;
  */
 final class PeerAddress {
 
+  /** Not virtual threads: a silent name server would block their carriers, and so HTTP. */
+  private static final Executor RESOLVERS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("resolver").factory());
+
+  /** Looks a name up, and may block. */
+  interface NameService {
+    InetAddress find(String host) throws UnknownHostException;
+  }
+
+  private final NameService names;
+  private final AtomicBoolean isResolving = new AtomicBoolean();
   private final String host;
   private final int port;
   private final boolean literal;
@@ -21,6 +35,11 @@ final class PeerAddress {
    * @throws IllegalArgumentException saying what is wrong with it
    */
   PeerAddress(String address) {
+    this(address, InetAddress::getByName);
+  }
+
+  PeerAddress(String address, NameService names) {
+    this.names = names;
     int colon = address.lastIndexOf(':');
     if (colon <= 0) {
       throw new IllegalArgumentException("an address is host:port, but got '" + address + "'");
@@ -44,16 +63,18 @@ final class PeerAddress {
 
   /** Asks for the name again, without waiting. */
   void refresh() {
-    if (!literal) {
-      Thread.ofVirtual().name("resolve " + host).start(this::resolve);
+    if (!literal && isResolving.compareAndSet(false, true)) {
+      RESOLVERS.execute(this::resolve);
     }
   }
 
   private void resolve() {
     try {
-      resolved = new InetSocketAddress(InetAddress.getByName(host), port);
+      resolved = new InetSocketAddress(names.find(host), port);
     } catch (UnknownHostException unknown) {
       resolved = null;
+    } finally {
+      isResolving.set(false);
     }
   }
 
