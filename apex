@@ -3,7 +3,7 @@
 #
 # Runs the command in the caller's directory, on a Java 25 that it finds. In a checkout of the sources it first
 # builds what is missing or out of date (.mvn/build.sh). The same file is bin/apex of a release, as
-# `./apex dist` makes it; there the jars are in lib.
+# `./apex dist` makes it; there the jars are in lib, and its Java is in runtime.
 # APEX_JAVA_OPTS adds options for the Java that runs the command. APEX_CLASSES_FIRST is a folder of classes, or
 # a class path, in front of ApexKV's own (docs/mutants.md).
 
@@ -38,6 +38,7 @@ else
   app=${home%/*}/lib
   shell=$app
   apexkv_needs=java # a JRE will do
+  if [ "${1:-}" != mutants ]; then apexkv_own_java=${home%/*}/runtime; fi # it has no compiler
 fi
 
 . "$shell/environment.sh"

@@ -1,5 +1,6 @@
 # Finds a JDK 25 and exports JAVA_HOME; sourced by ./mvnw, ./apex and .mvn/format.sh (POSIX sh). Where nothing
-# is compiled, apexkv_needs=java says so beforehand, and a JRE will do.
+# is compiled, apexkv_needs=java says so beforehand, and a JRE will do. A release names its own Java in
+# apexkv_own_java, which comes first.
 #
 # The newest language features make 25 the only version that builds ApexKV, while the `java` on many
 # machines' PATH is older. So: JAVA_HOME if it is a 25, else java on the PATH if it is one, else the places
@@ -22,6 +23,7 @@ apexkv_jdk_on_path() {
 }
 
 apexkv_find_jdk() {
+  if apexkv_is_jdk_25 "${apexkv_own_java:-/nonexistent}"; then JAVA_HOME=$apexkv_own_java; fi
   if apexkv_is_jdk_25 "${JAVA_HOME:-/nonexistent}"; then
     export JAVA_HOME
     return 0

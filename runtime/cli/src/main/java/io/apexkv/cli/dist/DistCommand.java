@@ -15,22 +15,26 @@ import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code apex dist}: packs the release archive. */
+/** {@code apex dist}: packs the release archives. */
 @Command(
     name = "dist",
     description = {
-      "Packs a release: an archive that needs only a Java 25, not this repository.",
+      "Packs a release: archives for Linux on x86_64 and arm64, each with its Java runtime. If"
+          + " there is no JDK for a platform, its archive needs a Java 25, and its name says so.",
       "",
-      "Unpack it anywhere, and run ./apex in its folder. The same sources and the same JDK make the"
-          + " same bytes."
+      "Unpack one anywhere, and run ./apex in its folder. The same sources and the same JDK make"
+          + " the same bytes."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
@@ -42,7 +46,8 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = HelpText.EXAMPLES,
     footer = {
-      "  ./apex dist                               target/apexkv-VERSION.tar.gz",
+      "  ./apex dist                       target/apexkv-VERSION-PLATFORM.tar.gz",
+      "  ./apex dist --jdk /opt/jdk-25-aarch64",
       "  ./apex dist --output /tmp/apexkv.tar.gz"
     })
 public final class DistCommand implements Callable<Integer> {
@@ -50,48 +55,127 @@ public final class DistCommand implements Callable<Integer> {
   @Option(
       names = "--output",
       paramLabel = "FILE",
-      description = "The file to write. Default: target/apexkv-VERSION.tar.gz.")
+      description =
+          "Writes one archive to this file. Default: target/apexkv-VERSION-PLATFORM.tar.gz.")
   private @Nullable Path output;
+
+  @Option(
+      names = "--platform",
+      paramLabel = "NAME",
+      description =
+          "Packs only for linux-x86_64 or linux-arm64. Default: both; with --output, the platform"
+              + " of the JDK.")
+  private @Nullable ReleasePlatform platform;
+
+  @Option(
+      names = "--jdk",
+      paramLabel = "DIR",
+      description =
+          "A JDK 25 for Linux to take the runtime from; one for each platform. For another"
+              + " processor it needs the folder jmods. Default: the JDK that runs this command.")
+  private List<Path> otherJdks = new ArrayList<>();
 
   @Spec private CommandSpec spec;
 
   private final Path repository;
+  private final Path javaHome;
 
   /** Made by the command line. */
   public DistCommand() {
-    this(Path.of(System.getProperty("apex.home", "")));
+    this(Path.of(System.getProperty("apex.home", "")), Path.of(System.getProperty("java.home")));
   }
 
-  /** For a repository that a test made. */
-  DistCommand(Path repository) {
+  /** For a repository and a JDK that a test made. */
+  DistCommand(Path repository, Path javaHome) {
+    this.javaHome = javaHome;
     this.repository = repository;
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (!Files.exists(repository.resolve("pom.xml"))) {
       throw new UserMistake(
           "a release is packed from a checkout of the sources, but this is not one.",
           "Run ./apex dist in a checkout.");
     }
-    String version = Version.ofProject();
-    Path file =
-        output != null
-            ? output.toAbsolutePath()
-            : repository.resolve("target/apexkv-" + version + ".tar.gz");
+    if (output != null) {
+      requireFolder(output.toAbsolutePath());
+    }
+    Jdk running = Jdk.at(javaHome);
+    List<Jdk> jdks = new ArrayList<>();
+    for (Path home : otherJdks) {
+      jdks.add(forLinux(Jdk.at(home)));
+    }
+    jdks.add(running);
+    for (ReleasePlatform each : platforms(jdks.getFirst())) {
+      pack(each, jdks.stream().filter(jdk -> jdk.isFor(each)).findFirst().orElse(null), running);
+    }
+    return ExitCodes.OK;
+  }
+
+  private static void requireFolder(Path file) {
     Path folder = file.getParent();
     if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(file)) {
       throw new UserMistake(
           "--output is " + file + ", expected a file in a folder that exists.",
           "Make the folder first, or give a file in another one.");
     }
-    String sha256 = write(ReleaseFiles.of(repository, version), file);
+  }
+
+  private static Jdk forLinux(Jdk jdk) {
+    if (Stream.of(ReleasePlatform.values()).noneMatch(jdk::isFor)) {
+      throw new UserMistake(
+          "'" + jdk.home() + "' is a JDK for " + jdk.system() + " on " + jdk.processor() + ".",
+          "Give --jdk one for Linux on x86_64 or arm64.");
+    }
+    return jdk;
+  }
+
+  private List<ReleasePlatform> platforms(Jdk first) {
+    if (platform != null) {
+      return List.of(platform);
+    }
+    List<ReleasePlatform> all = List.of(ReleasePlatform.values());
+    return output == null
+        ? all
+        : List.of(all.stream().filter(first::isFor).findFirst().orElse(ReleasePlatform.X86_64));
+  }
+
+  /** Packs one archive; without a JDK it has no Java. */
+  private void pack(ReleasePlatform target, @Nullable Jdk jdk, Jdk running)
+      throws IOException, InterruptedException {
+    ReleaseFiles files = ReleaseFiles.of(repository, Version.ofProject());
+    String name = files.folder() + "-" + target + (jdk == null ? "-needs-java" : "") + ".tar.gz";
+    Path file = output != null ? output.toAbsolutePath() : repository.resolve("target/" + name);
+    Path scratch = Files.createTempDirectory(repository.resolve("target"), "jlink");
+    String sha256;
+    try {
+      if (jdk != null) {
+        jdk.link(running, scratch.resolve("runtime"));
+        files = files.with(scratch);
+      }
+      sha256 = write(files, file);
+    } finally {
+      delete(scratch);
+    }
+    String java =
+        jdk == null
+            ? "none, so it needs a Java 25. To include one, give --jdk a JDK for " + target
+            : jdk.version() + " for " + target + ", included";
     PrintWriter out = spec.commandLine().getOut();
     out.println("release  " + ClusterFiles.shown(file));
     out.println(String.format(Locale.ROOT, "size     %,d bytes", Files.size(file)));
     out.println("sha256   " + sha256);
+    out.println("java     " + java);
     out.flush();
-    return ExitCodes.OK;
+  }
+
+  private static void delete(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.toList().reversed()) {
+        Files.delete(file);
+      }
+    }
   }
 
   /** Writes the archive in whole or not at all; answers its SHA-256. */

@@ -3,10 +3,12 @@ package io.apexkv.cli.dist;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
  *     lib/classes-first.sh   parts of the launchers
  *     lib/environment.sh
  *     lib/find-jdk.sh
+ *     runtime/               a Java, if there was a JDK for the platform
  * </pre>
  *
  * <p>No ahead-of-time cache: it would fit one build of one JVM only, and is never the same twice.
@@ -32,7 +35,8 @@ import java.util.stream.Stream;
  */
 record ReleaseFiles(String folder, Map<String, Path> sources) {
 
-  private static final Set<String> EXECUTABLE = Set.of("bin/apex", "bin/apex-maelstrom");
+  private static final Pattern EXECUTABLE =
+      Pattern.compile("(runtime/)?bin/.*|runtime/lib/(jspawnhelper|jexec)");
 
   ReleaseFiles {
     sources = Map.copyOf(sources);
@@ -60,21 +64,33 @@ record ReleaseFiles(String folder, Map<String, Path> sources) {
     return new ReleaseFiles("apexkv-" + version, sources);
   }
 
+  /** These and all files below a folder, by their names there. */
+  ReleaseFiles with(Path more) throws IOException {
+    Map<String, Path> all = new TreeMap<>(sources);
+    try (Stream<Path> files = Files.walk(more)) {
+      files
+          .filter(Files::isRegularFile)
+          .forEach(file -> all.put(more.relativize(file).toString(), file));
+    }
+    return new ReleaseFiles(folder, all);
+  }
+
   /** Packs them, in the order of their names. */
   void pack(TarGz archive) throws IOException {
     String top = folder + "/";
     archive.folder(top);
     archive.link(top + "apex", "bin/apex");
-    String inside = top;
+    Set<String> folders = new HashSet<>(Set.of(top));
     for (Map.Entry<String, Path> source : new TreeMap<>(sources).entrySet()) {
       String name = top + source.getKey();
-      String parent = name.substring(0, name.lastIndexOf('/') + 1);
-      if (!parent.equals(inside)) {
-        archive.folder(parent);
-        inside = parent;
+      for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
+        String parent = name.substring(0, slash + 1);
+        if (folders.add(parent)) {
+          archive.folder(parent);
+        }
       }
       byte[] content = Files.readAllBytes(source.getValue());
-      archive.file(name, content, EXECUTABLE.contains(source.getKey()));
+      archive.file(name, content, EXECUTABLE.matcher(source.getKey()).matches());
     }
   }
 }

@@ -1,10 +1,10 @@
 /**
- * {@code apex dist}: the release archive.
+ * {@code apex dist}: the release archives.
  *
  * <ul>
- *   <li><b>release</b>: a folder that runs without the repository: launchers, jars, a licence and a
- *       page to read. {@link io.apexkv.cli.dist.ReleaseFiles} says what is in it and where in the
- *       repository that comes from.
+ *   <li><b>release</b>: a folder that runs without the repository: launchers, jars, a Java runtime,
+ *       a licence and a page to read. {@link io.apexkv.cli.dist.ReleaseFiles} says what is in it
+ *       and where in the repository that comes from.
  *   <li><b>reproducible</b>: the same files always make the same bytes. {@link
  *       io.apexkv.cli.dist.TarGz} writes the same time and owner for every file, and the files are
  *       sorted.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,11 +33,76 @@ class DistCommandTest {
 
   @TempDir private Path directory;
   private Path repository;
+  private Path java;
   private final StringWriter out = new StringWriter();
 
   @BeforeEach
   void setUp() throws IOException {
     repository = makeRepository("repository", List.of("kernel-1.jar", "library-2.jar"));
+    java = makeJdk("Darwin", "aarch64");
+  }
+
+  /** Its jlink writes its arguments into the runtime. .ci/release uses a real one. */
+  private Path makeJdk(String system, String processor) throws IOException {
+    Path home = directory.resolve("repository").resolve(system + "-" + processor);
+    Path jlink = Files.createDirectories(home.resolve("bin")).resolve("jlink");
+    Files.writeString(
+        home.resolve("release"),
+        "JAVA_VERSION=\"25.0.1\"\nOS_NAME=\"%s\"\nOS_ARCH=\"%s\"\n".formatted(system, processor));
+    Files.writeString(
+        jlink,
+        "#!/bin/sh\nfor last; do :; done\nmkdir -p $last/bin\necho \"$0 $*\" >$last/bin/java\n");
+    assertTrue(jlink.toFile().setExecutable(true));
+    return home;
+  }
+
+  private List<String> archives() throws IOException {
+    try (Stream<Path> files = Files.list(repository.resolve("target"))) {
+      return files
+          .map(file -> file.getFileName().toString().replace(Version.ofProject(), "V"))
+          .filter(name -> !name.equals("app"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @Test
+  void aPlatformWithoutAJdkGetsAnArchiveThatSaysItNeedsJava() throws Exception {
+    java = makeJdk("Linux", "x86_64");
+    assertEquals(0, run(repository));
+    assertEquals(
+        List.of("apexkv-V-linux-arm64-needs-java.tar.gz", "apexkv-V-linux-x86_64.tar.gz"),
+        archives());
+    assertTrue(out.toString().contains("java     25.0.1 for linux-x86_64, included"), "" + out);
+    assertTrue(out.toString().contains("java     none, so it needs a Java 25"), "" + out);
+  }
+
+  @Test
+  void theRuntimeOfAnotherProcessorIsLinkedHereFromItsJmods() throws Exception {
+    java = makeJdk("Linux", "x86_64");
+    Path arm = makeJdk("Linux", "aarch64");
+    Path archive = directory.resolve("arm.tar.gz");
+    String[] arguments = {"--jdk", arm.toString(), "--output", archive.toString()};
+    assertTrue(refusal(arguments).contains("has no folder jmods"));
+
+    Path jmods = Files.createDirectory(arm.resolve("jmods"));
+    assertEquals(0, run(repository, arguments));
+    Path linked = unpack(archive).resolve("runtime/bin/java");
+    assertTrue(Files.isExecutable(linked));
+    assertTrue(Files.readString(linked).startsWith(java + "/bin/jlink --module-path " + jmods));
+    assertEquals(List.of(), archives());
+  }
+
+  @Test
+  void whatIsNoJdkForLinuxIsRefused() {
+    assertTrue(refusal("--jdk", directory.toString()).contains("is not a JDK 25"));
+    assertTrue(refusal("--jdk", java.toString()).contains("is a JDK for Darwin on aarch64"));
+  }
+
+  private String refusal(String... arguments) {
+    DistCommand dist = new DistCommand(repository, java);
+    new CommandLine(dist).parseArgs(arguments);
+    return assertThrows(UserMistake.class, dist::call).paragraph();
   }
 
   private Path makeRepository(String name, List<String> jars) throws IOException {
@@ -60,7 +126,7 @@ class DistCommandTest {
   }
 
   private int run(Path from, String... arguments) {
-    return new CommandLine(new DistCommand(from))
+    return new CommandLine(new DistCommand(from, java))
         .setOut(new PrintWriter(out))
         .setExecutionExceptionHandler(
             (thrown, command, parsed) -> {
@@ -148,15 +214,15 @@ class DistCommandTest {
 
   @Test
   void itSaysWhereTheArchiveIsHowLargeAndItsSha256() throws Exception {
-    assertEquals(0, run(repository));
+    assertEquals(0, run(repository, "--platform", "linux-arm64"));
     Path archive;
     try (Stream<Path> files = Files.list(repository.resolve("target"))) {
-      archive = files.toList().getFirst();
+      archive = files.filter(Files::isRegularFile).toList().getFirst();
     }
     byte[] bytes = Files.readAllBytes(archive);
     String sha256 = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     List<String> lines = out.toString().lines().toList();
-    assertEquals(3, lines.size(), lines::toString);
+    assertEquals(4, lines.size(), lines::toString);
     assertEquals("release  " + archive, lines.get(0));
     assertEquals(
         "size     " + String.format(Locale.ROOT, "%,d", bytes.length) + " bytes", lines.get(1));
@@ -165,7 +231,7 @@ class DistCommandTest {
 
   @Test
   void aFolderThatIsNotThereIsRefusedAndAFailureLeavesNothing() throws Exception {
-    CommandLine command = new CommandLine(new DistCommand(repository));
+    CommandLine command = new CommandLine(new DistCommand(repository, java));
     command.parseArgs("--output", directory.resolve("no/such.tar.gz").toString());
     DistCommand dist = command.getCommand();
     assertThrows(UserMistake.class, dist::call);
@@ -180,7 +246,7 @@ class DistCommandTest {
 
   @Test
   void whereThereAreNoSourcesItSaysWhatIsNeeded() {
-    DistCommand dist = new DistCommand(directory);
+    DistCommand dist = new DistCommand(directory, java);
     new CommandLine(dist).parseArgs();
     String said = assertThrows(UserMistake.class, dist::call).paragraph();
     assertTrue(said.contains("packed from a checkout"), said);

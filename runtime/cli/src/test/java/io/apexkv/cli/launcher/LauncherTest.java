@@ -252,6 +252,19 @@ class LauncherTest {
   }
 
   @Test
+  void aReleasePrefersItsOwnJavaUnlessItHasToCompile() throws Exception {
+    Path jdk = machine.installJdk("usr/lib/jvm/25", "25.0.1");
+    Path launcher = machine.unpackRelease("opt/apexkv-1");
+    Path own = machine.installJre("opt/apexkv-1/runtime", "25.0.1");
+    assertEquals(
+        "java: " + own.resolve("bin/java"),
+        machine.start(machine.root, launcher, "node").out().getFirst());
+    assertEquals(
+        "java: " + jdk.resolve("bin/java"),
+        machine.start(machine.root, launcher, "mutants").out().getFirst());
+  }
+
+  @Test
   void aCheckoutNeedsACompiler() throws Exception {
     machine.installJre("usr/lib/jvm/jre", "25.0.1");
     assertEquals(69, machine.apex("version").exitCode());
