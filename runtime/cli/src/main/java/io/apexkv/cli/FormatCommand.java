@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
           + " cluster, give --join and --address: the cluster chooses the id. If a join is"
           + " interrupted, repeat it; that adds no second server.",
       "",
-      "A node never makes its own data directory: after the loss of its disk it could vote twice"
-          + " under its old id. 'apex up' formats the nodes of its local cluster by itself."
+      "Never format a second directory for the same id: the node could vote twice. 'apex up' and"
+          + " 'apex node --bootstrap' format by themselves, and prevent that."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,

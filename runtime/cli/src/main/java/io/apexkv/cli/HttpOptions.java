@@ -28,6 +28,7 @@ final class HttpOptions {
   @Option(
       names = "--admin",
       arity = "0..1",
+      defaultValue = "false",
       fallbackValue = "true",
       paramLabel = "BOOL",
       description = "Lets the dashboard write and delete keys. Default: false.")

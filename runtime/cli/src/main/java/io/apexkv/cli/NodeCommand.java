@@ -1,5 +1,7 @@
 package io.apexkv.cli;
 
+import io.apexkv.cli.bootstrap.Bootstrap;
+import io.apexkv.cli.config.NodeConfig;
 import io.apexkv.cli.local.PidFile;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.client.core.Address;
@@ -16,6 +18,7 @@ import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +40,10 @@ import picocli.CommandLine.Spec;
           + " per line.",
       "",
       "A founder needs --id, --port and --peers. A server that joined needs only --data-dir.",
+      "",
+      "Each option can also be a variable, like APEX_NODE_LOG_LEVEL, or a line of the --config"
+          + " file, like 'log-level: debug'. An option wins over a variable, and a variable over"
+          + " the file.",
       "",
       "SIGTERM stops it cleanly: it answers pending requests for at most 5 s, and exits with 0."
     },
@@ -65,7 +72,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  ./apex format --cluster 5eed --id 1 data1",
       "  ./apex node --id 1 --port 7001 --data-dir data1 \\",
-      "      --peers 127.0.0.1:7002:2,127.0.0.1:7003:3"
+      "      --peers 127.0.0.1:7002:2,127.0.0.1:7003:3",
+      "  ./apex node --config apexkv.yaml --id 1 --print-config"
     })
 final class NodeCommand implements Callable<Integer> {
 
@@ -76,6 +84,19 @@ final class NodeCommand implements Callable<Integer> {
   static final int DAMAGE = 4;
   static final int DISK_FAILURE = 5;
   static final int OUT_OF_MEMORY = 6;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "A YAML file with options for all nodes. Below 'nodes' it may have an entry for each id.")
+  @SuppressWarnings("UnusedVariable") // NodeConfig reads it, since it may be a variable too
+  private @Nullable Path configFile;
+
+  @Option(
+      names = "--print-config",
+      description = "Shows each option's value and where it comes from, and starts nothing.")
+  private boolean printConfig;
 
   @Option(
       names = "--id",
@@ -104,25 +125,27 @@ final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--data-dir",
-      required = true,
       paramLabel = "DIR",
-      description = "This node's data directory, made by 'apex format'.")
-  private Path dataDirectory;
+      description = "This node's data directory, made by 'apex format' or by --bootstrap.")
+  private @Nullable Path dataDirectory;
 
   @Option(
       names = "--cluster",
       paramLabel = "ID",
       converter = ClusterIdConverter.class,
-      description = "Start only if the data directory belongs to this cluster.")
+      description =
+          "Start only if the data directory belongs to this cluster. Then --bootstrap formats"
+              + " nothing.")
   private @Nullable ClusterId cluster;
 
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
+      defaultValue = "127.0.0.1",
       description =
           "Address to listen on. There is no authentication yet. Default: 127.0.0.1, or the host of"
               + " the address it joined with.")
-  private String bind = "127.0.0.1";
+  private String bind;
 
   @Option(
       names = "--log-file",
@@ -136,24 +159,46 @@ final class NodeCommand implements Callable<Integer> {
       description = "Writes the id of this process to this file, and then when it started.")
   private @Nullable Path pidFile;
 
+  @Mixin private BootstrapOptions bootstrap;
   @Mixin private ClusterKeyOption key;
   @Mixin private NodeOptions options;
   @Mixin private RecordOptions recording;
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() {
-    NodeSettings settings = settings();
+  public Integer call() throws IOException, InterruptedException {
+    NodeConfig config = NodeConfig.complete(spec.commandLine(), System.getenv());
+    try {
+      return printConfig ? print(config) : run(config);
+    } catch (StartRefused refused) {
+      throw config.withSources(new UserMistake(refused.problem(), refused.remedy()));
+    } catch (UserMistake mistake) {
+      throw config.withSources(mistake);
+    }
+  }
+
+  private int print(NodeConfig config) {
+    options.requireValid();
+    config.table().forEach(spec.commandLine().getOut()::println);
+    return ExitCodes.OK;
+  }
+
+  private int run(NodeConfig config) throws StartRefused, IOException, InterruptedException {
+    // Java would remember a name for 30 s. A container that restarts has a new address at once.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
+      Bootstrap first = new Bootstrap(settings(founders(config)), bootstrap.groups());
+      startLogs();
+      first.run();
+    }
+    List<Member> joinedWith = JoinFiles.servers(directory());
+    NodeSettings settings =
+        settings(joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config));
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
-    Node running;
-    Optional<MutantInFront> mutant;
-    try {
-      mutant = MutantInFront.find();
-      running = Node.open(settings, http.files());
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
-    }
+    Optional<MutantInFront> mutant = MutantInFront.find();
+    Node running = Node.open(settings, http.files());
     startLogs();
     warnOfClassesInFront(mutant);
     Optional<HttpFront> front = http.open(running);
@@ -231,36 +276,35 @@ final class NodeCommand implements Callable<Integer> {
     };
   }
 
-  private NodeSettings settings() {
-    List<Member> joinedWith = joinedWith();
-    List<Member> members = joinedWith.isEmpty() ? founders() : adopt(joinedWith);
+  private NodeSettings settings(List<Member> members) {
     if (port < 1 || port > 65_535) {
       throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
     }
     NodeSettings settings =
-        NodeSettings.of(node, bind, port, members, dataDirectory).withCluster(cluster);
+        NodeSettings.of(node, bind, port, members, directory()).withCluster(cluster);
     return recording.applyTo(options.applyTo(settings.withKeys(key.keys())));
   }
 
-  private List<Member> joinedWith() {
-    try {
-      return JoinFiles.servers(dataDirectory);
-    } catch (StartRefused refused) {
-      throw new UserMistake(refused.problem(), refused.remedy());
+  private Path directory() {
+    if (dataDirectory == null) {
+      throw new UserMistake(
+          "Missing required option: a node needs --data-dir.",
+          "Give the directory that 'apex format' made.");
     }
+    return dataDirectory;
   }
 
   /** Takes from the join what the user did not give, and answers the servers. */
-  private List<Member> adopt(List<Member> joinedWith) {
+  private List<Member> adopt(List<Member> joinedWith, NodeConfig config) {
     Member self = joinedWith.getLast();
     Address address = Address.parse(self.address());
-    node = isGiven("--id") ? node : self.node();
-    port = isGiven("--port") ? port : address.port();
-    bind = isGiven("--bind") ? bind : address.host();
+    node = config.has("--id") && !isSuccessor(self, config) ? node : self.node();
+    port = config.has("--port") ? port : address.port();
+    bind = config.has("--bind") ? bind : address.host();
     List<Member> members = new ArrayList<>(joinedWith);
     for (Member peer : peers) {
       members.replaceAll(member -> member.node() == peer.node() ? peer : member);
-      if (!members.contains(peer)) {
+      if (peer.node() > self.node()) { // an unknown one with a lower id had left before the join
         throw new UserMistake(
             "--peers has " + peer + ", but this server joined with " + joinedWith + ".",
             "Leave that one out: servers that came later connect by themselves.");
@@ -269,27 +313,26 @@ final class NodeCommand implements Callable<Integer> {
     return members;
   }
 
-  private boolean isGiven(String option) {
-    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  /** Whether --bootstrap has joined in the place of the founder that --id still names. */
+  private boolean isSuccessor(Member joined, NodeConfig config) {
+    return bootstrap.isOn()
+        && node != joined.node()
+        && founders(config).contains(new Member(node, joined.address()));
   }
 
   /** All founders, this one included, ascending by id. */
-  private List<Member> founders() {
-    if (!isGiven("--id") || !isGiven("--port")) {
+  private List<Member> founders(NodeConfig config) {
+    if (!config.has("--id") || !config.has("--port")) {
       throw new UserMistake(
           "'"
               + dataDirectory
               + "' was not made by 'apex format --join', so --id and --port are required.",
           "Give both, and the other founders with --peers.");
     }
+    OptionRange.require("--id", node, 1, FormatCommand.MAX_NODE);
     List<Member> members = new ArrayList<>(peers);
     if (peers.stream().noneMatch(member -> member.node() == node)) {
-      if (bind.equals("0.0.0.0") || bind.equals("::")) {
-        throw new UserMistake(
-            "--bind is " + bind + ", which other machines can't connect to.",
-            "List this node in --peers too, with an address that clients can reach.");
-      }
-      members.add(new Member(node, (bind.contains(":") ? "[" + bind + "]" : bind) + ":" + port));
+      members.add(new Member(node, ownHost() + ":" + port));
     }
     members.sort(Comparator.comparingInt(Member::node));
     for (int i = 1; i < members.size(); i++) {
@@ -306,5 +349,18 @@ final class NodeCommand implements Callable<Integer> {
       }
     }
     return members;
+  }
+
+  /** The host of a founder that --peers does not list. */
+  private String ownHost() {
+    if (!bind.equals("0.0.0.0") && !bind.equals("::")) {
+      return bind.contains(":") ? "[" + bind + "]" : bind;
+    }
+    if (bootstrap.isOn() && peers.isEmpty()) {
+      return "localhost"; // alone in a container: clients stay with the address that they used
+    }
+    throw new UserMistake(
+        "--bind is " + bind + ", which other machines can't connect to.",
+        "List this node in --peers too, with an address that clients can reach.");
   }
 }

@@ -157,6 +157,18 @@ public final class NodeOptions {
     return http.settings();
   }
 
+  /**
+   * Checks each option alone.
+   *
+   * @throws UserMistake if one is invalid
+   */
+  void requireValid() {
+    checkRanges();
+    durability();
+    gossip.timing();
+    http.settings();
+  }
+
   /** How important a message must be to be written. */
   public String logLevel() {
     return logLevel;

@@ -4,6 +4,7 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.RecordOptions;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.config.NodeVariables;
 import io.apexkv.server.node.MutantInFront;
 import java.io.File;
 import java.io.IOException;
@@ -83,6 +84,7 @@ final class NodeStarter {
     }
     LastWords.Mark began = LastWords.Mark.of(files, node);
     ProcessBuilder builder = new ProcessBuilder(command(node));
+    builder.environment().keySet().removeIf(NodeVariables::isOne); // only saved options count
     builder
         .environment()
         .merge(

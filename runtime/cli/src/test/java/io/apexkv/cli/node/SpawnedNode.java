@@ -37,6 +37,13 @@ final class SpawnedNode implements AutoCloseable {
     return start(logs, shell, System.getProperty("java.class.path"), arguments);
   }
 
+  /** The same with options for its Java. */
+  static SpawnedNode startWithJava(String options, Path logs, List<String> arguments)
+      throws IOException {
+    List<String> env = List.of("env", "JDK_JAVA_OPTIONS=" + options);
+    return start(logs, env, System.getProperty("java.class.path"), arguments);
+  }
+
   private static SpawnedNode start(
       Path logs, List<String> before, String classPath, List<String> arguments) throws IOException {
     Path out = Files.createTempFile(logs, "node", ".out");

@@ -22,7 +22,7 @@ import java.util.Set;
 
 /**
  * A node's data directory. It is formatted once, for one node of one cluster, and never again. A
- * node must not make a missing directory by itself: if the disk was lost, it could vote a second
+ * node must not simply make a missing directory again: if the disk was lost, it could vote a second
  * time in the same term.
  */
 public final class DataDirectory implements Closeable {
@@ -116,6 +116,15 @@ public final class DataDirectory implements Closeable {
     makeDirectories(path, "'" + path + "'");
   }
 
+  static DirectoryLock lockToFormat(Path path) throws StartRefused, IOException {
+    try {
+      return DirectoryLock.take(path);
+    } catch (DirectoryLock.HeldException held) {
+      throw new StartRefused(
+          "'" + path + "' is in use by " + held.getMessage() + ".", "Wait until it has ended.");
+    }
+  }
+
   private static void makeDirectories(Path path, String what) throws StartRefused {
     try {
       Files.createDirectories(path);
@@ -179,6 +188,7 @@ public final class DataDirectory implements Closeable {
           "If this node never ran, make it with: " + format + ". " + LOST);
     }
     JoinFiles.refuseIfInterrupted(path);
+    FoundingFile.refuseIfUnfinished(path);
     if (!Files.exists(file) && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
       throw new StartRefused(
           "'" + path + "' holds snapshots, but no '" + file.getFileName() + "'.",

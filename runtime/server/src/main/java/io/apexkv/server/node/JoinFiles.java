@@ -53,14 +53,7 @@ public final class JoinFiles implements Closeable {
   public static JoinFiles begin(Path directory) throws StartRefused, IOException {
     DataDirectory.makeDirectory(directory);
     refuseOtherFiles(directory); // before a lock file is left in a stranger's directory
-    DirectoryLock lock;
-    try {
-      lock = DirectoryLock.take(directory);
-    } catch (DirectoryLock.HeldException held) {
-      throw new StartRefused(
-          "'" + directory + "' is in use by " + held.getMessage() + ".",
-          "Wait until it has ended.");
-    }
+    DirectoryLock lock = DataDirectory.lockToFormat(directory);
     try {
       refuseOtherFiles(directory); // another join may have ended meanwhile
       return new JoinFiles(directory, lock, durableToken(directory));
@@ -118,7 +111,8 @@ public final class JoinFiles implements Closeable {
     }
   }
 
-  private static boolean isInterrupted(Path directory) {
+  /** Whether a join in this directory has begun and not ended. */
+  public static boolean isInterrupted(Path directory) {
     return Files.exists(directory.resolve(JOINING));
   }
 

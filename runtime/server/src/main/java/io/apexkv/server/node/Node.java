@@ -271,7 +271,12 @@ public final class Node {
     }
   }
 
-  private static ServerSocketChannel listen(String bind, int port) throws StartRefused {
+  /**
+   * Binds a node's port.
+   *
+   * @throws StartRefused if the address is not this machine's, or the port is taken
+   */
+  public static ServerSocketChannel listen(String bind, int port) throws StartRefused {
     InetSocketAddress address = new InetSocketAddress(bind, port);
     if (address.isUnresolved()) {
       throw new StartRefused(

@@ -1,0 +1,18 @@
+# One file for all machines of a cluster (docs/configuration.md). The names are the options of `apex node`.
+peers:
+  - 10.0.0.1:7001:1
+  - 10.0.0.2:7001:2
+  - 10.0.0.3:7001:3
+port: 7001
+data-dir: /var/lib/apexkv/data
+memory: 2g
+bootstrap: true
+groups: 16
+
+nodes:
+  1:
+    bind: 10.0.0.1
+  2:
+    bind: 10.0.0.2
+  3:
+    bind: 10.0.0.3

@@ -1,0 +1,119 @@
+package io.apexkv.cli.bootstrap;
+
+import io.apexkv.cli.Joining;
+import io.apexkv.cli.LabelOptions.Labels;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.node.FoundingFile;
+import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes the {@linkplain BootstrapStep steps} until a node's empty directory is formatted. */
+public final class Bootstrap {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  private final NodeSettings settings;
+  private final int groups;
+  private final String address;
+  private final List<Member> others;
+
+  /**
+   * @param settings of a founder
+   * @param groups of the cluster, if it is new
+   */
+  public Bootstrap(NodeSettings settings, int groups) {
+    this.settings = settings;
+    this.groups = groups;
+    List<Member> all = settings.members();
+    others = all.stream().filter(member -> member.node() != settings.node()).toList();
+    address = all.stream().filter(one -> !others.contains(one)).toList().getFirst().address();
+  }
+
+  /** Whether a directory is missing or empty, or a bootstrap in it was interrupted. */
+  public static boolean isNeeded(Path directory) throws IOException {
+    return FoundingFile.isUnused(directory) || JoinFiles.isInterrupted(directory);
+  }
+
+  /**
+   * Waits without a limit. The process may end at any moment; the next one goes on from there.
+   *
+   * @throws StartRefused if directory, port or settings have to be changed first
+   */
+  public void run() throws StartRefused, IOException, InterruptedException {
+    Node.rehearse(settings, new ClusterId(0, 1), groups);
+    if (JoinFiles.isInterrupted(settings.dataDirectory())) {
+      join(others.stream().map(Member::address).toList());
+    } else if (found() instanceof BootstrapStep.Join(String through)) {
+      join(List.of(through));
+    }
+  }
+
+  /** Answers the last step: the directory is formatted, or empty again for a join. */
+  private BootstrapStep found() throws StartRefused, IOException, InterruptedException {
+    try (FoundingFile file = FoundingFile.open(settings.dataDirectory())) {
+      Founder self = resume(file);
+      try (FounderPort port = new FounderPort(settings.bind(), settings.port(), self)) {
+        while (true) {
+          BootstrapStep step = BootstrapStep.next(self, address, askOthers());
+          switch (step) {
+            case BootstrapStep.Agree(ClusterId cluster) -> {
+              self = self.agreeing(cluster);
+              file.save(self.line());
+              port.tell(self);
+            }
+            case BootstrapStep.Wait(String reason) -> {
+              LOG.warn("node {} waits with an empty directory: {}", self.node(), reason);
+              Thread.sleep(PAUSE);
+            }
+            case BootstrapStep.Format(ClusterId cluster) -> {
+              file.finish(Superblock.formatted(cluster, self.node(), groups));
+              LOG.info("formatted the directory for founder {} of {}", self.node(), cluster);
+              return step;
+            }
+            case BootstrapStep.Join _ -> {
+              file.discard();
+              return step;
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /** What an earlier process has saved, if it had the same id and plan; else a new token. */
+  private Founder resume(FoundingFile file) throws IOException {
+    Founder fresh = Founder.fresh(settings.node(), settings.members(), groups);
+    Founder self =
+        Founder.parse(file.saved())
+            .filter(saved -> saved.node() == fresh.node() && saved.plan().equals(fresh.plan()))
+            .orElse(fresh);
+    file.save(self.line());
+    return self;
+  }
+
+  private List<PeerState> askOthers() {
+    return others.stream()
+        .gather(Gatherers.mapConcurrent(settings.members().size(), PeerState::of))
+        .toList();
+  }
+
+  private void join(List<String> servers) throws StartRefused, IOException {
+    if (servers.isEmpty()) {
+      JoinFiles.refuseIfInterrupted(settings.dataDirectory());
+    }
+    Superblock made = Joining.run(settings.dataDirectory(), servers, address, Labels.DEFAULT);
+    LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
+  }
+}

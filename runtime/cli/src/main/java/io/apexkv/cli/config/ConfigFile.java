@@ -1,0 +1,161 @@
+package io.apexkv.cli.config;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * A YAML file with options for all nodes at its top, and for single nodes below {@code nodes}.
+ * Values stay text, as on the command line: YAML's types would make {@code off} a boolean.
+ */
+final class ConfigFile {
+
+  private static final String NODES = "nodes";
+  private static final String EXAMPLE = "Write one option in each line, like 'memory: 4g'.";
+
+  private final Path file;
+  private final Map<String, SourcedValue> top = new HashMap<>();
+  private final Map<Integer, Map<String, SourcedValue>> entries = new TreeMap<>();
+
+  private ConfigFile(Path file) {
+    this.file = file;
+  }
+
+  /**
+   * Reads the whole file, also the entries of other nodes.
+   *
+   * @param names the options that it may have
+   * @throws UserMistake with the line, if it has anything else
+   */
+  static ConfigFile read(Path file, List<String> names) {
+    ConfigFile config = new ConfigFile(file);
+    Node root = config.parse();
+    if (root == null) {
+      return config;
+    }
+    List<String> atTop = new ArrayList<>(names);
+    atTop.add(NODES);
+    List<String> inEntry = names.stream().filter(name -> !name.equals("id")).toList();
+    for (NodeTuple pair : config.pairs(root)) {
+      if (config.text(pair.getKeyNode()).equals(NODES)) {
+        config.pairs(pair.getValueNode()).forEach(entry -> config.addEntry(entry, inEntry));
+      } else {
+        config.add(pair, atTop, config.top);
+      }
+    }
+    return config;
+  }
+
+  /** The values for all nodes, by name. */
+  Map<String, SourcedValue> top() {
+    return top;
+  }
+
+  /**
+   * The values for one node, by name; none if the file has no entries.
+   *
+   * @throws UserMistake if it has entries, but none for this id
+   */
+  Map<String, SourcedValue> entry(int node) {
+    if (!entries.isEmpty() && !entries.containsKey(node)) {
+      throw new UserMistake(
+          "--id is " + node + ", but " + file + " has only the nodes " + entries.keySet() + ".",
+          "Give one of these ids, or add an entry below 'nodes'.");
+    }
+    return entries.getOrDefault(node, Map.of());
+  }
+
+  private @Nullable Node parse() {
+    try (Reader reader = Files.newBufferedReader(file)) {
+      return new Yaml().compose(reader);
+    } catch (MarkedYAMLException invalid) {
+      throw new UserMistake(
+          place(invalid.getProblemMark().getLine()) + ": " + invalid.getProblem() + ".",
+          "The file must be YAML. " + EXAMPLE);
+    } catch (IOException | YAMLException unreadable) {
+      throw new UserMistake(
+          "--config is '" + file + "', which can't be read: " + unreadable + ".",
+          "Give a YAML file in UTF-8.");
+    }
+  }
+
+  private void addEntry(NodeTuple entry, List<String> names) {
+    String id = text(entry.getKeyNode());
+    if (!id.matches("[1-9]\\d{0,4}")) {
+      throw invalid(
+          entry.getKeyNode(),
+          "'" + id + "' is not a node's id",
+          "Below 'nodes', begin each entry with an id, like '1:'.");
+    }
+    Map<String, SourcedValue> values = new HashMap<>();
+    pairs(entry.getValueNode()).forEach(pair -> add(pair, names, values));
+    entries.put(Integer.parseInt(id), values);
+  }
+
+  private void add(NodeTuple pair, List<String> names, Map<String, SourcedValue> values) {
+    Node key = pair.getKeyNode();
+    String name = text(key);
+    if (!names.contains(name)) {
+      throw invalid(
+          key,
+          "'" + name + "' is not an option here",
+          "Did you mean '" + NearestName.to(name, names) + "'?");
+    }
+    String text =
+        pair.getValueNode() instanceof SequenceNode list
+            ? list.getValue().stream().map(this::text).collect(Collectors.joining(","))
+            : text(pair.getValueNode());
+    if (text.isEmpty()) {
+      throw invalid(key, "'" + name + "' has no value", "Give one, or delete the line.");
+    }
+    values.put(name, new SourcedValue(text, place(key.getStartMark().getLine())));
+  }
+
+  private List<NodeTuple> pairs(Node node) {
+    if (!(node instanceof MappingNode mapping)) {
+      throw invalid(node, "expected names with values", EXAMPLE);
+    }
+    Set<String> seen = new HashSet<>();
+    for (NodeTuple pair : mapping.getValue()) {
+      String name = text(pair.getKeyNode());
+      if (!seen.add(name)) {
+        throw invalid(pair.getKeyNode(), "'" + name + "' is given twice", "Delete one of them.");
+      }
+    }
+    return mapping.getValue();
+  }
+
+  private String text(Node node) {
+    if (!(node instanceof ScalarNode scalar)) {
+      throw invalid(node, "expected a single value", EXAMPLE);
+    }
+    return scalar.getValue();
+  }
+
+  private UserMistake invalid(Node node, String problem, String remedy) {
+    return new UserMistake(place(node.getStartMark().getLine()) + ": " + problem + ".", remedy);
+  }
+
+  private String place(int linesBefore) {
+    return file + ", line " + (linesBefore + 1);
+  }
+}

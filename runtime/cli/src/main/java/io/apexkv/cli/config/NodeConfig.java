@@ -1,0 +1,129 @@
+package io.apexkv.cli.config;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Table;
+import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The options of a node from all sources. To picocli, environment and file are defaults. */
+public final class NodeConfig implements IDefaultValueProvider {
+
+  private static final Set<String> ACTIONS = Set.of("help", "version", "print-config");
+  private static final String COMMAND_LINE = "command line";
+  private static final String CONFIG = "config";
+
+  private final List<OptionSpec> options;
+  private final Map<String, SourcedValue> values = new TreeMap<>();
+
+  private NodeConfig(List<OptionSpec> options) {
+    this.options = options;
+  }
+
+  /**
+   * Sets the options that a parsed command line lacks.
+   *
+   * @throws UserMistake if environment or file has an unknown name or a value of the wrong type
+   */
+  public static NodeConfig complete(CommandLine command, Map<String, String> environment) {
+    NodeConfig config =
+        new NodeConfig(
+            command.getCommandSpec().options().stream()
+                .filter(option -> !ACTIONS.contains(name(option)))
+                .toList());
+    ParseResult parsed = command.getParseResult();
+    config.collect(parsed, environment);
+    List<String> all = parsed.originalArgs();
+    List<String> own = all.subList(all.indexOf(command.getCommandName()) + 1, all.size());
+    try {
+      command.setDefaultValueProvider(config).parseArgs(own.toArray(String[]::new));
+    } catch (ParameterException wrong) {
+      throw config.withSources(
+          new UserMistake(wrong.getMessage() + ".", "See 'apex node --help'."));
+    }
+    return config;
+  }
+
+  /** Goes through the sources, the strongest first. */
+  private void collect(ParseResult parsed, Map<String, String> environment) {
+    for (OptionSpec option : options) {
+      if (parsed.hasMatchedOption(option)) {
+        String text = String.join(",", option.originalStringValues());
+        values.put(name(option), new SourcedValue(text, COMMAND_LINE));
+      }
+    }
+    List<String> names = options.stream().map(NodeConfig::name).toList();
+    NodeVariables.read(environment, names).forEach(values::putIfAbsent);
+    SourcedValue path = values.get(CONFIG);
+    if (path == null) {
+      return;
+    }
+    ConfigFile file =
+        ConfigFile.read(
+            Path.of(path.text()), names.stream().filter(name -> !name.equals(CONFIG)).toList());
+    SourcedValue id = values.getOrDefault("id", file.top().get("id"));
+    if (id != null && id.text().matches("\\d{1,9}")) { // picocli refuses any other
+      file.entry(Integer.parseInt(id.text())).forEach(values::putIfAbsent);
+    }
+    file.top().forEach(values::putIfAbsent);
+  }
+
+  @Override
+  public @Nullable String defaultValue(ArgSpec argument) {
+    SourcedValue value = argument instanceof OptionSpec option ? values.get(name(option)) : null;
+    return value == null || value.source().equals(COMMAND_LINE) ? null : value.text();
+  }
+
+  /** Whether any source has an option, such as "--id". */
+  public boolean has(String option) {
+    return values.containsKey(option.substring(2));
+  }
+
+  /** Adds to a mistake where the options that it names were set, if not on the command line. */
+  public UserMistake withSources(UserMistake mistake) {
+    StringBuilder sources = new StringBuilder();
+    values.forEach(
+        (name, value) -> {
+          boolean isNamed =
+              Pattern.compile("--" + name + "(?![\\w-])").matcher(mistake.paragraph()).find();
+          if (isNamed && !value.source().equals(COMMAND_LINE)) {
+            sources.append(" --" + name + " comes from " + value.source() + ".");
+          }
+        });
+    return sources.isEmpty()
+        ? mistake
+        : new UserMistake(mistake.exitCode(), mistake.paragraph(), sources.substring(1));
+  }
+
+  /** Each option with its source and value. */
+  public List<String> table() {
+    Table table = new Table().left("OPTION").left("FROM").left("VALUE");
+    for (OptionSpec option : options) {
+      SourcedValue value =
+          values.getOrDefault(name(option), new SourcedValue(defaultOf(option), "default"));
+      table.row(List.of(Cell.of(name(option)), Cell.of(value.source()), Cell.of(value.text())));
+    }
+    return table.lines(false, Integer.MAX_VALUE);
+  }
+
+  /** A dash if there is none, or if it follows from other options. */
+  private static String defaultOf(OptionSpec option) {
+    String declared = option.defaultValue();
+    return declared == null ? "-" : declared;
+  }
+
+  private static String name(OptionSpec option) {
+    return option.longestName().substring(2);
+  }
+}

@@ -1,0 +1,133 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.client.core.Address;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three processes as in containers: one configuration, host names, and empty directories. */
+class BootstrapEndToEndTest {
+
+  @TempDir Path temporary;
+  private final Map<Integer, SpawnedNode> nodes = new HashMap<>();
+  private final List<Integer> ports = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    for (SpawnedNode node : nodes.values()) {
+      node.close();
+    }
+  }
+
+  @Test
+  @Timeout(240)
+  void aNodeThatLostItsDirectoryReturnsOnlyUnderANewId() throws Exception {
+    configure();
+    resolve("node1", "node2");
+    start(1);
+    start(2);
+    await(1, "there is no answer from node3:");
+    String token = Files.readString(data(1).resolve("founding"));
+    start(1); // an interrupted first start
+    await(1, "there is no answer from node3:");
+    assertEquals(token, Files.readString(data(1).resolve("founding")));
+
+    start(3);
+    resolve("node1", "node2", "node3");
+    for (int id = 1; id <= 3; id++) {
+      await(id, "peer connected");
+    }
+    apex("cli", "PUT", "greeting", "hello");
+
+    // Those who know node 3 are down when it comes back empty.
+    stop();
+    Files.move(data(3), temporary.resolve("lost"));
+    start(3);
+    await(3, "there is no answer from node1:");
+    start(1);
+    start(2);
+    await(3, "run 'apex server replace 3 ");
+    assertFalse(Files.exists(data(3).resolve("superblock-0000000000000000")));
+
+    apex("server", "replace", "3");
+    await(3, "as server 4");
+    await(3, "peer connected");
+    start(3); // still with --id 3
+    await(3, "\"node\":\"4\"");
+    assertEquals("hello\n", apex("cli", "GET", "greeting"));
+  }
+
+  private void configure() throws IOException {
+    RunningNode.members(3).forEach(one -> ports.add(Address.parse(one.address()).port()));
+    StringBuilder text =
+        new StringBuilder(
+            """
+            bootstrap: true
+            groups: 2
+            memory: 128m
+            segment-bytes: 8m
+            http: off
+            peers: node1:%d:1,node2:%d:2,node3:%d:3
+            nodes:
+            """
+                .formatted(ports.toArray()));
+    for (int id = 1; id <= 3; id++) {
+      text.append("  %d: {port: %d, data-dir: '%s'}\n".formatted(id, ports.get(id - 1), data(id)));
+    }
+    Files.writeString(temporary.resolve("apexkv.yaml"), text);
+  }
+
+  private Path data(int id) {
+    return temporary.resolve("data" + id);
+  }
+
+  private void resolve(String... names) throws IOException {
+    Files.writeString(temporary.resolve("hosts"), "127.0.0.1 " + String.join(" ", names) + "\n");
+  }
+
+  /** Kills the node first, if it runs. */
+  private void start(int id) throws Exception {
+    SpawnedNode old = nodes.get(id);
+    if (old != null) {
+      old.kill();
+    }
+    nodes.put(
+        id,
+        SpawnedNode.startWithJava(
+            "-Djdk.net.hosts.file=" + temporary.resolve("hosts"),
+            temporary,
+            List.of("node", "--config", "" + temporary.resolve("apexkv.yaml"), "--id", "" + id)));
+  }
+
+  private void await(int id, String words) throws Exception {
+    SpawnedNode node = Objects.requireNonNull(nodes.get(id));
+    while (!node.output().contains(words)) {
+      assertTrue(node.isAlive(), node.output() + node.errors());
+      Thread.sleep(20);
+    }
+  }
+
+  /** This process can't resolve the nodes' names, like a client behind a port mapping. */
+  private String apex(String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.add(arguments[0].equals("cli") ? 1 : all.size(), "--servers=127.0.0.1:" + ports.getFirst());
+    ApexRun run = ApexRun.of(all);
+    assertEquals(0, run.exitCode(), run.out() + run.err());
+    return run.out();
+  }
+}
