@@ -1,0 +1,31 @@
+# From the top of the repository (docs/deploy.md):
+#   docker build -f deploy/Dockerfile -t apexkv .
+#   docker run -p 7001:7001 apexkv --id 1 --port 7001
+
+# Debian or Ubuntu with a JDK 25.
+ARG BUILD_IMAGE=docker.io/library/eclipse-temurin:25-jdk
+
+FROM ${BUILD_IMAGE} AS build
+RUN apt-get update && apt-get install -y --no-install-recommends busybox curl unzip
+WORKDIR /src
+COPY . .
+RUN ./apex dist --output /apexkv.tar.gz
+RUN deploy/image-root.sh /apexkv.tar.gz /image && mkdir /empty
+
+FROM scratch
+COPY --from=build /image /
+COPY --from=build --chown=10001:10001 /empty /data
+# HTTP has a fixed port, so that the health check finds it with any --port.
+ENV PATH=/opt/apexkv/bin:/usr/bin \
+    HOME=/data \
+    APEX_NODE_BOOTSTRAP=true \
+    APEX_NODE_BIND=0.0.0.0 \
+    APEX_NODE_HTTP=9001 \
+    APEX_NODE_DATA_DIR=/data/node
+USER 10001:10001
+WORKDIR /data
+VOLUME /data
+EXPOSE 7001 8001/udp 9001
+HEALTHCHECK --interval=5s --timeout=3s --start-period=60s \
+    CMD wget -q -Y off -O /dev/null "http://127.0.0.1:$APEX_NODE_HTTP/health/ready"
+ENTRYPOINT ["apex", "node"]

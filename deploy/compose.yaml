@@ -1,0 +1,74 @@
+# Three nodes, Prometheus and Grafana on one machine (docs/deploy.md):
+#   docker compose -f deploy/compose.yaml up --build --wait
+# Nothing here asks for a password, so all ports are published on 127.0.0.1 only.
+name: apexkv
+
+x-node: &node
+  image: apexkv
+  pull_policy: never
+  environment:
+    APEX_NODE_PORT: "7001"
+    APEX_NODE_PEERS: node1:7001:1,node2:7001:2,node3:7001:3
+    APEX_NODE_MEMORY: 512m
+    APEX_NODE_CLUSTER_KEY: /key/cluster-key
+  depends_on:
+    key:
+      condition: service_completed_successfully
+  restart: unless-stopped
+  stop_grace_period: 15s
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+
+services:
+  # Builds the image, and makes the key for gossip once.
+  key:
+    image: apexkv
+    pull_policy: build
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
+    entrypoint: [sh, -c]
+    command: ["umask 077; test -s cluster-key || xxd -p -c 32 -l 32 /dev/urandom > cluster-key"]
+    volumes: ["key:/data"]
+    healthcheck:
+      disable: true
+
+  node1:
+    <<: *node
+    command: [--id, "1"]
+    ports: ["127.0.0.1:7001:7001", "127.0.0.1:9001:9001"]
+    volumes: ["node1:/data", "key:/key:ro"]
+  node2:
+    <<: *node
+    command: [--id, "2"]
+    ports: ["127.0.0.1:7002:7001", "127.0.0.1:9002:9001"]
+    volumes: ["node2:/data", "key:/key:ro"]
+  node3:
+    <<: *node
+    command: [--id, "3"]
+    ports: ["127.0.0.1:7003:7001", "127.0.0.1:9003:9001"]
+    volumes: ["node3:/data", "key:/key:ro"]
+
+  prometheus:
+    image: docker.io/prom/prometheus:v3.5.0
+    ports: ["127.0.0.1:9090:9090"]
+    volumes: ["./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro"]
+
+  grafana:
+    image: docker.io/grafana/grafana:12.1.0
+    ports: ["127.0.0.1:3000:3000"]
+    environment:
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/apexkv.json
+    volumes:
+      - ./compose/grafana-datasource.yml:/etc/grafana/provisioning/datasources/apexkv.yml:ro
+      - ./compose/grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/apexkv.yml:ro
+      - ./grafana-dashboard.json:/etc/grafana/dashboards/apexkv.json:ro
+
+volumes:
+  key:
+  node1:
+  node2:
+  node3:

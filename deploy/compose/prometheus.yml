@@ -1,0 +1,8 @@
+# Scrapes the nodes of compose.yaml. They accept these host names, because their --peers has them.
+global:
+  scrape_interval: 5s
+
+scrape_configs:
+  - job_name: apexkv
+    static_configs:
+      - targets: ["node1:9001", "node2:9001", "node3:9001"]

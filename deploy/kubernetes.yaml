@@ -1,0 +1,132 @@
+# Three nodes (docs/deploy.md). It needs Kubernetes 1.28, the image in your registry, and a key for gossip:
+#   kubectl create secret generic apexkv --from-literal=cluster-key=$(openssl rand -hex 32)
+#   kubectl apply -f deploy/kubernetes.yaml
+
+# Gives each pod its name. Pods must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: apexkv-peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: apexkv}
+  ports:
+    - {name: client, port: 7001}
+---
+# For clients.
+apiVersion: v1
+kind: Service
+metadata:
+  name: apexkv
+spec:
+  selector: {app.kubernetes.io/name: apexkv}
+  ports:
+    - {name: client, port: 7001}
+    - {name: http, port: 9001}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: apexkv
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: apexkv}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: apexkv
+spec:
+  serviceName: apexkv-peers
+  replicas: 3 # the founders in APEX_NODE_PEERS; do not scale
+  ordinals:
+    start: 1 # pod apexkv-1 is node 1
+  podManagementPolicy: Parallel # the first start needs all founders
+  minReadySeconds: 10 # lets a node catch up before an update stops the next one
+  selector:
+    matchLabels: {app.kubernetes.io/name: apexkv}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: apexkv}
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9001"
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 15
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: apexkv}
+      containers:
+        - name: apexkv
+          image: apexkv # put your registry and version here
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: APEX_NODE_ID
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            - name: APEX_NODE_PEERS
+              value: "apexkv-1.apexkv-peers.$(NAMESPACE).svc:7001:1,\
+                apexkv-2.apexkv-peers.$(NAMESPACE).svc:7001:2,\
+                apexkv-3.apexkv-peers.$(NAMESPACE).svc:7001:3"
+            - name: APEX_NODE_HTTP_HOSTS
+              value: "apexkv,apexkv.$(NAMESPACE),apexkv.$(NAMESPACE).svc,apexkv.$(NAMESPACE).svc.cluster.local"
+            - {name: APEX_NODE_PORT, value: "7001"}
+            - {name: APEX_NODE_MEMORY, value: 1g}
+            - {name: APEX_NODE_CLUSTER_KEY, value: /key/cluster-key}
+          ports:
+            - {name: client, containerPort: 7001}
+            - {name: gossip, containerPort: 8001, protocol: UDP}
+            - {name: http, containerPort: 9001}
+          resources: # --memory, and 1 GiB for Java and the buffers of clients
+            requests: {cpu: "1", memory: 2Gi}
+            limits: {memory: 2Gi}
+          # A node with an empty volume has no HTTP while it waits. A restart after ten minutes does no harm.
+          startupProbe:
+            httpGet: {path: /health/live, port: http}
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /health/live, port: http}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: key, mountPath: /key, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: key
+          secret: {secretName: apexkv, defaultMode: 0440}
+        - name: tmp
+          emptyDir: {}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 12Gi} # --log-budget, and 2.6 times the data for snapshots
