@@ -8,6 +8,9 @@ final class SmallerFaults implements Pass {
 
   private static final int HALVINGS = 4;
 
+  /** A shorter fault is no easier to understand, and its times are harder to read. */
+  private static final long LEAST_NANOS = 1_000_000L;
+
   @Override
   public String name() {
     return "smaller faults";
@@ -44,7 +47,7 @@ final class SmallerFaults implements Pass {
     for (int left = HALVINGS; left > 0; left--) {
       Fault now = fault(trials, place);
       long half = (now.untilNanos() - now.atNanos()) / 2;
-      if (half == 0
+      if (half < LEAST_NANOS
           || !tries(
               trials, place, FaultVariants.during(now, now.atNanos(), now.atNanos() + half))) {
         break;
