@@ -21,7 +21,10 @@ public enum FrameKind {
   POSITION(PeerFrame.POSITION),
   REFUSED(PeerFrame.REFUSED),
   TRANSFER(PeerFrame.TRANSFER),
-  REPORT(PeerFrame.REPORT);
+  REPORT(PeerFrame.REPORT),
+
+  /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
+  MESSAGE(100);
 
   private final int code;
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.page;
 
+import io.apexkv.sim.network.FrameKind;
 import io.apexkv.sim.network.FrameListener.Fate;
 import java.nio.ByteBuffer;
 
@@ -32,6 +33,9 @@ final class FrameLog {
   static final int APPEND_ANSWER = 21;
   static final int HEARTBEAT = 30;
 
+  /** Of a guest. Its two numbers are its number on its link, and where its text is. */
+  private static final int MESSAGE = FrameKind.MESSAGE.code();
+
   private static final int HEADER_BYTES = 64;
   private static final int APPEND_COUNT = 96;
 
@@ -61,7 +65,12 @@ final class FrameLog {
           group = -frame.getLong(HEADER_BYTES);
           term = bytes.length >= HEADER_BYTES + 32 ? frame.getLong(HEADER_BYTES + 24) : 0;
         }
-        default -> {}
+        default -> {
+          if (kind == MESSAGE) {
+            first = frame.getLong(HEADER_BYTES);
+            second = frame.getLong(HEADER_BYTES + Long.BYTES);
+          }
+        }
       }
     }
     rows.add(from, to, sentNanos, endedNanos, kind, fate.ordinal(), group, term, first, second);

@@ -1,5 +1,7 @@
 package io.apexkv.sim.page;
 
+import io.apexkv.checker.history.ByteStrings;
+import io.apexkv.checker.history.History;
 import io.apexkv.sim.page.RunRecorder.Struck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -26,6 +28,11 @@ final class Phrases {
       }
     }
     return text.toString();
+  }
+
+  /** A key as its clients call it. The simulator's own clients call key 7 {@code k7}. */
+  static String key(History history, int key) {
+    return (history.keys().equals(ByteStrings.NUMBERS) ? "k" : "") + history.keyName(key);
   }
 
   /** A moment to the millisecond: {@code 1.358 s}. */

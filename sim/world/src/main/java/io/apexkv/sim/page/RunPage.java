@@ -9,6 +9,7 @@ import io.apexkv.sim.page.RunRecorder.Struck;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
+import io.apexkv.sim.scenario.ScenarioWriter;
 import java.util.TreeMap;
 
 /** The data of a run's page, as JSON. Times are in microseconds of world time. */
@@ -54,7 +55,11 @@ final class RunPage {
     json.property("kind", "run").property("title", origin.title());
     json.property("note", origin.note()).property("replay", origin.replay());
     verdict();
-    json.property("plan", plan.print());
+    GuestLog guest = recorder.guest;
+    json.property("plan", guest == null ? plan.print() : ScenarioWriter.forGuest(plan));
+    if (guest != null) {
+      guest.write(json, recorder.frames, framesFromNanos, framesUntilNanos);
+    }
     json.property("end", endNanos() / MICRO);
     json.property("safetyEnd", plan.safetyNanos() / MICRO);
     json.property("nodes", plan.cluster().nodes()).property("groups", plan.cluster().groups());
@@ -272,9 +277,10 @@ final class RunPage {
     long first = from;
     Rows states = recorder.states;
     for (int row = 0; row < states.size() && states.at(row, 0) <= at; row++) {
+      boolean deathTells = focus.operation() < 0 || recorder.guest != null;
       boolean tells =
           states.at(row, 3) == State.LEADER.ordinal()
-              || (focus.operation() < 0 && states.at(row, 3) == State.DEAD.ordinal());
+              || (deathTells && states.at(row, 3) == State.DEAD.ordinal());
       if (tells && states.at(row, 2) == focus.group() && states.at(row, 0) >= at - within) {
         first = Math.min(first, states.at(row, 0));
       }
@@ -291,7 +297,7 @@ final class RunPage {
     }
     json.end(']').name("keys").begin('[');
     for (int key = 0; key < history.keyCount(); key++) {
-      json.string("k" + key);
+      json.string(Phrases.key(history, key));
     }
     json.end(']');
     for (int i = 0; i < history.size(); i++) {

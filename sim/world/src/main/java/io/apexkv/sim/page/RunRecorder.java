@@ -64,6 +64,9 @@ public final class RunRecorder implements Watcher {
   final List<Struck> faults = new ArrayList<>();
   final FrameLog frames = new FrameLog();
 
+  /** Null in a run of kernels. */
+  final @Nullable GuestLog guest;
+
   private @Nullable World world;
   private Replica[][] replicas = {};
   private long[] operationClients = new long[64];
@@ -86,7 +89,14 @@ public final class RunRecorder implements Watcher {
   }
 
   /** Nothing has happened. */
-  public RunRecorder() {}
+  public RunRecorder() {
+    this(null);
+  }
+
+  /** Nothing has happened; with a log, the run is one of guests. */
+  public RunRecorder(@Nullable GuestLog guest) {
+    this.guest = guest;
+  }
 
   @Override
   public void begins(World begun) {
@@ -123,6 +133,9 @@ public final class RunRecorder implements Watcher {
       deaths.add(now(), node.id(), node.lostPower() ? 1 : 0);
     }
     everyReplica(node, State.DEAD);
+    if (guest != null) {
+      guest.died(now(), node.id());
+    }
   }
 
   private void everyReplica(SimNode node, State state) {

@@ -62,15 +62,20 @@ final class Story {
     Story story = new Story(result, recorder, history, focus);
     story.faults();
     story.deaths();
-    story.states();
-    story.restarts();
-    story.votes();
-    story.log();
+    List<Sentence> told = new ArrayList<>();
+    if (recorder.guest == null) {
+      told.add(story.roles());
+      story.states();
+      story.restarts();
+      story.votes();
+      story.log();
+    } else {
+      story.sentences.addAll(recorder.guest.starts(story.fromNanos, focus.atNanos()));
+    }
     story.clients();
     story.sentences.sort(Comparator.comparingLong(Sentence::atNanos)); // stable
     int size = story.sentences.size();
-    List<Sentence> told = new ArrayList<>();
-    told.addAll(story.beginning());
+    told.addAll(story.earlierFaults());
     told.addAll(story.sentences.subList(Math.max(0, size - MOST_SENTENCES), size));
     told.sort(Comparator.comparingLong(Sentence::atNanos));
     told.add(story.ending(failure));
@@ -85,9 +90,8 @@ final class Story {
     sentences.add(new Sentence(atNanos, kind, node, -1, text));
   }
 
-  /** Who was what when the story begins, and which faults were on. */
-  private List<Sentence> beginning() {
-    List<Sentence> told = new ArrayList<>();
+  /** Who was what when the story begins. */
+  private Sentence roles() {
     StringBuilder text = new StringBuilder("Group " + focus.group() + ": ");
     long newest = 0;
     for (int node = 1; node <= plan.cluster().nodes(); node++) {
@@ -104,7 +108,12 @@ final class Story {
         text.append('.');
       }
     }
-    told.add(new Sentence(fromNanos, "state", 0, -1, text.toString()));
+    return new Sentence(fromNanos, "state", 0, -1, text.toString());
+  }
+
+  /** Which faults were on when the story begins. */
+  private List<Sentence> earlierFaults() {
+    List<Sentence> told = new ArrayList<>();
     TreeSet<String> background = new TreeSet<>();
     for (Struck struck : recorder.faults) {
       boolean lasts = struck.atNanos() < fromNanos && struck.endNanos(plan) > fromNanos;
@@ -414,8 +423,8 @@ final class Story {
   }
 
   private String overwritten(StaleRead proof) {
-    return "A stale read of k"
-        + history.key(proof.read())
+    return "A stale read of "
+        + Phrases.key(history, history.key(proof.read()))
         + ": it answers "
         + history.valueName(history.value(proof.read()))
         + ", but "
@@ -436,7 +445,7 @@ final class Story {
 
   /** What the node that answered took itself for, if somebody leads in a newer term. */
   private String answeringLeader(int node) {
-    int row = node == 0 ? -1 : stateBefore(node, focus.atNanos());
+    int row = node == 0 || recorder.guest != null ? -1 : stateBefore(node, focus.atNanos());
     if (row < 0 || STATES[(int) recorder.states.at(row, 3)] != State.LEADER) {
       return "";
     }

@@ -107,10 +107,9 @@ public final class Planner {
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
     int core = changes ? cluster.everyNode() : core(phases, cluster);
     Outsiders outsiders = oneOf(phases, Outsiders.values());
-    FaultPlanner.Intensity intensity = oneOf(section(luck, 6), FaultPlanner.Intensity.values());
+    FaultPlanner.Intensity intensity = intensity(luck);
     Prng swarm = section(luck, 5);
-    // Some bugs need a crowd of faults, others a few in a row that nothing else disturbs.
-    int onOfFour = oneOf(swarm, new Integer[] {1, 1, 2, 3});
+    int onOfFour = onOfFour(swarm);
     List<FaultKind> enabled = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
     for (FaultKind kind : FaultKind.values()) {
@@ -121,7 +120,7 @@ public final class Planner {
         }
       } else if (kind == FaultKind.UNEVEN_MEMORY ? isUneven : isOn) {
         enabled.add(kind);
-        Prng prng = section(luck, 100 + kind.ordinal());
+        Prng prng = sectionOf(luck, kind);
         int clients = workload.clients();
         new FaultPlanner(prng, cluster, clients, safetyNanos, intensity).plan(kind, faults);
       }
@@ -191,7 +190,20 @@ public final class Planner {
     return stalls;
   }
 
-  private static Prng section(Luck luck, int number) {
+  static FaultPlanner.Intensity intensity(Luck luck) {
+    return oneOf(section(luck, 6), FaultPlanner.Intensity.values());
+  }
+
+  /** Some bugs need a crowd of faults, others a few in a row that nothing else disturbs. */
+  static int onOfFour(Prng swarm) {
+    return oneOf(swarm, new Integer[] {1, 1, 2, 3});
+  }
+
+  static Prng sectionOf(Luck luck, FaultKind kind) {
+    return section(luck, 100 + kind.ordinal());
+  }
+
+  static Prng section(Luck luck, int number) {
     return new Prng(luck.draw(Purpose.PLAN, number, 0, 0));
   }
 
@@ -327,7 +339,7 @@ public final class Planner {
     }
   }
 
-  private static Shapes shapes(Prng prng) {
+  static Shapes shapes(Prng prng) {
     Latency peer = latency(prng, 20 + prng.below(500), 10 + prng.below(1000), 30_000, 6);
     Latency client = latency(prng, 20 + prng.below(300), 10 + prng.below(500), 20_000, 5);
     long diskSpread = 10 + prng.below(prng.chance(1, 3) ? 3000 : 200);

@@ -2,7 +2,9 @@ package io.apexkv.sim.run;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.World;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What came out of a run.
@@ -50,7 +52,41 @@ public record RunResult(
    */
   public record Failure(String check, String message, long event, long timeNanos) {}
 
-  /** The same result as a failure of a check that compares runs. */
+  /**
+   * The result so far of a world whose clients are not those of a {@link Run}. It counts nothing of
+   * what they did.
+   *
+   * @param plan the world's plan, or that with the phases as they turned out
+   */
+  public static RunResult of(World world, Plan plan) {
+    return uncounted(plan, world.traceHash().value(), world.queue().happened(), world.nowNanos());
+  }
+
+  /** The result of a plan that was not run, and so found nothing. */
+  public static RunResult notRun(Plan plan) {
+    return uncounted(plan, 0, 0, 0);
+  }
+
+  private static RunResult uncounted(Plan plan, long traceHash, long events, long nanos) {
+    return new RunResult(
+        plan,
+        null,
+        traceHash,
+        events,
+        nanos,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        false,
+        new TreeMap<>(),
+        new TreeMap<>());
+  }
+
+  /** The same result as a failure at its end. */
   public RunResult failing(String check, String message) {
     return new RunResult(
         plan,

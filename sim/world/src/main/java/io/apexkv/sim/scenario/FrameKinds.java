@@ -23,6 +23,7 @@ record FrameKinds(List<Integer> kinds, long after, long group) {
   private static final List<FrameKind> ALL =
       Arrays.stream(FrameKind.values())
           .filter(kind -> kind != FrameKind.FORWARD && kind != FrameKind.FORWARD_ANSWER)
+          .filter(kind -> kind != FrameKind.MESSAGE)
           .toList();
 
   private static final ValueFormat<Long> INDEX = ValueFormats.wide(0, Integer.MAX_VALUE);

@@ -9,6 +9,16 @@ public final class ScenarioWriter {
 
   private ScenarioWriter() {}
 
+  /** The lines of a guest's plan. Its simulation decides what follows the safety phase. */
+  public static String forGuest(Plan plan) {
+    StringBuilder text = new StringBuilder();
+    write("", plan)
+        .lines()
+        .filter(line -> !line.isEmpty() && !line.startsWith("liveness "))
+        .forEach(line -> text.append(line).append('\n'));
+    return text.toString();
+  }
+
   /**
    * The text of a scenario.
    *

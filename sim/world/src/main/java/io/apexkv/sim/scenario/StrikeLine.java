@@ -9,10 +9,12 @@ import io.apexkv.sim.plan.Strike;
  *
  * <pre>
  *   strike KIND FRAME from NODE to NODE group N term N first N [occurrence N] [by TIME | bit N]
+ *   strike KIND message from NODE to NODE number N [by TIME]
  * </pre>
  *
  * <p>The frame is the first of its kind, group, term and number unless an occurrence is told. What
- * delays says by how much, what flips a bit which one.
+ * delays says by how much, what flips a bit which one. The second form is for the messages of a
+ * guest, which are counted from 1 for each sender and receiver.
  */
 final class StrikeLine {
 
@@ -45,6 +47,11 @@ final class StrikeLine {
     if (from == to) {
       throw words.wrong(word, "another node than " + from);
     }
+    if (frame == FrameKind.MESSAGE) {
+      words.must("number");
+      long number = COUNT.read(words);
+      return new Strike(kind, from, to, frame.code(), 0, 0, number, 1, amount(words, kind));
+    }
     words.must("group");
     long group = group(frame, settings.groups()).read(words);
     words.must("term");
@@ -52,15 +59,16 @@ final class StrikeLine {
     words.must("first");
     long first = ANY.read(words);
     long occurrence = words.take("occurrence") ? COUNT.read(words) : 1;
-    long amount = 0;
-    if (kind == FaultKind.BIT_FLIP) {
-      words.must("bit");
-      amount = BIT.read(words);
-    } else if (kind != FaultKind.DROP) {
-      words.must("by");
-      amount = ValueFormats.DURATION.read(words);
-    }
+    long amount = amount(words, kind);
     return new Strike(kind, from, to, frame.code(), group, term, first, occurrence, amount);
+  }
+
+  private static long amount(WordReader words, FaultKind kind) {
+    if (kind == FaultKind.DROP) {
+      return 0;
+    }
+    words.must(kind == FaultKind.BIT_FLIP ? "bit" : "by");
+    return (kind == FaultKind.BIT_FLIP ? BIT : ValueFormats.DURATION).read(words);
   }
 
   /** Groups count from 1; 0 belongs to none, and a heartbeat's first group is negative. */
@@ -74,8 +82,12 @@ final class StrikeLine {
     StringBuilder line = new StringBuilder("strike ").append(KIND.write(strike.kind()));
     line.append(' ').append(FrameKind.labelOf(strike.frame()));
     line.append(" from ").append(strike.from()).append(" to ").append(strike.to());
-    line.append(" group ").append(strike.group()).append(" term ").append(strike.term());
-    line.append(" first ").append(strike.first());
+    if (strike.frame() == FrameKind.MESSAGE.code()) {
+      line.append(" number ").append(strike.first());
+    } else {
+      line.append(" group ").append(strike.group()).append(" term ").append(strike.term());
+      line.append(" first ").append(strike.first());
+    }
     if (strike.occurrence() != 1) {
       line.append(" occurrence ").append(strike.occurrence());
     }

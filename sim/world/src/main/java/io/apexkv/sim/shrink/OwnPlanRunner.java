@@ -11,14 +11,25 @@ import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.world.SubjectFactory;
+import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Runs plans with the classes that its own class loader knows. */
 public final class OwnPlanRunner implements PlanRunner {
 
-  private final SubjectFactory factory;
+  /** Runs a plan. */
+  public interface Runs {
+
+    /**
+     * @param prepare gets the world before anything happens in it
+     */
+    RunResult run(Plan plan, Set<String> checksOff, Consumer<World> prepare);
+  }
+
+  private final Runs runs;
 
   /** A runner of kernels. */
   public OwnPlanRunner() {
@@ -27,13 +38,23 @@ public final class OwnPlanRunner implements PlanRunner {
 
   /** A runner of other subjects. */
   public OwnPlanRunner(SubjectFactory factory) {
-    this.factory = factory;
+    this(
+        (plan, checksOff, prepare) -> {
+          Run run = new Run(plan, factory, checksOff);
+          prepare.accept(run.world());
+          return run.run();
+        });
+  }
+
+  /** A runner with other clients and checks than those of a {@link Run}. */
+  public OwnPlanRunner(Runs runs) {
+    this.runs = runs;
   }
 
   @Override
   public Attempt run(String scenario, Set<String> checksOff) {
     Plan plan = ScenarioReader.read("a plan", scenario).plan();
-    RunResult result = new Run(plan, factory, checksOff).run();
+    RunResult result = runs.run(plan, checksOff, world -> {});
     RunResult.Failure failure = result.failure();
     return failure == null
         ? new Attempt("", "", result.simulatedNanos(), result.events())
@@ -44,9 +65,7 @@ public final class OwnPlanRunner implements PlanRunner {
   public String sayAloud(String scenario, Set<String> checksOff) {
     Plan plan = ScenarioReader.read("a plan", scenario).plan();
     LuckRecord record = new LuckRecord();
-    Run run = new Run(plan, factory, checksOff);
-    run.world().record(record);
-    run.run();
+    runs.run(plan, checksOff, world -> world.record(record));
     List<Fault> faults = new ArrayList<>();
     List<Strike> strikes = new ArrayList<>(plan.strikes());
     for (Fault fault : plan.faults()) {

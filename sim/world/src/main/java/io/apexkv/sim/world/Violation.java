@@ -22,13 +22,13 @@ public final class Violation extends RuntimeException {
    * @param check the name of the check that found it
    * @param what where and why, besides the exception's own message
    */
-  public Violation(String check, String what, RuntimeException cause) {
+  public Violation(String check, String what, Throwable cause) {
     super(what + ": " + cause.getMessage() + ", at " + place(cause), cause);
     this.check = check;
   }
 
   /** Where in the code an exception comes from: the innermost places, on one line. */
-  private static String place(RuntimeException cause) {
+  private static String place(Throwable cause) {
     StringBuilder text = new StringBuilder();
     StackTraceElement[] trace = cause.getStackTrace();
     for (int i = 0; i < Math.min(PLACES, trace.length); i++) {

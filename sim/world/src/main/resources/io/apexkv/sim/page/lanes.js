@@ -256,7 +256,7 @@ function drawLabels(pen, lanes, height) {
     if (lane.type === 'node') {
       pen.fillStyle = colours.faint;
       pen.font = SMALL;
-      pen.fillText('commit index', 4, lane.y + 42);
+      pen.fillText(guest ? 'state' : 'commit index', 4, lane.y + 42);
       pen.font = FONT;
     }
     if (lane.type === 'heading') {

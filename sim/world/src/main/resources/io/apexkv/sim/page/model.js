@@ -3,7 +3,8 @@
 
 const data = JSON.parse(document.getElementById('data').textContent);
 const isRun = data.kind === 'run';
-const STATE_NAMES = ['down', 'recovering', 'follower', 'pre-candidate', 'candidate', 'leader'];
+const guest = data.guest || null; // somebody else's state machine: no terms, votes and commits
+const STATE_NAMES = ['down', 'recovering', guest ? 'running' : 'follower', 'pre-candidate', 'candidate', 'leader'];
 const STATE_COLOURS = ['dead', 'recovering', 'follower', 'pre-candidate', 'candidate', 'leader'];
 const DEAD = 0, RECOVERING = 1, FOLLOWER = 2, LEADER = 5;
 const OUTCOMES = ['OK', 'FAILED', 'UNKNOWN'];
@@ -51,8 +52,16 @@ for (const [time, node, group, index] of data.commits || []) {
   commits[node][group].push([time, index]);
 }
 const frames = (data.frames || []).map(
-    ([from, to, sent, ended, kind, fate, group, term, first, second]) =>
-      ({from, to, sent, ended, kind, fate, group, term, first, second}));
+    ([from, to, sent, ended, kind, fate, group, term, first, second], index) =>
+      ({from, to, sent, ended, kind, fate, group, term, first, second, index}));
+
+/** guestStates[node]: segments {from, until, node, text}; no text while it is down. */
+const guestStates = states.map(() => []);
+for (const [from, node, text] of guest ? guest.states : []) {
+  const segments = guestStates[node];
+  if (segments.length > 0) segments[segments.length - 1].until = from;
+  segments.push({from, until: data.framesUntil, node, text});
+}
 const faults = (data.faults || []).map(
     ([from, until, kind, nodes, clients, text]) =>
       ({from, until, kind, nodes, clients, text, background: BACKGROUND.includes(kind)}));
@@ -159,6 +168,7 @@ function shownClients() {
 }
 
 function frameFamily(kind) {
+  if (guest) return 'append';
   if (kind >= 10 && kind <= 13) return 'vote';
   if (kind === 20) return 'append';
   if (kind === 21) return 'answer';
@@ -167,6 +177,7 @@ function frameFamily(kind) {
 }
 
 function frameText(frame) {
+  if (guest) return `${guest.messages[frame.index]}: message ${frame.first} from node ${frame.from} to node ${frame.to}`;
   const name = FRAME_NAMES[frame.kind] || 'a frame of no known kind';
   const term = frame.kind >= 10 && frame.kind < 40 ? `, term ${frame.term}` : '';
   let more = '';

@@ -15,8 +15,9 @@ function drawNode(pen, scale, lane, width) {
     if (segment.state === DEAD) hatch(pen, x, y, w, ROLE_HEIGHT);
     pen.font = FONT;
     pen.fillStyle = segment.state === LEADER ? colours['leader-ink'] : segment.state === DEAD ? colours['dead-ink'] : colours['follower-ink'];
-    const label = segment.state >= FOLLOWER ? `${STATE_NAMES[segment.state]} · term ${segment.term}` : STATE_NAMES[segment.state];
-    const brief = segment.state >= FOLLOWER ? 'term ' + segment.term : label;
+    const hasTerm = segment.state >= FOLLOWER && !guest;
+    const label = hasTerm ? `${STATE_NAMES[segment.state]} · term ${segment.term}` : STATE_NAMES[segment.state];
+    const brief = hasTerm ? 'term ' + segment.term : label;
     const text = clip(pen, label, w - 8) === label ? label : w > 26 ? clip(pen, brief, w - 8) : '';
     if (text) pen.fillText(text, x + 4, y + ROLE_HEIGHT / 2 + 1);
     drawLifeMark(pen, scale, segments, i, y);
@@ -25,7 +26,26 @@ function drawNode(pen, scale, lane, width) {
   drawPauses(pen, scale, lane, y);
   drawVotes(pen, scale, lane, y + ROLE_HEIGHT);
   drawWrites(pen, scale, lane, y + ROLE_HEIGHT);
-  drawCommits(pen, scale, lane, width);
+  if (guest) drawGuestStates(pen, scale, lane, width); else drawCommits(pen, scale, lane, width);
+}
+
+/** What a guest says of itself: a tick at each change, and the text where there is room. */
+function drawGuestStates(pen, scale, lane, width) {
+  const segments = guestStates[lane.node];
+  const y = lane.y + 37;
+  const h = 18;
+  pen.font = SMALL;
+  pen.fillStyle = colours.faint;
+  const first = Math.max(0, firstAfter(segments, view.from, segment => segment.from) - 1);
+  for (let i = first; i < segments.length && segments[i].from <= view.until; i++) {
+    const segment = segments[i];
+    if (segment.text === '' || segment.until < view.from) continue;
+    const x = Math.max(GUTTER, scale.x(segment.from));
+    const w = Math.min(width, scale.x(segment.until)) - x;
+    pen.fillRect(x, y, 1, h);
+    if (w > 40) pen.fillText(clip(pen, segment.text, w - 6), x + 4, y + h / 2);
+    targets.push({x, y, w: Math.max(1, w), h, type: 'guest-state', item: segment});
+  }
 }
 
 /** A cross where a process died, a triangle where one began. */

@@ -106,8 +106,9 @@ function detailsOf(target) {
     case 'fault': return [line(bold(item.kind)), line(item.text), line(`${timeText(item.from)} to ${timeText(item.until)}`)];
     case 'state': return [
       line(bold(`node ${item.node}: ${STATE_NAMES[item.state]}`)),
-      line(item.state >= FOLLOWER ? `term ${item.term} of group ${item.group}` : ''),
+      line(item.state >= FOLLOWER && !guest ? `term ${item.term} of group ${item.group}` : ''),
       line(`${timeText(item.from)} to ${timeText(item.until)}`)];
+    case 'guest-state': return [line(bold(`node ${item.node}: ${item.text}`)), line(`${timeText(item.from)} to ${timeText(item.until)}`)];
     case 'commit': return [line(bold(`node ${item.node}: commit index`)), line('the entries that it knows to be committed; the scale is the same for all nodes')];
     case 'frame': return [line(bold(frameText(item))), line(`sent ${timeText(item.sent)}`), line(`${FATES[item.fate]}, ${timeText(item.ended)}`)];
     default: return [];
@@ -121,7 +122,7 @@ function operationDetails(operation) {
   const until = operation.until < 0 ? 'never returned' : `until ${timeText(operation.until)} (${lengthText(operation.until - operation.from)})`;
   return [
     line(bold(`${processName(operation.process)}: ${operation.text}`)),
-    line(`key ${keyName(operation.key)}` + (isRun ? `, group ${data.keyGroups[operation.key]}` : '') + (operation.node ? `, by node ${operation.node}` : '')),
+    line(`key ${keyName(operation.key)}` + (isRun && !guest ? `, group ${data.keyGroups[operation.key]}` : '') + (operation.node ? `, by node ${operation.node}` : '')),
     line(`${OUTCOMES[operation.outcome]}, from ${timeText(operation.from)} ${until}`),
     line(`operation ${operation.number}. ${role}`),
   ];
@@ -159,7 +160,7 @@ function writeHeader() {
   byId('note').textContent = data.note;
   byId('note').hidden = data.note === '';
   byId('facts').textContent = isRun
-    ? `${failed && last !== data.message ? `the check: ${data.message} · ` : ''}${failed ? `found at event ${data.event}, ${timeText(data.at)} · ` : ''}${data.events} events in ${timeText(failed ? data.at : data.end, 1e3)} of simulated time · ${data.nodes} nodes, ${data.groups} ${data.groups === 1 ? 'group' : 'groups'} · ${data.operationsInAll} operations · trace hash ${data.traceHash}`
+    ? `${failed && last !== data.message ? `the check: ${data.message} · ` : ''}${failed ? `found at event ${data.event}, ${timeText(data.at)} · ` : ''}${data.events} events in ${timeText(failed ? data.at : data.end, 1e3)} of simulated time · ${data.nodes} nodes${guest ? '' : `, ${data.groups} ${data.groups === 1 ? 'group' : 'groups'}`} · ${data.operationsInAll} operations · trace hash ${data.traceHash}`
     : `${data.operationsInAll} operations on ${data.keys.length} ${data.keys.length === 1 ? 'key' : 'keys'}`;
   byId('replay').textContent = data.replay;
   byId('jump').hidden = !failed || (!isRun && !violation);
@@ -187,7 +188,7 @@ function writeOrder() {
   const culprit = operations[violation.culprit];
   byId('order-text').textContent = violation.order.length === 0
     ? 'No operation that completed before had an effect.'
-    : `The operations on ${isRun ? 'key ' : ''}${keyName(culprit.key)} that completed before ${timeText(culprit.until, 1e3)} fit this order${isRun ? ' (c7.33 is the value that client 7 wrote with its 33rd request)' : ''}:`;
+    : `The operations on ${isRun ? 'key ' : ''}${keyName(culprit.key)} that completed before ${timeText(culprit.until, 1e3)} fit this order${isRun && !guest ? ' (c7.33 is the value that client 7 wrote with its 33rd request)' : ''}:`;
   const hidden = Math.max(0, violation.order.length - MOST_IN_ORDER);
   for (let i = hidden; i < violation.order.length; i++) {
     const operation = operations[violation.order[i]];
@@ -217,7 +218,10 @@ function writeChoices() {
 }
 
 function writeLegend() {
-  const parts = isRun
+  const parts = guest
+    ? [['leader', 'leader'], ['follower', 'running'], ['recovering', 'recovering'], ['dead', 'down'], ['fault', 'fault'], ['shade', 'faults are over', 'phase'],
+       ['faint', 'the state changes', 'thin'], ['frame-append', 'message', 'thin'], ['bad', 'lost', 'thin']]
+    : isRun
     ? [['leader', 'leader'], ['candidate', 'candidate'], ['pre-candidate', 'asks for pre-votes'], ['follower', 'follower'], ['recovering', 'recovering'], ['dead', 'down'], ['fault', 'fault'], ['shade', 'liveness phase: faults are over, but for nodes outside the core', 'phase'],
       ['commit', 'commit index; ticks: durable writes', 'thin'], ['frame-vote', 'votes', 'thin'], ['frame-append', 'append', 'thin'], ['frame-answer', 'its answer', 'thin'], ['frame-heartbeat', 'heartbeat', 'thin'], ['frame-forward', 'forwarded', 'thin'], ['bad', 'lost', 'thin']]
     : [];

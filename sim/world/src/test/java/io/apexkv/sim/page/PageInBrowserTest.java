@@ -1,7 +1,9 @@
 package io.apexkv.sim.page;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,9 +12,14 @@ import io.apexkv.checker.history.RecordedHistory;
 import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.guest.Counterexample;
+import io.apexkv.sim.guest.Guest;
+import io.apexkv.sim.guest.NodeContext;
+import io.apexkv.sim.guest.Simulation;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,6 +109,55 @@ class PageInBrowserTest {
     long at = Long.parseLong(fact("focus.at").toString());
     assertTrue(Long.parseLong(browser().state("from")) < at, "the violation is in the window");
     assertTrue(Long.parseLong(browser().state("until")) > at, "the violation is in the window");
+  }
+
+  /** Greets all nodes after a while, and counts the greetings that it gets. */
+  private static final class Greeter implements Guest<String> {
+    private final NodeContext<String> node;
+    private int greetings;
+
+    Greeter(NodeContext<String> node) {
+      this.node = node;
+    }
+
+    @Override
+    public void start() {
+      node.after(Duration.ofMillis(30), () -> node.broadcast("hello of " + node.id()));
+    }
+
+    @Override
+    public void message(int from, String message) {
+      greetings++;
+    }
+
+    @Override
+    public String toString() {
+      return greetings + " greetings";
+    }
+  }
+
+  @Test
+  void thePageOfAGuestUsesItsWordsAndNoneOfRaft() throws Exception {
+    Simulation<String, Greeter> simulation =
+        Simulation.of("greeter", Greeter::new)
+            .invariant("few", all -> all.stream().allMatch(each -> each.greetings <= 3))
+            .pagesIn(in("guest"));
+    browser()
+        .open(
+            assertThrows(
+                    Counterexample.class, () -> simulation.replay("fault crash on 2 from 100ms"))
+                .page());
+    assertEquals("FAILED: few", text("verdict"));
+    assertTrue(
+        text("story").contains("node 2 starts with 0 greetings; it died with 3 greetings"),
+        text("story"));
+    assertEquals("hello of " + fact("frames[0][0]"), fact("guest.messages[0]"));
+    browser().click("whole");
+    assertNotEquals("0", browser().state("arrows"));
+    String all = browser().eval("document.body.innerText").toString();
+    for (String word : List.of("term", "commit", "follower", "group")) {
+      assertFalse(all.contains(word), word + " in " + all);
+    }
   }
 
   @Test

@@ -1,0 +1,106 @@
+package io.apexkv.sim.guest;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Memory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A guest's file on the simulated disk. The process has a copy of it in memory, and writes changed
+ * pages in rounds. A round ends with a sync if somebody waits for one. Rounds do not overlap,
+ * because a disk completes two writes of one page in any order.
+ */
+final class GuestFile implements DurableFile {
+
+  static final int PAGE_BYTES = Memory.ALIGNMENT_BYTES;
+
+  /** The file that the world makes when it formats a node. */
+  private static final FileId FILE = new FileId(FileId.Kind.SUPERBLOCK, 0);
+
+  private final Host host;
+  private final byte[] content;
+  private final BitSet changedPages = new BitSet();
+
+  /** Actions that wait for the sync of the next round, and for that of this round. */
+  private List<Runnable> nextRound = new ArrayList<>();
+
+  private List<Runnable> thisRound = List.of();
+  private boolean needsSync;
+  private int underWay;
+  private long tickets;
+
+  GuestFile(Host host, int sizeBytes) {
+    this.host = host;
+    this.content = new byte[sizeBytes];
+  }
+
+  /** The first round reads the whole file. */
+  void load(Runnable then) {
+    thisRound = List.of(then);
+    underWay++;
+    host.diskRead(++tickets, FILE, 0, ByteBuffer.wrap(content), 0, content.length);
+  }
+
+  /** An operation has succeeded; returns the actions that are due now. Only in a flush. */
+  List<Runnable> done() {
+    underWay--;
+    syncIfWritten();
+    return underWay == 0 ? thisRound : List.of();
+  }
+
+  /** Begins a round, unless one is under way. */
+  void flush() {
+    if (underWay > 0) {
+      return;
+    }
+    thisRound = nextRound;
+    nextRound = new ArrayList<>();
+    needsSync = !thisRound.isEmpty();
+    changedPages.stream().forEach(this::writePage);
+    changedPages.clear();
+    syncIfWritten();
+  }
+
+  private void writePage(int page) {
+    int offset = page * PAGE_BYTES;
+    underWay++;
+    host.diskWrite(
+        ++tickets, FILE, offset, ByteBuffer.wrap(read(offset, PAGE_BYTES)), 0, PAGE_BYTES, false);
+  }
+
+  private void syncIfWritten() {
+    if (underWay == 0 && needsSync) {
+      needsSync = false;
+      underWay++;
+      host.diskSync(++tickets, FILE);
+    }
+  }
+
+  @Override
+  public int sizeBytes() {
+    return content.length;
+  }
+
+  @Override
+  public byte[] read(int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, content.length);
+    return Arrays.copyOfRange(content, offset, offset + length);
+  }
+
+  @Override
+  public void write(int offset, byte[] bytes) {
+    Objects.checkFromIndexSize(offset, bytes.length, content.length);
+    System.arraycopy(bytes, 0, content, offset, bytes.length);
+    changedPages.set(offset / PAGE_BYTES, Math.ceilDiv(offset + bytes.length, PAGE_BYTES));
+  }
+
+  @Override
+  public void sync(Runnable then) {
+    nextRound.add(then);
+  }
+}
