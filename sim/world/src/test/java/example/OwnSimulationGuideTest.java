@@ -1,0 +1,97 @@
+package example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.sim.guest.Counterexample;
+import io.apexkv.sim.guest.Simulation;
+import io.apexkv.sim.plan.GuestPlanner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The guide docs/own-simulation.md has the code of this package, and what that code prints. */
+class OwnSimulationGuideTest {
+
+  private static final Path REPOSITORY = Path.of("..", "..");
+  private static final String GUIDE = read(REPOSITORY.resolve("docs/own-simulation.md"));
+
+  @Test
+  void itsCodeIsWhatRunsHere() {
+    for (String name : List.of("Message", "Counter", "CounterClient", "MendedCounter")) {
+      assertShown("```java\n" + source(name) + "```");
+    }
+    assertShown(
+        "```java\n" + source("CounterTest").replace("MendedCounter::", "Counter::") + "```");
+  }
+
+  @Test
+  void theBugIsFoundAndShrunkAsItSays() {
+    Counterexample found =
+        assertThrows(Counterexample.class, () -> CounterTest.simulation(Counter::new).run(1, 100));
+    assertShown("```\n" + String.valueOf(found.getMessage()).replace('\\', '/') + "\n```");
+    assertShown(found.plan().indent(4));
+    assertShown("node 2 starts with value 36 in ballot 742; it died with value 53 in ballot 1102");
+    assertTrue(
+        read(found.page())
+            .contains(
+                "node 2 starts with value 36 in ballot 742; it died with value 53 in ballot 1102"));
+
+    assertThrows(
+        Counterexample.class, () -> CounterTest.simulation(Counter::new).replay(found.plan()));
+    CounterTest.simulation(MendedCounter::new).replay(found.plan());
+  }
+
+  @Test
+  void theMendedCounterPassesAsItSays() {
+    assertShown("    " + CounterTest.simulation(MendedCounter::new).run(1, 100) + "\n");
+  }
+
+  @Test
+  void itNamesEverySettingAndFault() {
+    for (Method method : Simulation.class.getMethods()) {
+      if (method.getDeclaringClass() == Simulation.class) {
+        assertShown(method.getName() + "(");
+      }
+    }
+    GuestPlanner.KINDS.forEach(kind -> assertShown("`" + kind.label() + "`"));
+  }
+
+  @Test
+  void itsPomHasTheVersionsThatWeUse() {
+    String ours = read(REPOSITORY.resolve("pom.xml"));
+    for (String artifact : List.of("maven-compiler-plugin", "maven-surefire-plugin")) {
+      assertEquals(versionOf(artifact, ours), versionOf(artifact, GUIDE));
+    }
+    assertEquals(versionOf("apexkv", ours), versionOf("apexkv-sim", GUIDE));
+  }
+
+  private static String versionOf(String artifact, String pom) {
+    Matcher version = Pattern.compile(artifact + "</artifactId>\\s*<version>([^<]+)<").matcher(pom);
+    assertTrue(version.find(), artifact);
+    return version.group(1);
+  }
+
+  private static void assertShown(String text) {
+    assertTrue(GUIDE.contains(text), "the guide lacks:\n" + text);
+  }
+
+  private static String source(String name) {
+    return read(Path.of("src", "test", "java", "example", name + ".java"));
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
