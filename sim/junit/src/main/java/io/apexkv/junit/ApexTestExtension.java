@@ -1,6 +1,7 @@
 package io.apexkv.junit;
 
 import io.apexkv.client.ApexClient;
+import io.apexkv.sim.page.Origin;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -113,15 +114,16 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
 
     /** The same failure, which now says how to repeat it. */
     private <T extends Throwable> T told(T failure, ExtensionContext context) throws IOException {
-      failure.addSuppressed(new HowToRepeat(line() + page(failure, context)));
+      failure.addSuppressed(
+          new HowToRepeat(
+              "seed " + seed + ". To repeat it alone: " + line() + page(failure, context)));
       return failure;
     }
 
     private String line() {
-      return "seed "
+      return "@ApexTest(seed = "
           + seed
-          + ". To repeat it alone: @ApexTest(seed = "
-          + seed
+          + (seed == (int) seed ? "" : "L")
           + (test.faults() == Faults.NONE ? "" : ", faults = Faults." + test.faults())
           + (test.servers() == 3 ? "" : ", servers = " + test.servers())
           + ")";
@@ -136,7 +138,8 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       String title = name + "." + context.getRequiredTestMethod().getName() + ", seed " + seed;
       Path file = Path.of(folder.get(), title.replace(", seed ", "-") + ".html");
       Files.createDirectories(file.toAbsolutePath().getParent());
-      Files.writeString(file, cluster.page(title, String.valueOf(failure.getMessage())));
+      Files.writeString(
+          file, cluster.page(new Origin(title, line(), ""), String.valueOf(failure.getMessage())));
       return ". Page: " + file;
     }
   }

@@ -7,6 +7,7 @@ import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RunRecorder;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.BothObservers;
@@ -218,8 +219,12 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /** A page for the browser that shows servers, faults, messages and clients on one time line. */
-  public synchronized String page(String title, String message) {
-    return TestPage.of(world, chronicle.history(), recorder, title, message);
+  public String page(String title, String message) {
+    return page(new Origin(title, "", ""), message);
+  }
+
+  synchronized String page(Origin origin, String message) {
+    return TestPage.of(world, chronicle.history(), recorder, origin, message);
   }
 
   /** Ends every client. */

@@ -7,7 +7,6 @@ import io.apexkv.sim.page.RecordedRun;
 import io.apexkv.sim.page.RunRecorder;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.world.World;
-import java.util.TreeMap;
 
 /** The page that {@code ./apex sim --html} makes of a run, of a test's cluster. */
 final class TestPage {
@@ -15,26 +14,10 @@ final class TestPage {
   private TestPage() {}
 
   static String of(
-      World world, History history, RunRecorder recorder, String title, String message) {
-    long events = world.queue().happened();
+      World world, History history, RunRecorder recorder, Origin origin, String message) {
     RunResult result =
-        new RunResult(
-            world.plan().withPhases(world.nowNanos(), 0),
-            new RunResult.Failure("test", message, events, world.nowNanos()),
-            world.traceHash().value(),
-            events,
-            world.nowNanos(),
-            0,
-            0,
-            0,
-            0,
-            0,
-            0,
-            0,
-            false,
-            new TreeMap<>(),
-            new TreeMap<>());
+        RunResult.of(world, world.plan().withPhases(world.nowNanos(), 0)).failing("test", message);
     RecordedRun run = new RecordedRun(result, history, recorder);
-    return PageTemplate.page(run.page(new Origin(title, "", "")));
+    return PageTemplate.page(run.page(origin));
   }
 }

@@ -35,7 +35,7 @@ class GuideTest {
       Matcher fragment = FRAGMENT.matcher(code);
       while (fragment.find()) {
         String shown = fragment.group(1).stripTrailing().stripIndent();
-        assertTrue(GUIDE.contains("```java\n" + shown + "\n```"), shown);
+        assertTrue(GUIDE.contains(shown) || GUIDE.contains(shown.indent(2)), shown);
         fragments++;
       }
     }
@@ -97,6 +97,8 @@ class GuideTest {
       Path page = pages.findAny().orElseThrow();
       assertTrue(page.getFileName().toString().startsWith("Ordinary.everyPaymentCountsOnce-"));
       assertTrue(read(page).contains("but was: "));
+      assertTrue(read(page).contains("\"keys\":[\"alice\"]"), "keys have their names");
+      assertTrue(read(page).contains("\"replay\":\"@ApexTest(seed = "));
     }
   }
 

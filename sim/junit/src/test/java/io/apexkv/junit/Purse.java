@@ -4,15 +4,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 
 /** The code of the guide docs/testing.md: money that somebody owns. */
-final class Purse {
-
-  private final ApexClient client;
-  private final String owner;
-
-  Purse(ApexClient client, String owner) {
-    this.client = client;
-    this.owner = owner;
-  }
+record Purse(ApexClient client, String owner) {
 
   // begin: ordinary
   void receive(int amount) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.checker.history.Action;
+import io.apexkv.checker.history.History;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.Item;
@@ -16,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 class SimulatedClusterTest {
@@ -97,6 +102,52 @@ class SimulatedClusterTest {
       } catch (ApexException noAnswer) {
         // the cluster was away for longer than a request may take
       }
+    }
+  }
+
+  @ApexTest
+  void timeMovesOnlyWhileTheTestWaits(ApexClient client, SimulatedCluster cluster) {
+    long before = cluster.nowNanos();
+    CompletableFuture<Boolean> put = client.putAsync("k", "v");
+    assertFalse(put.isDone());
+    assertEquals(before, cluster.nowNanos());
+    assertTrue(put.join());
+    long answered = cluster.nowNanos();
+    assertTrue(answered > before);
+    cluster.advance(Duration.ofSeconds(1));
+    assertEquals(answered + 1_000_000_000L, cluster.nowNanos());
+  }
+
+  @ApexTest
+  void theHistoryHasWhatClientsAskedAndWereTold(ApexClient client, SimulatedCluster cluster) {
+    client.put("alice", "100");
+    assertEquals(Optional.of("100"), client.get("alice"));
+    History history = cluster.history();
+    assertEquals(2, history.size());
+    assertEquals(Action.READ, history.action(1));
+    assertEquals("alice", history.keyName(history.key(1)));
+    assertEquals("100", history.valueName(history.value(1)));
+  }
+
+  @ApexTest
+  void severalThreadsCountTogether(ApexClient one, ApexClient other, SimulatedCluster cluster)
+      throws Exception {
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+      List<Future<?>> counters = new ArrayList<>();
+      for (ApexClient client : List.of(one, one, other, other)) {
+        counters.add(threads.submit(() -> receiveOneByOne(new Purse(client, "alice"), 25)));
+      }
+      cluster.loseNextAnswer();
+      for (Future<?> counter : counters) {
+        counter.get();
+      }
+    }
+    assertEquals(Optional.of("100"), one.get("alice"));
+  }
+
+  private static void receiveOneByOne(Purse purse, int sum) {
+    for (int i = 0; i < sum; i++) {
+      purse.receive(1);
     }
   }
 
