@@ -2,18 +2,48 @@
 
 from __future__ import annotations
 
-import os
-import threading
-import weakref
+import copy
+import enum
+import math
+import struct
 from concurrent.futures import Future
-from types import TracebackType
-from typing import Optional, Type, Union
+from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Optional, TypeVar, Union
 
-from . import wire
-from .loop import Loop
+from . import arguments, lock, scan, transaction, watch, wire
+from .arguments import Text
+from .lease import Lease
+from .lock import Lock
+from .runner import Runner
+from .scan import KeyValue, Page, Scan
 from .state import Call, Settings
+from .transaction import OperationResult, Transaction, TransactionResult
+from .watch import Watch
 
-Text = Union[str, bytes]
+T = TypeVar("T")
+
+#: The time to live of a key that does not expire, and the patience of one who waits as long as it takes.
+FOREVER = math.inf
+
+
+class ReadFrom(enum.Enum):
+    """Who answers a read. Except for LEADER, the client sends reads to the addresses that it was given, in turn."""
+
+    LEADER = 0  # linearizable; the default
+    ANY_REPLICA = 4  # linearizable: the replica asks the leader how far the log is committed
+    STALE = 8  # at once, also without a leader; the value may be of any age, and older than one that was read before
+
+
+class Item(NamedTuple):
+    """A value with its key's history. Versions are positions in the log, so they only grow."""
+
+    value: bytes
+    version: int  # each write of the key gives it a higher one
+    created: int  # the version that the key had when it was created
+
+    @property
+    def text(self) -> str:
+        """The value, read as UTF-8."""
+        return self.value.decode("utf-8")
 
 
 class ApexClient:
@@ -25,8 +55,12 @@ class ApexClient:
     'hello'
 
     One address is enough, but several let the client start while a node is down. Keys have 1 to 4,096 bytes, values at
-    most 1 MiB; a ``str`` is sent as UTF-8. A write that is tried again is applied once. A request that gets no definite
-    answer raises :class:`FailedError` (not applied) or :class:`UnknownOutcomeError` (perhaps applied).
+    most 1 MiB; a ``str`` is sent as UTF-8. Times are in seconds. A write that is tried again is applied once. A request
+    without a definite answer raises :class:`FailedError` (not applied) or :class:`UnknownOutcomeError` (perhaps
+    applied).
+
+    A method with ``_async`` returns a future at once; in asyncio, ``await asyncio.wrap_future(...)``. Callbacks of
+    these futures run on the client's own thread, where the other methods raise ``RuntimeError``.
 
     After ``os.fork`` the child can use the client too: it gets connections of its own.
 
@@ -35,26 +69,41 @@ class ApexClient:
     """
 
     def __init__(self, addresses: str = "127.0.0.1", port: Optional[int] = None, *, timeout: float = 5.0) -> None:
-        if timeout <= 0:
+        if not timeout > 0:
             raise ValueError("a timeout is a positive number of seconds, not %r" % timeout)
-        seeds = [_address(each, port) for each in addresses.split(",")]
-        self._seeds = seeds
-        self._settings = Settings(timeout=timeout, attempt_timeout=min(1.5, timeout))
-        self._loop: Optional[Loop] = None  # made when it is needed
-        self._making = threading.Lock()
-        _clients.add(self)
+        seeds = [arguments.address(each, port) for each in addresses.split(",")]
+        self._runner = Runner(seeds, Settings(timeout=timeout, attempt_timeout=min(1.5, timeout)))
+        self._read_from = ReadFrom.LEADER
+        self._fences: List[Transaction] = []
 
     def __enter__(self) -> ApexClient:
         return self
 
-    def __exit__(
-        self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
-    ) -> None:
+    def __exit__(self, *error: object) -> None:
         self.close()
 
     def close(self) -> None:
-        """Ends what is pending and closes the connections."""
-        self._own_loop().close()
+        """Ends what is pending, and all watches, and closes the connections. Leases and locks then expire."""
+        if not self._fences:
+            self._runner.loop().close()
+
+    def reading(self, read_from: ReadFrom) -> ApexClient:
+        """This client with another source for ``get`` and ``get_item``. Closing one closes the other."""
+        view = copy.copy(self)
+        view._read_from = ReadFrom(read_from)
+        return view
+
+    def fenced(self, lock: Text, token: int) -> ApexClient:
+        """This client with a fencing token on all its writes and transactions. Closing the result does nothing.
+
+        They raise :class:`FencedError` unless the token holds the lock when they are applied. The lock and their keys
+        must be in one group.
+        """
+        view = copy.copy(self)
+        view._fences = self._fences + [Transaction().while_holding(lock, token)]
+        return view
+
+    # Reads.
 
     def get(self, key: Text) -> Optional[str]:
         """The value of a key as text, or None if the key is absent. For other values: :meth:`get_bytes`."""
@@ -63,116 +112,272 @@ class ApexClient:
 
     def get_bytes(self, key: Text) -> Optional[bytes]:
         """The value of a key, or None if the key is absent."""
-        return self.get_async(key).result()
+        return self._wait(self.get_async, key)
 
-    def get_async(self, key: Text) -> Future:
-        """As :meth:`get_bytes`, but returns at once. In asyncio: ``await asyncio.wrap_future(...)``."""
-        key = _key(key)
-        return self._submit(Call(wire.GET, wire.string(key), key, _value))
+    def get_async(self, key: Text) -> Future[Optional[bytes]]:
+        """See :meth:`get_bytes`."""
+        return self._read(wire.GET, key, wire.Reader.string)
 
-    def put(self, key: Text, value: Text) -> None:
-        """Sets a key to a value."""
-        self.put_async(key, value).result()
+    def get_item(self, key: Text) -> Optional[Item]:
+        """The value of a key with its version, or None if the key is absent."""
+        return self._wait(self.get_item_async, key)
 
-    def put_async(self, key: Text, value: Text) -> Future:
-        """As :meth:`put`, but returns at once."""
-        key = _key(key)
-        return self._submit(Call(wire.PUT, wire.string(key) + wire.string(_checked_value(value)), key))
+    def get_item_async(self, key: Text) -> Future[Optional[Item]]:
+        """See :meth:`get_item`."""
+        return self._read(wire.GET_ITEM, key, _item)
+
+    # Writes.
+
+    def put(self, key: Text, value: Text, time_to_live: Optional[float] = None) -> None:
+        """Sets a key to a value. It expires after ``time_to_live``, up to 100 years. Default: never."""
+        self._wait(self.put_async, key, value, time_to_live)
+
+    def put_async(self, key: Text, value: Text, time_to_live: Optional[float] = None) -> Future[bool]:
+        """See :meth:`put`; its result is True."""
+        if self._fences or time_to_live is not None:
+            return self._changes(Transaction().put(key, value, time_to_live))
+        return self._write(wire.PUT, key, _value(value))
 
     def delete(self, key: Text) -> bool:
         """Removes a key; False if there was nothing to remove."""
-        return self.delete_async(key).result()
+        return self._wait(self.delete_async, key)
 
-    def delete_async(self, key: Text) -> Future:
-        """As :meth:`delete`, but returns at once."""
-        key = _key(key)
-        return self._submit(Call(wire.DEL, wire.string(key), key, _changed))
+    def delete_async(self, key: Text) -> Future[bool]:
+        """See :meth:`delete`."""
+        return self._changes(Transaction().delete(key)) if self._fences else self._write(wire.DEL, key, b"")
 
     def compare_and_set(self, key: Text, expected: Optional[Text], value: Text) -> bool:
         """Sets a key if it holds ``expected``, or if it is absent and ``expected`` is None; False if not."""
-        return self.compare_and_set_async(key, expected, value).result()
+        return self._wait(self.compare_and_set_async, key, expected, value)
 
-    def compare_and_set_async(self, key: Text, expected: Optional[Text], value: Text) -> Future:
-        """As :meth:`compare_and_set`, but returns at once."""
-        key = _key(key)
-        condition = b"\0" if expected is None else b"\1" + wire.string(_checked_value(expected))
-        parts = wire.string(key) + condition + wire.string(_checked_value(value))
-        return self._submit(Call(wire.CAS, parts, key, _changed))
+    def compare_and_set_async(self, key: Text, expected: Optional[Text], value: Text) -> Future[bool]:
+        """See :meth:`compare_and_set`."""
+        if self._fences:
+            check = Transaction().if_absent(key) if expected is None else Transaction().if_value(key, expected)
+            return self._changes(check.put(key, value))
+        return self._write(wire.CAS, key, (b"\0" if expected is None else b"\1" + _value(expected)) + _value(value))
 
-    def ping(self) -> None:
-        """Returns when some node has answered."""
-        self._submit(Call(wire.PING)).result()
+    def compare_and_set_version(self, key: Text, version: int, value: Text) -> bool:
+        """Sets a key if nobody has set it since :meth:`get_item` told this version; False if somebody has.
 
-    def metrics(self) -> dict:
-        """What some node counted since it was started: ``gets``, ``puts``, ``p99_get_us``, ``p99_put_us``."""
-        call = Call(wire.METRICS, result=lambda answer: wire.metrics(answer.payload))
-        return self._submit(call).result()._asdict()
+        Unlike a comparison of values, it notices a value that changed and changed back.
+        """
+        return self._wait(self.compare_and_set_version_async, key, version, value)
 
-    def _submit(self, call: Call) -> Future:
-        self._own_loop().submit(call, None)
+    def compare_and_set_version_async(self, key: Text, version: int, value: Text) -> Future[bool]:
+        """See :meth:`compare_and_set_version`."""
+        if self._fences:
+            return self._changes(Transaction().if_version(key, version).put(key, value))
+        return self._write(wire.CAS, key, struct.pack(">BQ", 2, arguments.number(version, "version")) + _value(value))
+
+    # Transactions, and their short forms.
+
+    def transact(self, request: Transaction) -> TransactionResult:
+        """Runs a transaction, atomically and at most once.
+
+        :raises FailedError: also if its keys are in several groups, or if an increment fails
+        """
+        return self._wait(self.transact_async, request)
+
+    def transact_async(self, request: Transaction) -> Future[TransactionResult]:
+        """See :meth:`transact`."""
+        return self._submit(transaction.call_of(*self._fences, request))
+
+    def increment(self, key: Text, delta: int = 1) -> int:
+        """Adds to the decimal number in a key, and returns the sum. An absent key counts as 0."""
+        return self._first(Transaction().increment(key, delta)).number
+
+    def append(self, key: Text, value: Text) -> int:
+        """Adds to the end of a value, and returns its length in bytes. An absent key counts as empty."""
+        return self._first(Transaction().append(key, value)).number
+
+    def get_and_set(self, key: Text, value: AnyStr) -> Optional[AnyStr]:
+        """Sets a key, and returns the value that it had, of the same type as the new one; None if it was absent."""
+        before = self._first(Transaction().get(key).put(key, value))
+        return before.text if isinstance(value, str) else before.value
+
+    def compare_and_delete(self, key: Text, expected: Text) -> bool:
+        """Removes a key if it holds ``expected``; False if it does not."""
+        return self.transact(Transaction().if_value(key, expected).delete(key)).succeeded
+
+    def compare_and_delete_version(self, key: Text, version: int) -> bool:
+        """Removes a key if it has this version; False if it has not."""
+        return self.transact(Transaction().if_version(key, version).delete(key)).succeeded
+
+    def expire(self, key: Text, time_to_live: float) -> bool:
+        """Lets a key expire after this time from now, up to 100 years; False if it is absent."""
+        return self._first(Transaction().expire(key, time_to_live)).found
+
+    def persist(self, key: Text) -> bool:
+        """Lets a key never expire; False if it is absent."""
+        return self._first(Transaction().persist(key)).found
+
+    def time_to_live(self, key: Text) -> Optional[float]:
+        """How long a key still lives: FOREVER if it does not expire, None if it is absent."""
+        left = self._first(Transaction().time_to_live(key))
+        return None if not left.found else FOREVER if left.number < 0 else left.number / 1000
+
+    # Scans.
+
+    def scan(
+        self,
+        prefix: Text = "",
+        *,
+        from_: Text = "",
+        to: Text = "",
+        backwards: bool = False,
+        limit: Optional[int] = None,
+    ) -> Iterator[KeyValue]:
+        """The keys of all groups with their values, in one order. :class:`Scan` explains the arguments.
+
+        The iterator reads pages as it needs them, and raises :class:`FailedError` if it can't. Each page is
+        linearizable, but the whole is no snapshot: it has each key at most once, and every key that exists all the
+        time.
+        """
+        return self._merged(Scan(prefix, from_, to, backwards, limit))
+
+    def keys(
+        self, prefix: AnyStr, *, from_: Text = "", to: Text = "", backwards: bool = False, limit: Optional[int] = None
+    ) -> Iterator[AnyStr]:
+        """As :meth:`scan`, but only the keys, of the same type as the prefix. The prefix may be empty."""
+        items = self._merged(Scan(prefix, from_, to, backwards, limit, keys_only=True))
+        return (item.key_text if isinstance(prefix, str) else item.key for item in items)
+
+    def groups(self, request: Scan) -> List[int]:
+        """The groups that may have keys of a scan, for :meth:`scan_page`."""
+        return wire.groups_of_prefix(arguments.bound(request.prefix), self.describe().placement)
+
+    def scan_page(self, group: int, request: Scan) -> Page:
+        """The first keys of a scan in one group, as they all were at one moment. :meth:`Scan.after` goes on."""
+        return self._wait(self.scan_page_async, group, request)
+
+    def scan_page_async(self, group: int, request: Scan) -> Future[Page]:
+        """See :meth:`scan_page`."""
+        return self._submit(scan.call_of(group, request))
+
+    # Watches, leases and locks.
+
+    def watch(
+        self,
+        key: Text,
+        *,
+        prefix: bool = False,
+        previous: bool = False,
+        after: Union[int, str, None] = None,
+        window: int = 256 << 10,
+    ) -> Watch:
+        """Begins a watch, and returns when all its groups have taken it. Close it, or use ``with``.
+
+        A watch from now sees every write that begins after this returns, and none that was acknowledged before this
+        call. So to follow keys, watch first and then read them.
+
+        :param prefix: watches all keys that begin with ``key``, which may then be empty
+        :param previous: each event also has the value that the key had before
+        :param after: begins behind this version, or this :meth:`Watch.position`. Default: now.
+        :param window: bytes of changes that each group may send ahead of the reader, 64 to 16 MiB
+        :raises HistoryGoneError: if ``after`` is too old
+        """
+        data = arguments.bound(key) if prefix else arguments.key(key)
+        arguments.number(window, "window", 64, 16 << 20)
+        cluster, _, placement, _, _ = self.describe()
+        groups = wire.groups_of_prefix(data, placement) if prefix else [wire.group_of(data, placement)]
+        options = (watch.PREFIX if prefix else 0) | (watch.PREVIOUS if previous else 0)
+        inbox = watch.Inbox(data, options, window, cluster, groups)
+        return Watch(self._runner.loop(), inbox, after, self._runner.settings.timeout)
+
+    def lease(self, name: Text, time_to_live: float) -> Lease:
+        """Begins a lease, and renews it until it is closed. An earlier lease with this name can't be renewed any more.
+
+        :param name: a key
+        :param time_to_live: how long its keys outlive the last renewal, 0.1 seconds to a day
+        :raises FailedError: also if a key with this name is no lease
+        """
+        return Lease(self, name, time_to_live)
+
+    def lock(self, name: Text, time_to_live: float = 10.0) -> Lock:
+        """Waits for a lock as long as it takes; see :meth:`try_lock`."""
+        held = self.try_lock(name, time_to_live, FOREVER)
+        assert held is not None
+        return held
+
+    def try_lock(self, name: Text, time_to_live: float = 10.0, patience: float = 0.0) -> Optional[Lock]:
+        """Waits for a lock; None if earlier clients take too long. Clients get it in the order of their requests.
+
+        :param name: a key that nothing else uses
+        :param time_to_live: how long the lock outlives the last renewal, 0.1 seconds to a day
+        :param patience: how long to wait for earlier clients. A cluster that does not answer can add the time of five
+            requests.
+        :raises ApexError: if the cluster does not take the request, or if 256 clients want the lock already. The caller
+            then does not hold the lock.
+        """
+        return lock.acquire(self, name, time_to_live, patience)
+
+    # One node: the one at "host:port", or by default any.
+
+    def ping(self, address: Optional[str] = None) -> None:
+        """Returns when the node has answered."""
+        self._ask_node(wire.PING, address, lambda payload: None)
+
+    def metrics(self, address: Optional[str] = None) -> Dict[str, int]:
+        """What the node counted since it was started: ``gets``, ``puts``, ``p99_get_us``, ``p99_put_us``."""
+        return self._ask_node(wire.METRICS, address, wire.metrics)
+
+    def describe(self, address: Optional[str] = None) -> wire.ClusterDescription:
+        """What the node knows of the cluster's servers, groups and leaders."""
+        return self._ask_node(wire.DESCRIBE, address, wire.description)
+
+    # How requests are made.
+
+    def _ask_node(self, command: int, address: Optional[str], decode: Callable[[bytes], T]) -> T:
+        call = Call(command, result=lambda answer: decode(answer.payload))
+        call.address = None if address is None else arguments.address(address)
+        result: T = self._wait(self._submit, call)
+        return result
+
+    def _read(self, command: int, key: Text, decode: Callable[[wire.Reader], T]) -> Future[Optional[T]]:
+        def result(answer: wire.Answer) -> Optional[T]:
+            return None if answer.code == wire.NOT_FOUND else decode(wire.Reader(answer.payload))
+
+        data = arguments.key(key)
+        return self._submit(Call(command, wire.string(data), data, result, read_flag=self._read_from.value))
+
+    def _write(self, command: int, key: Text, rest: bytes) -> Future[bool]:
+        data = arguments.key(key)
+        return self._submit(Call(command, wire.string(data) + rest, data, _is_ok, is_write=True))
+
+    def _changes(self, request: Transaction) -> Future[bool]:
+        """A write as a transaction, with the answer of its short form."""
+        call = transaction.call_of(*self._fences, request)
+        decode = call.result
+        call.result = lambda answer: any(result.found for result in decode(answer).results)
+        return self._submit(call)
+
+    def _first(self, request: Transaction) -> OperationResult:
+        return self.transact(request).results[0]
+
+    def _merged(self, request: Scan) -> Iterator[KeyValue]:
+        return scan.merged(request, self.groups(request), self.scan_page_async, lambda page: self._wait(lambda: page))
+
+    def _submit(self, call: Call) -> Future[Any]:
+        size = wire.COMMAND_HEAD.size + len(call.parts)
+        if size > wire.MAX_PAYLOAD_BYTES:
+            raise ValueError("a request has at most 2 MiB, not %d bytes" % size)
+        self._runner.loop().tell(lambda core: core.submit(call))
         return call.future
 
-    def _own_loop(self) -> Loop:
-        loop = self._loop
-        if loop is None:
-            with self._making:
-                loop = self._loop = self._loop or Loop(self._seeds, self._settings)
-        return loop
-
-    def _after_fork(self) -> None:
-        """In the child: the thread and the connections stay with the parent, and perhaps somebody held the lock."""
-        self._making = threading.Lock()
-        loop = self._loop
-        if loop is not None and loop.is_running:
-            self._loop = None
-            loop.forget()
+    def _wait(self, begin: Callable[..., Future[T]], *parts: object) -> T:
+        self._runner.loop().require_other_thread()
+        return begin(*parts).result()
 
 
-_clients: weakref.WeakSet[ApexClient] = weakref.WeakSet()
+def _value(value: Text) -> bytes:
+    return wire.string(arguments.value(value))
 
 
-def _after_fork() -> None:
-    for client in list(_clients):
-        client._after_fork()
+def _item(reader: wire.Reader) -> Item:
+    version, created = reader.fields("QQ")
+    return Item(reader.string(), version, created)
 
 
-if hasattr(os, "register_at_fork"):  # not on Windows, which has no fork
-    os.register_at_fork(after_in_child=_after_fork)
-
-
-def _address(text: str, port: Optional[int]) -> str:
-    address = text.strip() if port is None else "%s:%d" % (text.strip(), port)
-    host, _, number = address.rpartition(":")
-    if not host or not number.isdigit() or not 0 < int(number) < 65536:
-        raise ValueError("%r is not an address: expected host:port, for example 127.0.0.1:7001" % text)
-    return address
-
-
-def _key(key: Text) -> bytes:
-    data = _bytes(key, "key")
-    if not 1 <= len(data) <= wire.MAX_KEY_BYTES:
-        raise ValueError("a key has 1 to %d bytes, not %d" % (wire.MAX_KEY_BYTES, len(data)))
-    return data
-
-
-def _checked_value(value: Text) -> bytes:
-    data = _bytes(value, "value")
-    if len(data) > wire.MAX_VALUE_BYTES:
-        raise ValueError("a value has at most %d bytes, not %d" % (wire.MAX_VALUE_BYTES, len(data)))
-    return data
-
-
-def _bytes(text: Text, name: str) -> bytes:
-    if isinstance(text, str):
-        return text.encode("utf-8")
-    if isinstance(text, (bytes, bytearray, memoryview)):
-        return bytes(text)
-    raise TypeError("a %s is str or bytes, not %s" % (name, type(text).__name__))
-
-
-def _value(answer: wire.Answer) -> Optional[bytes]:
-    return wire.one_string(answer.payload) if answer.code == wire.VALUE else None
-
-
-def _changed(answer: wire.Answer) -> bool:
+def _is_ok(answer: wire.Answer) -> bool:
     return answer.code == wire.OK

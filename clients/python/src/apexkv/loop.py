@@ -11,7 +11,7 @@ from typing import Callable, Deque, Dict, List, Optional
 
 from . import wire
 from .core import Core
-from .state import Call, Settings
+from .state import Settings
 
 READ_BYTES = 1 << 18
 
@@ -28,14 +28,22 @@ class Loop:
         self._selector.register(self._woken, selectors.EVENT_READ, None)
         self._connections: Dict[int, _Connection] = {}
         self.is_running = True
+        self._has_ended = False  # and has done its last task
+        self._ending = threading.RLock()
         self._thread = threading.Thread(target=self._run, name="apexkv", daemon=True)
         self._thread.start()
 
-    def submit(self, call: Call, timeout: Optional[float]) -> None:
-        if not self.is_running:
-            self._core.submit(time.monotonic(), call, timeout)  # which says that it is closed
-            return
-        self._do(lambda: self._core.submit(time.monotonic(), call, timeout))
+    def tell(self, task: Callable[[Core], None]) -> None:
+        """Gives the core an input. When the thread has ended, the closed core takes it on the caller's thread."""
+        with self._ending:
+            if self._has_ended:
+                task(self._core)
+            else:
+                self._do(lambda: task(self._now()))
+
+    def require_other_thread(self) -> None:
+        if threading.current_thread() is self._thread:
+            raise RuntimeError("a callback of a future must not wait for the cluster; use a method with _async")
 
     def close(self) -> None:
         if self.is_running:
@@ -70,6 +78,11 @@ class Loop:
 
     # The threads.
 
+    def _now(self) -> Core:
+        """The core, with its clock set."""
+        self._core.timers.now = time.monotonic()
+        return self._core
+
     def _do(self, task: Callable[[], None]) -> None:
         self._tasks.append(task)
         try:
@@ -83,7 +96,7 @@ class Loop:
             opened = socket.create_connection((host.strip("[]"), int(port)), self._connect_timeout)
         except (OSError, ValueError) as e:
             reason = str(e)
-            self._do(lambda: self._core.disconnected(time.monotonic(), connection, reason))
+            self._do(lambda: self._now().links.disconnected(connection, reason))
         else:
             if self.is_running:
                 self._do(lambda: self._opened(connection, opened))
@@ -98,11 +111,11 @@ class Loop:
         opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._connections[connection] = _Connection(connection, opened)
         self._selector.register(opened, selectors.EVENT_READ, self._connections[connection])
-        if not self._core.connected(time.monotonic(), connection):
+        if not self._now().links.connected(connection):
             self.close_connection(connection)  # it took too long: nobody waits for it any more
 
     def _stop(self) -> None:
-        self._core.close(time.monotonic())
+        self._now().close()
         self.is_running = False
 
     def _run(self) -> None:
@@ -116,12 +129,14 @@ class Loop:
             self._selector.close()
             self._wakes.close()
             self._woken.close()
-            while self._tasks:  # submitted while it closed
-                self._tasks.popleft()()
+            with self._ending:
+                while self._tasks:  # submitted while it closed
+                    self._tasks.popleft()()
+                self._has_ended = True
 
     def _turn(self) -> None:
-        deadline = self._core.next_deadline()
-        timeout = None if deadline is None else max(0.0, deadline - time.monotonic())
+        deadline = self._core.timers.next_deadline()
+        timeout = None if deadline is None else min(max(0.0, deadline - time.monotonic()), 3600)
         for key, events in self._selector.select(timeout):
             if key.data is None:
                 self._woken.recv(4096)
@@ -129,7 +144,7 @@ class Loop:
                 self._read(key.data)
         while self._tasks:
             self._tasks.popleft()()
-        self._core.on_time(time.monotonic())
+        self._now().timers.fire()
         for connection in list(self._connections.values()):
             self._write(connection)
 
@@ -141,7 +156,7 @@ class Loop:
             connection.received += data
             answer = wire.take_frame(connection.received)
             while answer is not None:
-                self._core.received(time.monotonic(), connection.number, answer)
+                self._now().links.received(connection.number, answer)
                 answer = wire.take_frame(connection.received)
         except BlockingIOError:
             pass
@@ -165,7 +180,7 @@ class Loop:
     def _lost(self, connection: _Connection, reason: str) -> None:
         if connection.number in self._connections:
             self.close_connection(connection.number)
-            self._core.disconnected(time.monotonic(), connection.number, reason)
+            self._now().links.disconnected(connection.number, reason)
 
 
 class _Connection:

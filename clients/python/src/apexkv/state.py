@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-import struct
 from concurrent.futures import Future
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Protocol
+from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional, Protocol
 
 from . import wire
+
+if TYPE_CHECKING:
+    from .streams import Stream
 
 NEVER = float("inf")
 
@@ -39,14 +41,20 @@ class Call:
         parts: bytes = b"",
         key: Optional[bytes] = None,
         result: Callable[[wire.Answer], Any] = lambda answer: None,
-        address: Optional[str] = None,
+        *,
+        is_write: bool = False,
+        named_group: int = 0,
+        read_flag: int = 0,
     ) -> None:
         self.command = command
         self.parts = parts  # the payload without a session
-        self.key = key  # of an operation; None if any node can answer
-        self.result = result
-        self.address = address  # of the one node that shall answer
-        self.future: Future = Future()
+        self.key = key  # decides its group
+        self.result = result  # raises FailedError if the answer says that nothing was changed
+        self.is_write = is_write
+        self.named_group = named_group  # of a request that is for a group, not for a key
+        self.read_flag = read_flag  # lets a node answer that does not lead
+        self.address: Optional[str] = None  # of the one node that shall answer
+        self.future: Future[Any] = Future()
         self.own = False  # whether the client asks for itself
         self.deadline = NEVER
         self.due: Optional[float] = None  # when its timer fires
@@ -63,10 +71,6 @@ class Call:
         self.ended = False
 
     @property
-    def is_write(self) -> bool:
-        return self.command in (wire.PUT, wire.DEL, wire.CAS)
-
-    @property
     def may_be_applied(self) -> bool:
         return self.is_write and (self.doubt or self.sent_at is not None)
 
@@ -74,7 +78,7 @@ class Call:
         session = self.session
         if session is None:
             return self.parts
-        head = struct.pack(">QQQQB", self.group, session.id, self.number, session.lowest, self.command)
+        head = wire.COMMAND_HEAD.pack(self.group, session.id, self.number, session.lowest, self.command)
         return head + self.parts
 
 
@@ -133,6 +137,8 @@ class Link:
         self.due: Optional[float] = None
         self.waiting: List[Call] = []  # until it is connected
         self.in_flight: Dict[int, Call] = {}  # by sequence, the oldest first; ended ones too
+        self.streams: Dict[Stream, None] = {}  # that use it, or wait until it is connected
+        self.by_sequence: Dict[int, Stream] = {}  # of each WATCH and unanswered WATCH_MORE
 
     def is_usable(self, now: float) -> bool:
         return self.connection is not None or self.rests_until <= now

@@ -1,48 +1,54 @@
-"""When the core acts by itself: its timers, and the pauses between tries. Times are in seconds."""
+"""The core's clock, its timers, and the pauses between tries. Times are in seconds."""
 
 from __future__ import annotations
 
 import heapq
 import itertools
 import random
-from typing import Iterator, List, Optional, Tuple, Union
+from typing import Any, Callable, List, Optional, Protocol, Tuple, TypeVar
 
-from .state import NEVER, Call, Link
+from .state import NEVER
 
-#: A node whose last connection failed rests this long at most, and so does a request between tries.
+#: A node whose last connection failed rests about this long at most, and so does a request between tries.
 LONGEST_PAUSE = 0.32
 SHORTEST_PAUSE = 0.005
 
-Owner = Union[Call, Link]
+
+class Sleeper(Protocol):
+    """Has one timer. To cancel it, set ``due`` to None."""
+
+    due: Optional[float]
 
 
-def pause_seconds(tries: int, luck: random.Random) -> float:
-    """The pause after so many failed tries: about twice as long each time."""
-    mean = min(SHORTEST_PAUSE * 2 ** min(tries - 1, 16), LONGEST_PAUSE)
-    return mean * luck.uniform(0.5, 1.5)
+S = TypeVar("S", bound=Sleeper)
 
 
 class Timers:
-    """One timer for each request and connection. To cancel one, set its owner's ``due`` to None."""
-
-    def __init__(self) -> None:
-        self._heap: List[Tuple[float, int, Owner]] = []
+    def __init__(self, luck: random.Random) -> None:
+        self.now = 0.0  # by a monotonic clock; the driver sets it before each input
+        self._luck = luck
+        self._heap: List[Tuple[float, int, Any, Callable[[Any], None]]] = []
         self._order = itertools.count()
 
-    def set(self, owner: Owner, due: float) -> None:
-        owner.due = due
+    def set(self, sleeper: S, due: float, wake: Callable[[S], None]) -> None:
+        sleeper.due = due
         if due < NEVER:
-            heapq.heappush(self._heap, (due, next(self._order), owner))
+            heapq.heappush(self._heap, (due, next(self._order), sleeper, wake))
+
+    def after_pause(self, tries: int) -> float:
+        """When the pause after so many failed tries ends. It is about twice as long each time."""
+        mean = min(SHORTEST_PAUSE * 2.0 ** min(tries - 1, 16), LONGEST_PAUSE)
+        return self.now + mean * self._luck.uniform(0.5, 1.5)
 
     def next_deadline(self) -> Optional[float]:
         while self._heap and self._heap[0][2].due != self._heap[0][0]:
             heapq.heappop(self._heap)
         return self._heap[0][0] if self._heap else None
 
-    def due(self, now: float) -> Iterator[Owner]:
-        """The owners whose time has come, in order. The caller may set timers meanwhile."""
-        while self._heap and self._heap[0][0] <= now:
-            due, _, owner = heapq.heappop(self._heap)
-            if owner.due == due:  # else it was set anew
-                owner.due = None
-                yield owner
+    def fire(self) -> None:
+        """Wakes those whose time has come, in order."""
+        while self._heap and self._heap[0][0] <= self.now:
+            due, _, sleeper, wake = heapq.heappop(self._heap)
+            if sleeper.due == due:  # else it was set anew
+                sleeper.due = None
+                wake(sleeper)

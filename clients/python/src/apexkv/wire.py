@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import struct
-from typing import Dict, List, NamedTuple, Optional, Tuple
+from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
 MAGIC = 0xA9ECBD10
 HEADER = struct.Struct(">IBBHII")  # magic, command, flags, sender, payload bytes, sequence
@@ -11,14 +11,17 @@ HEADER = struct.Struct(">IBBHII")  # magic, command, flags, sender, payload byte
 MAX_KEY_BYTES = 4096
 MAX_VALUE_BYTES = 1 << 20
 MAX_PAYLOAD_BYTES = 2 << 20
+COMMAND_HEAD = struct.Struct(">QQQQB")  # group, session, number, lowest unanswered, operation
 
 # Commands.
 GET, PUT, DEL, PING, METRICS = 0x01, 0x02, 0x03, 0x04, 0x05
 DESCRIBE, OPEN_SESSION, COMMAND, CLOSE_SESSION, CAS = 0x20, 0x21, 0x22, 0x23, 0x24
+GET_ITEM, READ_INDEX, TXN, SCAN, WATCH, WATCH_MORE, UNWATCH = 0x25, 0x26, 0x40, 0x41, 0x42, 0x43, 0x44
 
 # Answers.
 OK, VALUE, NOT_FOUND, ERROR, REDIRECT = 0x10, 0x11, 0x12, 0x13, 0x14
 PONG, METRICS_RESPONSE, CAS_FAILED, DESCRIPTION, SESSION = 0x15, 0x16, 0x17, 0x30, 0x31
+ITEM, RESULTS, PAGE, CHANGES, HISTORY_GONE, INDEX = 0x18, 0x19, 0x1A, 0x1B, 0x1C, 0x32
 
 #: The definite answers to each command.
 FITTING = {
@@ -26,12 +29,19 @@ FITTING = {
     PUT: (OK,),
     DEL: (OK, NOT_FOUND),
     CAS: (OK, CAS_FAILED),
+    GET_ITEM: (ITEM, NOT_FOUND),
+    TXN: (RESULTS,),
+    SCAN: (PAGE,),
+    READ_INDEX: (INDEX,),
     PING: (PONG,),
     METRICS: (METRICS_RESPONSE,),
 }
 
 #: Redirect me rather than forward my request, and answer in any order.
 FLAG_DIRECT = 2
+
+#: In an answer: its request, a WATCH, has had its answer before.
+FLAG_FURTHER = 1
 
 
 class MalformedFrame(Exception):
@@ -42,23 +52,44 @@ class Answer(NamedTuple):
     """One frame from a node."""
 
     code: int
+    flags: int
     sequence: int
     payload: bytes
 
 
-class Metrics(NamedTuple):
-    """What a node counted since it was started. Times are in microseconds."""
+class Reader:
+    """Takes the fields of a payload, one after the other."""
 
-    gets: int
-    puts: int
-    p99_get_us: int
-    p99_put_us: int
+    def __init__(self, payload: bytes) -> None:
+        self._payload = payload
+        self._at = 0
+
+    def fields(self, layout: str) -> Tuple[Any, ...]:
+        """The layout is that of ``struct``, and big-endian."""
+        at, self._at = self._at, self._at + struct.calcsize(">" + layout)
+        if self._at > len(self._payload):
+            raise MalformedFrame("it sent a payload that is cut short")
+        return struct.unpack_from(">" + layout, self._payload, at)
+
+    def number(self, layout: str) -> int:
+        return int(self.fields(layout)[0])
+
+    def string(self) -> bytes:
+        length = self.number("I")
+        at, self._at = self._at, self._at + length
+        if self._at > len(self._payload):
+            raise MalformedFrame("it sent a string that is cut short")
+        return self._payload[at : self._at]
+
+    def table(self) -> List[Reader]:
+        return [Reader(self.string()) for _ in range(self.number("I"))]
 
 
-class Description(NamedTuple):
+class ClusterDescription(NamedTuple):
     """What one node knows of its cluster."""
 
     cluster: bytes  # its id, the same on all its nodes
+    node: int  # the one that answered
     placement: List[int]  # the group of partition 0, 1, ...
     members: Dict[int, str]  # node -> "host:port"
     leaders: Dict[int, int]  # group -> the leader's node, 0 if it is not known
@@ -76,7 +107,7 @@ def take_frame(buffer: bytearray) -> Optional[Answer]:
     """Cuts the first whole frame off the buffer; None if there is none yet."""
     if len(buffer) < HEADER.size:
         return None
-    magic, code, _, _, length, sequence = HEADER.unpack_from(buffer)
+    magic, code, flags, _, length, sequence = HEADER.unpack_from(buffer)
     if magic != MAGIC or length > MAX_PAYLOAD_BYTES:
         raise MalformedFrame("it sent bytes that are not a frame of this protocol")
     end = HEADER.size + length
@@ -84,18 +115,12 @@ def take_frame(buffer: bytearray) -> Optional[Answer]:
         return None
     payload = bytes(buffer[HEADER.size : end])
     del buffer[:end]
-    return Answer(code, sequence, payload)
+    return Answer(code, flags, sequence, payload)
 
 
 def text(payload: bytes) -> str:
-    """A payload that is one string: an error's message, an address, a value."""
-    return one_string(payload).decode("utf-8", "replace")
-
-
-def one_string(payload: bytes) -> bytes:
-    if len(payload) < 4 or struct.unpack_from(">I", payload)[0] != len(payload) - 4:
-        raise MalformedFrame("a payload is not the one string that it should be")
-    return payload[4:]
+    """A payload that is one string: an error's message, or an address."""
+    return Reader(payload).string().decode("utf-8", "replace")
 
 
 def hashed(key: bytes) -> bytes:
@@ -116,55 +141,39 @@ def partition(key: bytes, partitions: int) -> int:
     return (h ^ h >> 33) % partitions
 
 
-def metrics(payload: bytes) -> Metrics:
-    if len(payload) != 32:
-        raise MalformedFrame("metrics are four numbers of 8 bytes")
-    return Metrics(*struct.unpack(">4Q", payload))
+def groups_of_prefix(prefix: bytes, placement: List[int]) -> List[int]:
+    """The groups that can have keys with a prefix: only one if it has a whole part in braces."""
+    if hashed(prefix) != prefix:
+        return [group_of(prefix, placement)]
+    return sorted(set(placement))
+
+
+def group_of(key: bytes, placement: List[int]) -> int:
+    return placement[partition(key, len(placement))]
+
+
+def metrics(payload: bytes) -> Dict[str, int]:
+    return dict(zip(("gets", "puts", "p99_get_us", "p99_put_us"), Reader(payload).fields("4Q")))
 
 
 def session(payload: bytes) -> Tuple[int, int, float]:
     """Id, window and time to live (seconds) of a session that was opened."""
-    if len(payload) != 24:
-        raise MalformedFrame("a session is id, window and time to live")
-    identity, window, _, millis = struct.unpack(">QIIQ", payload)
+    identity, window, _, millis = Reader(payload).fields("QIIQ")
     if not (identity and window and millis):
         raise MalformedFrame("a session's id, window and time to live are positive")
     return identity, window, millis / 1000
 
 
-def take_string(data: bytes, at: int) -> Tuple[bytes, int]:
-    """The string that begins there, and where it ends."""
-    length = struct.unpack_from(">I", data, at)[0]
-    return struct.unpack_from("%ds" % length, data, at + 4)[0], at + 4 + length
-
-
-def take_table(data: bytes, at: int) -> Tuple[List[bytes], int]:
-    """The rows of the table that begins there, and where it ends."""
-    count = struct.unpack_from(">I", data, at)[0]
-    at += 4
-    rows = []
-    for _ in range(count):
-        row, at = take_string(data, at)
-        rows.append(row)
-    return rows, at
-
-
-def description(payload: bytes) -> Description:
+def description(payload: bytes) -> ClusterDescription:
     """Reads what routing needs of a DESCRIPTION, version 2. Rows and payload may go on with what is new."""
-    try:
-        version = struct.unpack_from(">H", payload)[0]
-        if version != 2:
-            raise MalformedFrame("a description of version %d is not understood" % version)
-        node, at = take_string(payload, 4)
-        partitions, at = take_table(payload, at)
-        members, at = take_table(payload, at)
-        groups, _ = take_table(payload, at)
-        cluster = struct.unpack_from("16s", node)[0]
-        placement = [struct.unpack_from(">Q", row)[0] for row in partitions]
-        addresses = {struct.unpack_from(">I", row)[0]: take_string(row, 4)[0].decode("ascii") for row in members}
-        leaders = dict(struct.unpack_from(">QI", row) for row in groups)
-    except (struct.error, UnicodeDecodeError) as e:
-        raise MalformedFrame("a description is cut short: %s" % e) from None
-    if not placement or 0 in placement or not addresses:
+    reader = Reader(payload)
+    version, _ = reader.fields("HH")
+    if version != 2:
+        raise MalformedFrame("a description of version %d is not understood" % version)
+    cluster, node = Reader(reader.string()).fields("16sI")
+    placement = [row.number("Q") for row in reader.table()]
+    members = {row.number("I"): row.string().decode("utf-8", "replace") for row in reader.table()}
+    leaders = {row.number("Q"): row.number("I") for row in reader.table()}
+    if not placement or 0 in placement or not members:
         raise MalformedFrame("a description lacks partitions, groups or members")
-    return Description(cluster, placement, addresses, leaders)
+    return ClusterDescription(cluster, node, placement, members, leaders)

@@ -1,0 +1,164 @@
+"""The core's connections. Each begins with DESCRIBE, and carries requests only if the right cluster answers."""
+
+from __future__ import annotations
+
+import itertools
+from typing import TYPE_CHECKING, Dict, List
+
+from . import wire
+from .state import Call, Link, Transport
+
+if TYPE_CHECKING:
+    from .core import Core
+
+
+class Links:
+    def __init__(self, core: Core, seeds: List[str], transport: Transport) -> None:
+        self._core = core
+        self._timers = core.timers
+        self._transport = transport
+        self._by_address = {address: Link(address, is_seed=True) for address in seeds}
+        self._by_connection: Dict[int, Link] = {}
+        self._numbers = itertools.count(1)
+        self._sequences = itertools.count(1)
+        self._seeds = list(self._by_address.values())
+
+    def to(self, address: str) -> Link:
+        return self._by_address.setdefault(address, Link(address))
+
+    def all(self) -> List[Link]:
+        return list(self._by_address.values())
+
+    def next_seed(self) -> Link:
+        """Each in turn."""
+        self._seeds.append(self._seeds.pop(0))
+        return self._seeds[-1]
+
+    # What the transport tells.
+
+    def connected(self, connection: int) -> bool:
+        """A connection is established; false if it was given up meanwhile. First it is asked who is there."""
+        link = self._by_connection.get(connection)
+        if link is None:
+            return False
+        greeting = Call(wire.DESCRIBE)
+        greeting.own = True
+        self._transmit(link, greeting)
+        return True
+
+    def disconnected(self, connection: int, reason: str) -> None:
+        link = self._by_connection.get(connection)
+        if link is not None:
+            self._fail(link, reason)
+
+    def received(self, connection: int, answer: wire.Answer) -> None:
+        link = self._by_connection.get(connection)
+        if link is None:
+            return
+        link.failures = 0
+        try:
+            if answer.sequence in link.by_sequence:
+                link.by_sequence[answer.sequence].answered(answer)
+            elif answer.sequence in link.in_flight:
+                self._answered(link, link.in_flight.pop(answer.sequence), answer)
+        except wire.MalformedFrame as e:
+            self.close(link, str(e))
+
+    def _answered(self, link: Link, call: Call, answer: wire.Answer) -> None:
+        call.link = None
+        sent_at, call.sent_at = call.sent_at, None
+        try:
+            if not call.ended:
+                self._core.answered(call, link, answer)
+        except wire.MalformedFrame:
+            call.sent_at = sent_at  # it is lost with its connection
+            link.in_flight[answer.sequence] = call
+            raise
+
+    # What the core asks for.
+
+    def send(self, link: Link, call: Call) -> None:
+        if link.connected:
+            self._transmit(link, call)
+        else:
+            link.waiting.append(call)
+            call.link = link
+            self.connect(link)
+
+    def connect(self, link: Link) -> None:
+        if link.connection is None:
+            link.connection = next(self._numbers)
+            self._by_connection[link.connection] = link
+            self._expect_answer(link, self._timers.now)
+            self._transport.connect(link.connection, link.address)
+
+    def open(self, link: Link) -> None:
+        """A node of the right cluster has answered: what waited for that is sent."""
+        if not link.connected:
+            link.connected = True
+            waiting, link.waiting = link.waiting, []
+            for call in waiting:
+                if not call.ended:
+                    self._transmit(link, call)
+            for stream in list(link.streams):
+                stream.opened()
+
+    def send_frame(self, link: Link, command: int, payload: bytes, flags: int = wire.FLAG_DIRECT) -> int:
+        """Returns its sequence."""
+        sequence = 0
+        while sequence == 0 or sequence in link.by_sequence:  # a watch can outlive 2^32 requests
+            sequence = next(self._sequences) & 0xFFFFFFFF
+        assert link.connection is not None
+        self._transport.send(link.connection, wire.frame(command, payload, sequence, flags))
+        return sequence
+
+    def close(self, link: Link, why: str) -> None:
+        if link.connection is not None:
+            self._transport.close_connection(link.connection)
+            self._fail(link, why)
+
+    def keep_only(self, seed: Link, why: str) -> None:
+        """Closes all other connections, and forgets what waits for this one and the addresses that nodes told."""
+        for link in self.all():
+            if link is not seed:
+                self.close(link, why)
+        self._by_address = {link.address: link for link in self._seeds}
+        seed.waiting = []
+
+    def _transmit(self, link: Link, call: Call) -> None:
+        call.link = link
+        call.sent_at = self._timers.now
+        if call.first_sent_at is None:
+            call.first_sent_at = call.sent_at
+        if not link.in_flight:
+            self._expect_answer(link, call.sent_at)
+        command = wire.COMMAND if call.session is not None else call.command
+        flags = call.read_flag | (0 if self._core.is_forwarded(call) else wire.FLAG_DIRECT)
+        link.in_flight[self.send_frame(link, command, call.payload(), flags)] = call
+
+    def _expect_answer(self, link: Link, since: float) -> None:
+        self._timers.set(link, since + self._core.settings.attempt_timeout, self._silent)
+
+    def _silent(self, link: Link) -> None:
+        """A connection's timer fired: it is closed if its oldest request is unanswered for too long."""
+        if not link.connected:
+            self.close(link, "it could not be connected in time")
+        elif link.in_flight:
+            since = next(iter(link.in_flight.values())).sent_at or self._timers.now
+            if since + self._core.settings.attempt_timeout <= self._timers.now:
+                self.close(link, "it left a request unanswered for too long")
+            else:
+                self._expect_answer(link, since)
+
+    def _fail(self, link: Link, reason: str) -> None:
+        assert link.connection is not None
+        del self._by_connection[link.connection]
+        calls = link.waiting + list(link.in_flight.values())
+        link.connection, link.connected, link.due = None, False, None
+        link.waiting, link.in_flight = [], {}
+        link.failures += 1
+        link.rests_until = self._timers.after_pause(link.failures)
+        why = "%s: %s" % (link.address, reason)
+        self._core.lost(link, calls, why)
+        for stream in list(link.streams):
+            stream.leave()

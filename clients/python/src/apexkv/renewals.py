@@ -1,0 +1,95 @@
+"""Keeps a lease, or the ticket of a lock, alive."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import threading
+import time
+from typing import TYPE_CHECKING
+
+from .errors import ApexError, FencedError, word_of
+from .transaction import Transaction
+
+if TYPE_CHECKING:
+    from .client import ApexClient
+
+#: A shorter time to live would not outlast an election.
+LEAST_SECONDS, MOST_SECONDS = 0.1, 86_400
+
+RELEASE_PAUSE_SECONDS = 1.0
+
+
+class Renewals:
+    """A thread renews the thing after each third of its time to live.
+
+    The server lets it live for at least 10/11 of that time after a renewal was sent. So it counts as lost 9/10 of that
+    time after the sending of the last renewal that was confirmed.
+    """
+
+    def __init__(self, client: ApexClient, time_to_live: float) -> None:
+        """Make it just before the first request is sent."""
+        if not LEAST_SECONDS <= time_to_live <= MOST_SECONDS:
+            raise ValueError("the time to live of a lease or lock is 0.1 seconds to a day, not %r" % time_to_live)
+        self.lost = threading.Event()
+        self._client = client
+        self._time_to_live = time_to_live
+        self._confirmed_at = time.monotonic()  # when that request was sent
+        self._stopped = threading.Event()
+
+    def begin(self, renewal: Transaction) -> None:
+        """The first request was answered. The first result of a renewal tells whether the thing was found."""
+        threading.Thread(target=self._run, args=(renewal,), name="apexkv-renewals", daemon=True).start()
+
+    def is_alive(self) -> bool:
+        """Unlike ``lost``, it does not depend on when the thread runs."""
+        return self._seconds_left() > 0 and not self.lost.is_set()
+
+    def release(self, ending: Transaction) -> None:
+        """Stops, and sends the request that ends the thing. If that has no answer, a thread goes on trying."""
+        if not self._stopped.is_set():
+            self._stopped.set()
+            if not self._ends(ending):
+                threading.Thread(target=self._insist, args=(ending,), name="apexkv-release", daemon=True).start()
+
+    def _seconds_left(self) -> float:
+        return self._confirmed_at + 0.9 * self._time_to_live - time.monotonic()
+
+    def _run(self, renewal: Transaction) -> None:
+        try:
+            self._renew_until_end(renewal)
+        finally:
+            if not self._stopped.is_set():
+                self.lost.set()
+
+    def _renew_until_end(self, renewal: Transaction) -> None:
+        pause = self._confirmed_at + self._time_to_live / 3 - time.monotonic()
+        while not self._stopped.wait(min(pause, self._seconds_left())) and self._seconds_left() > 0:
+            sent_at = time.monotonic()
+            try:
+                if not self._client.transact_async(renewal).result(self._seconds_left()).results[0].found:
+                    return
+                self._confirmed_at = sent_at
+                pause = sent_at + self._time_to_live / 3 - time.monotonic()
+            except (ApexError, concurrent.futures.TimeoutError) as error:
+                if _is_final(error):
+                    return
+                pause = self._time_to_live / 20
+
+    def _insist(self, ending: Transaction) -> None:
+        give_up_at = time.monotonic() + self._time_to_live  # then it has expired anyway
+        while time.monotonic() + RELEASE_PAUSE_SECONDS < give_up_at:
+            time.sleep(RELEASE_PAUSE_SECONDS)
+            if self._ends(ending):
+                return
+
+    def _ends(self, ending: Transaction) -> bool:
+        """False if another try may help."""
+        try:
+            self._client.transact(ending)
+            return True
+        except ApexError as error:
+            return _is_final(error)
+
+
+def _is_final(error: Exception) -> bool:
+    return isinstance(error, FencedError) or word_of(error) == "CLOSED"

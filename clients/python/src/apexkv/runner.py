@@ -1,0 +1,47 @@
+"""Starts a client's thread when it is first needed, and again in the child of a fork."""
+
+from __future__ import annotations
+
+import os
+import threading
+import weakref
+from typing import List, Optional
+
+from .loop import Loop
+from .state import Settings
+
+
+class Runner:
+    def __init__(self, seeds: List[str], settings: Settings) -> None:
+        self.settings = settings
+        self._seeds = seeds
+        self._loop: Optional[Loop] = None
+        self._making = threading.Lock()
+        _runners.add(self)
+
+    def loop(self) -> Loop:
+        loop = self._loop
+        if loop is None:
+            with self._making:
+                loop = self._loop = self._loop or Loop(self._seeds, self.settings)
+        return loop
+
+    def after_fork(self) -> None:
+        """In the child: the thread and the connections stay with the parent, and perhaps somebody held the lock."""
+        self._making = threading.Lock()
+        loop = self._loop
+        if loop is not None and loop.is_running:
+            self._loop = None
+            loop.forget()
+
+
+_runners: weakref.WeakSet[Runner] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    for runner in list(_runners):
+        runner.after_fork()
+
+
+if hasattr(os, "register_at_fork"):  # not on Windows, which has no fork
+    os.register_at_fork(after_in_child=_after_fork)

@@ -1,0 +1,92 @@
+"""Writes go under a *session* of their group: it remembers the answers, so a write sent again is applied once."""
+
+from __future__ import annotations
+
+import struct
+from typing import TYPE_CHECKING, List
+
+from . import wire
+from .errors import UnknownOutcomeError
+from .state import Call, Session
+
+if TYPE_CHECKING:
+    from .core import Core
+
+
+class Writes:
+    def __init__(self, core: Core) -> None:
+        self._core = core
+
+    def add(self, call: Call) -> None:
+        self._core.groups[call.group].queued[call] = None
+        self._pump(call.group)
+
+    def withdraw(self, call: Call) -> None:
+        """It has ended, or goes to another group. So its session has room for the next write."""
+        if call.is_write and call.group:
+            self._core.groups[call.group].queued.pop(call, None)
+            if call.session is not None:
+                call.session.settle(call)
+                self._pump(call.group)
+
+    def opened(self, opening: Call, answer: wire.Answer) -> None:
+        identity, window, time_to_live = wire.session(answer.payload)
+        group = self._core.groups[opening.group]
+        if group.opening is opening:
+            group.opening = None
+            window = min(window, self._core.settings.window)
+            group.session = Session(identity, window, time_to_live, opening.first_sent_at or self._core.timers.now)
+            self._pump(opening.group)
+
+    def abandon(self, opening: Call) -> List[Call]:
+        """No session comes of this request. Returns the writes that waited for it."""
+        group = self._core.groups[opening.group]
+        group.opening = None
+        waiting, group.queued = group.queued, {}
+        return list(waiting)
+
+    def expired(self, number: int, session: Session, message: str) -> None:
+        """What may have been applied under the session is UNKNOWN; the rest goes under the next one."""
+        group = self._core.groups[number]
+        if group.session is not session:
+            return
+        group.session = None
+        again = []
+        for call in list(session.calls.values()):
+            if call.may_be_applied:
+                self._core.end(call, UnknownOutcomeError(message))
+            else:
+                call.session = None
+                if call.link is not None and call in call.link.waiting:
+                    call.link.waiting.remove(call)
+                self._core.await_deadline(call)
+                again.append(call)
+        group.queued = {**dict.fromkeys(again), **group.queued}
+        self._pump(number)
+
+    def close(self) -> None:
+        """Says farewell to the sessions, and waits for no answer."""
+        for number, group in self._core.groups.items():
+            leader, session = group.leader, group.session
+            if session is not None and leader is not None and leader.connected:
+                self._core.links.send_frame(leader, wire.CLOSE_SESSION, struct.pack(">QQ", number, session.id), 0)
+            group.session = None
+
+    def _pump(self, number: int) -> None:
+        """Gives waiting writes their numbers as far as the session has room; opens one if there is none."""
+        core, group = self._core, self._core.groups[number]
+        while group.queued and not core.is_closed:
+            session = group.session
+            if session is None or session.is_stale(core.timers.now):
+                group.session = None
+                if group.opening is None:
+                    group.opening = call = Call(wire.OPEN_SESSION, struct.pack(">QII", number, core.settings.window, 0))
+                    call.own, call.group = True, number
+                    core.dispatch(call)
+                return
+            if not session.has_room:
+                return
+            call = next(iter(group.queued))
+            del group.queued[call]
+            session.add(call)
+            core.dispatch(call)
