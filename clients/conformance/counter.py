@@ -1,15 +1,18 @@
 #!/usr/bin/env python3
-"""The counter test of jepsen/, for all clients at once: counter.py HOST:PORT,... SECONDS NAME='DRIVER ARGUMENT...'...
+"""The counter test of jepsen/, for all clients at once: counter.py HOST:PORT,... NAME='DRIVER ARGUMENT...'...
 
 The clients read counters of a real cluster, and add to them: by compare-and-set, or by increment. No read may be below
 the additions that were acknowledged before it began, or above all that may have been applied when it ended.
+They work until standard input ends or has a line, as in: sleep 60 | counter.py ...
 """
 
 import asyncio
 import collections
+import os
 import random
 import shlex
 import sys
+import threading
 import time
 import uuid
 
@@ -69,8 +72,8 @@ class Client:
         elif outcome != "UNKNOWN":
             counter.most -= delta
 
-    async def work(self, counters, end):
-        while time.monotonic() < end:
+    async def work(self, counters, waiter):
+        while waiter.is_alive():
             counter, delta = random.choice(counters), random.randint(1, 5)
             value = await self.read(counter)
             if random.random() < 0.5:
@@ -87,11 +90,12 @@ class Client:
                     raise Broken("%s could not read a counter at the end" % self.name)
 
 
-async def count(clients, seconds):
+async def count(clients):
     counters = [Counter() for _ in range(COUNTERS)]
     await asyncio.gather(*(client.read(counters[0]) for client in clients))  # all have started
-    end = time.monotonic() + seconds
-    await asyncio.gather(*(client.work(counters, end) for client in clients))
+    waiter = threading.Thread(target=os.read, args=(0, 1), daemon=True)
+    waiter.start()
+    await asyncio.gather(*(client.work(counters, waiter) for client in clients))
     await asyncio.gather(*(client.read_finally(counters) for client in clients))
     for client in clients:
         numbers = (client.name, client.reads, *(client.additions[each] for each in ("OK", "FAILED", "UNKNOWN")))
@@ -100,13 +104,13 @@ async def count(clients, seconds):
             raise Broken("%s added nothing, so it was not tested" % client.name)
 
 
-async def main(servers, seconds, *drivers):
+async def main(servers, *drivers):
     clients, pipe = [], asyncio.subprocess.PIPE
     try:
         for name, _, command in (driver.partition("=") for driver in drivers):
             words = [*shlex.split(command), servers, TIMEOUT]
             clients.append(Client(name, await asyncio.create_subprocess_exec(*words, stdin=pipe, stdout=pipe)))
-        await count(clients, float(seconds))
+        await count(clients)
         print("no addition was lost or applied twice")
         return 0
     except Broken as broken:
@@ -120,4 +124,4 @@ async def main(servers, seconds, *drivers):
 
 
 if __name__ == "__main__":
-    sys.exit(asyncio.run(main(*sys.argv[1:])) if len(sys.argv) > 3 else __doc__)
+    sys.exit(asyncio.run(main(*sys.argv[1:])) if len(sys.argv) > 2 else __doc__)

@@ -41,9 +41,13 @@ class ConformanceTest(unittest.TestCase):
             cluster, _ = small_cluster(self)
             cluster.apply = fault(cluster.apply)
             driver = "python=" + shlex.join([sys.executable, str(HERE / "driver.py")])
-            command = [sys.executable, CONFORMANCE / "counter.py", "127.0.0.1:%d" % cluster.ports[0], "30", driver]
-            run = subprocess.run(command, stdout=subprocess.PIPE, text=True)
-            self.assertRegex(run.stdout, r"FAILED python read \d+ where \d+ to \d+ was possible")
+            command = [sys.executable, CONFORMANCE / "counter.py", "127.0.0.1:%d" % cluster.ports[0], driver]
+            with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as run:
+                give_up = threading.Timer(30, run.stdin.close)
+                give_up.start()
+                said = run.stdout.read()
+                give_up.cancel()
+            self.assertRegex(said, r"FAILED python read \d+ where \d+ to \d+ was possible")
             self.assertEqual(1, run.returncode)
 
 
