@@ -162,6 +162,11 @@ class NativeTest(unittest.TestCase):
             with self.subTest(reason), self.assertRaisesRegex(error, reason):
                 self.client.watch("k", prefix=True, after=after)
 
+    def test_a_position_names_its_cluster_as_in_the_other_clients(self):
+        self.cluster.id = 0xEBF2590718BE0A3C7DE1AD55415E0D2B
+        with self.client.watch("", prefix=True, after="7:0,10:0+2") as watch:
+            self.assertEqual("7:0,10:0+2@da8f260d", watch.position())
+
     def test_to_close_a_fenced_client_does_nothing(self):
         with self.client.lock("{a}lock") as lock, lock.fenced() as fenced:
             fenced.put("{a}k", "v")
