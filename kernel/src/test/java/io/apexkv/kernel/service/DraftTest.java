@@ -84,7 +84,8 @@ class DraftTest {
         case int[] numbers -> Arrays.fill(numbers, leftover);
         case long[] numbers -> Arrays.fill(numbers, leftover);
         case boolean[] flags -> Arrays.fill(flags, leftover < 0);
-        case ByteBuffer buffer -> Arrays.fill(buffer.array(), (byte) leftover);
+        case ByteBuffer buffer ->
+            IntStream.range(0, buffer.limit()).forEach(at -> buffer.put(at, (byte) leftover));
         default -> {} // it keeps what the last transaction left
       }
     }
@@ -112,7 +113,9 @@ class DraftTest {
   }
 
   private static String hex(ByteBuffer buffer, int offset, int length) {
-    return HexFormat.of().formatHex(buffer.array(), offset, offset + length);
+    byte[] bytes = new byte[length];
+    buffer.get(offset, bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 
   /** Its bounds are sometimes too low, as if values had grown since. */
