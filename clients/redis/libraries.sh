@@ -1,6 +1,6 @@
 #!/bin/sh
 # Uses a running node with Redis' own tools and with libraries in three languages. Jedis and Lettuce are in
-# RedisLibrariesTest. The cluster must have one group. Keys that begin with py:, node:, io:, go:, cli: or key: are changed.
+# RedisLibrariesTest. Keys that begin with {py}:, {node}:, {io}:, {go}:, cli: or key: are changed.
 #
 #   clients/redis/libraries.sh [PORT]      default: 7001
 #

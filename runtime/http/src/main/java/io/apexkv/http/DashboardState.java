@@ -45,7 +45,7 @@ final class DashboardState {
 
   ObjectNode ofNode() {
     ObjectNode json = node.identity();
-    json.putPOJO("reads", served(RequestKind.GET));
+    json.putPOJO("reads", served(RequestKind.GET, RequestKind.SCAN));
     json.putPOJO(
         "writes", served(RequestKind.PUT, RequestKind.DEL, RequestKind.CAS, RequestKind.TXN));
     json.put("clients", node.meters().clients());

@@ -22,8 +22,8 @@ public final class HttpFront implements AutoCloseable {
   /** For keys, for descriptions, and for the dashboard. */
   private static final int FILES_A_MEMBER = 3;
 
-  /** Holds the longest key with all bytes escaped, and a browser's headers. */
-  private static final int HEADER_BYTES = 24 << 10;
+  /** Holds the prefix and both bounds of a list with all bytes escaped, and a browser's headers. */
+  private static final int HEADER_BYTES = 48 << 10;
 
   private static final int REQUEST_SECONDS = 10;
   private static final int ANSWER_SECONDS = 15;

@@ -49,6 +49,14 @@ class ListEndpointTest {
     }
   }
 
+  @Test
+  void aLinkWithTheLongestKeysCanBeFollowed() throws IOException {
+    String prefix = "%D0".repeat(4095);
+    node.put(prefix + "a", "1");
+    node.put(prefix + "b", "2");
+    assertEquals(2, keys("limit=1&prefix=" + prefix + "&to=" + prefix + "c", 1).size());
+  }
+
   /** Follows the links to the end. */
   private List<String> keys(String query, int mostInOneAnswer) throws IOException {
     List<String> keys = new ArrayList<>();

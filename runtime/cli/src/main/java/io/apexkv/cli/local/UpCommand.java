@@ -121,6 +121,11 @@ public final class UpCommand implements Callable<Integer> {
       boolean hasNewSettings = before != null && !before.equals(cluster);
       List<Started> started = startMissing(files, cluster, screen);
       ClusterView view = await(files, cluster, started, new SavedSettings(files, before, cluster));
+      if (before == null && cluster.nodes() > 2 && view.groups() == 1 && view.leaderOf(1) == 1) {
+        // Examples use the port of node 1. They shall still work after `kill leader`.
+        new LeaderMoves(List.of(1L), 2, Duration.ofSeconds(timeoutSeconds)).run(view.answering());
+        view = await(files, cluster, started, (result, available) -> "");
+      }
       boolean allStarted = started.size() == cluster.nodes();
       cluster = cluster.retain(view::expects);
       stopThoseOut(files);

@@ -70,6 +70,7 @@ class HttpEndToEndTest {
     Matcher row = Pattern.compile("(\\d) +leader").matcher(welcome);
     assertTrue(row.find(), welcome);
     leader = Integer.parseInt(row.group(1));
+    assertNotEquals(1, leader, "the README uses node 1 after it has killed the leader");
     follower = leader % 3 + 1;
     put(follower, "large", "v".repeat(1 << 20));
     stall("");

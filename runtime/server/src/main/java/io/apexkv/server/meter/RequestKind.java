@@ -11,7 +11,9 @@ public enum RequestKind {
   DEL,
   CAS,
   TXN,
-  /** Anything that is not about a key, such as PING. */
+  /** One page. */
+  SCAN,
+  /** Anything else, such as PING. */
   OTHER;
 
   /** In a COMMAND, four u64 come before the code of the operation. */
@@ -29,6 +31,7 @@ public enum RequestKind {
       case ClientCommand.DEL -> DEL;
       case ClientCommand.CAS -> CAS;
       case ClientCommand.TXN -> TXN;
+      case ClientCommand.SCAN -> SCAN;
       default -> OTHER;
     };
   }

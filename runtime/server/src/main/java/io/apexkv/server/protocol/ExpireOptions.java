@@ -37,9 +37,15 @@ final class ExpireOptions {
       throw RedisError.failed("GT and LT options at the same time are not compatible");
     }
     int cases = nx ? ExpiryCondition.NEVER : ExpiryCondition.ALWAYS;
-    cases &= xx ? ~ExpiryCondition.NEVER : cases;
-    cases &= gt ? ExpiryCondition.SOONER : cases;
-    cases &= lt ? ExpiryCondition.LATER | ExpiryCondition.NEVER : cases;
+    if (xx) {
+      cases &= ~ExpiryCondition.NEVER;
+    }
+    if (gt) { // the old time must be the sooner one
+      cases &= ExpiryCondition.SOONER;
+    }
+    if (lt) {
+      cases &= ExpiryCondition.LATER | ExpiryCondition.NEVER;
+    }
     return cases;
   }
 }

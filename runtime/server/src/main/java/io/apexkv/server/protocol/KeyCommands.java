@@ -173,10 +173,13 @@ final class KeyCommands {
     if (expiry != null) {
       millis = positiveTimeToLive(RedisCommand.SET, words.number(time), expiry);
     }
-    if (gets) {
+    boolean hasCondition = ifAbsent || ifPresent;
+    if (gets && hasCondition) {
       plan.getInAnyCase(words, KEY);
+    } else if (gets) {
+      plan.then(ClauseKind.GET, words, KEY);
     }
-    if (!(ifAbsent || ifPresent) || plan.require(words, KEY, ifPresent)) {
+    if (!hasCondition || plan.require(words, KEY, ifPresent)) {
       put(words, KEY + 1, millis);
     }
     return gets ? ReplyForm.VALUE : ReplyForm.OK;

@@ -212,6 +212,15 @@ class RedisRepliesTest {
   }
 
   @Test
+  void setWithGetReturnsALongValue() throws IOException {
+    String value = "v".repeat(600_000);
+    for (int i = 0; i < 10; i++) {
+      client.call("APPEND a " + value.substring(0, 60_000));
+    }
+    assertEquals('"' + value + '"', client.call("SET a x GET"));
+  }
+
+  @Test
   void aKeyExpires() throws IOException {
     client.call("SET a 1 PX 20");
     long end = System.nanoTime() + 30_000_000_000L;
