@@ -59,7 +59,7 @@ final class BrowserGuard {
   private String ownHost(HttpCall call) throws HttpRefusal {
     String host = call.header("Host");
     if (host == null) {
-      throw HttpRefusal.malformed("The header Host is missing. Send it with this node's address.");
+      return ""; // every browser sends one, but not every health check
     }
     String name = name(host);
     if (!names.contains(name) && !IP_ADDRESS.matcher(name).matches()) {

@@ -35,9 +35,10 @@ sealed interface Precondition {
     if (noneMatch == null) {
       return new Always();
     }
+    // A proxy that compresses makes a tag weak. That does not count here (RFC 9110, 13.1.2).
     return noneMatch.equals("*")
         ? new IfAbsent()
-        : new UnlessVersion(parse("If-None-Match", noneMatch));
+        : new UnlessVersion(parse("If-None-Match", noneMatch.replaceFirst("^W/", "")));
   }
 
   private static long parse(String header, String value) throws HttpRefusal {

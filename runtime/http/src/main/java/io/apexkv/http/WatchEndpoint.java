@@ -40,6 +40,7 @@ final class WatchEndpoint {
     try (Quota.Claim claim = watches.claim()) {
       claim.takeAtOnce();
       try (Watch watch = open(call)) {
+        call.setHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
         StreamedAnswer answer = call.stream("text/event-stream");
         if (!call.isHead()) {
           follow(watch, call, answer);

@@ -153,7 +153,7 @@ class HttpFrontTest {
     assertEquals(204, node.raw(chunked + "100000\r\n" + end).status());
     node.raw(chunked + "100001\r\nv" + end).assertRefused(413, "TOO_LARGE");
     assertEquals(0, node.raw(chunked + "FFFFFFFF\r\nv").status());
-    assertEquals(0, node.ask("GET /health/live", "Cookie: " + "c".repeat(25 << 10)).status());
+    assertEquals(0, node.ask("GET /health/live", "Cookie: " + "c".repeat(49 << 10)).status());
   }
 
   @Test
@@ -170,6 +170,15 @@ class HttpFrontTest {
     assertTrue(
         node.ask("GET /").header("Content-Security-Policy").contains("frame-ancestors 'none'"));
     assertEquals("nosniff", node.ask("GET /v1/kv/first").header("X-Content-Type-Options"));
+  }
+
+  @Test
+  void whatProxiesSendIsUnderstood() throws IOException {
+    assertEquals(200, node.raw("GET /health/live HTTP/1.0\r\n\r\n").status());
+    node.raw("PUT /v1/kv/a HTTP/1.0\r\nOrigin: http://evil.example\r\nContent-Length: 0\r\n\r\n")
+        .assertRefused(403, "FOREIGN_ORIGIN");
+    String weak = "If-None-Match: W/" + node.put("proxied", "v").header("ETag");
+    assertEquals(304, node.raw("GET /v1/kv/proxied HTTP/1.0\r\n" + weak + "\r\n\r\n").status());
   }
 
   @Test

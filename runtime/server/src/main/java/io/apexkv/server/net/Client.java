@@ -26,6 +26,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private final Clients clients;
   private final NetBounds bounds;
 
+  /** Answers that may wait for the client before it is not read from. */
+  private final int pauseBytes;
+
   /** When the frame that is coming in began, and what had come of it by the last delivery. */
   private long frameNanos;
 
@@ -62,6 +65,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     this.clients = clients;
     this.bounds = bounds;
     this.window = new AnswerWindow(bounds.backlogCloseBytes() / 2);
+    int latePauseBytes = codec.readsLate() ? bounds.backlogCloseBytes() / 4 : 0;
+    this.pauseBytes = Math.max(bounds.backlogPauseBytes(), latePauseBytes);
   }
 
   @Override
@@ -135,7 +140,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     link.send(bytes, offset, length);
     if (link.pendingBytes() > bounds.backlogCloseBytes()) {
       link.fail("it does not read its answers: " + link.pendingBytes() + " bytes wait");
-    } else if (link.pendingBytes() > bounds.backlogPauseBytes()) {
+    } else if (link.pendingBytes() > pauseBytes) {
       backlogged = true;
       link.updateInterest();
     }
@@ -208,7 +213,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   @Override
   public void written(int bytes, long nowNanos) {
-    if (backlogged && link.pendingBytes() <= bounds.backlogPauseBytes() / 2) {
+    if (backlogged && link.pendingBytes() <= pauseBytes / 2) {
       backlogged = false;
       proceed();
     }

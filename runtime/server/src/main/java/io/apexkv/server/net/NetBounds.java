@@ -9,7 +9,8 @@ import io.apexkv.kernel.map.ClusterMap;
  * @param standing additional connections, for those that have not yet said what they are, or are
  *     told why they are closed
  * @param clientBufferBytes all buffers of clients' connections together
- * @param backlogPauseBytes answers waiting for one client beyond which nothing more is read from it
+ * @param backlogPauseBytes answers waiting for one client beyond which nothing more is read from
+ *     it; for a protocol whose clients read late, a quarter of the next bound
  * @param backlogCloseBytes answers waiting for one client beyond which it is closed as too slow
  * @param batchRequests most requests of clients that the kernel gets before it is flushed: answers
  *     that it has at once take heap until then

@@ -39,6 +39,11 @@ public interface Codec {
     return false;
   }
 
+  /** Whether clients of this protocol may send a whole pipeline before they read any answer. */
+  default boolean readsLate() {
+    return false;
+  }
+
   /**
    * Sends an answer of the kernel to the client.
    *

@@ -172,6 +172,12 @@ final class RedisCodec implements Codec {
     return isWaiting || isDropped;
   }
 
+  /** redis-py and Jedis do. */
+  @Override
+  public boolean readsLate() {
+    return true;
+  }
+
   @Override
   public void answer(ByteBuffer frame, int offset, int length, ByteSink to) {
     ReplyForm form = talk.answered(ClientFrame.sequence(frame, offset));

@@ -97,6 +97,18 @@ class RedisAbuseTest {
     sent.get();
   }
 
+  /** The writes at its end are more than the sockets and the node's input hold. */
+  @Test
+  void aPipelineMayBeSentWholeBeforeAnyReplyIsRead() throws Exception {
+    String value = "v".repeat(10_000);
+    good.call("SET a " + value);
+    String pipeline = "GET a\r\n".repeat(1500) + ("SET b " + value + "\r\n").repeat(3000);
+    sendMeanwhile(pipeline, 1).get(25, TimeUnit.SECONDS);
+    for (int i = 0; i < 4500; i++) {
+      assertEquals(i < 1500 ? '"' + value + '"' : "+OK", bad.reply());
+    }
+  }
+
   @Test
   void aLineOfTextMayComeByteByByteAndHalfOfOneIsNeverRun() throws IOException {
     for (char each : "SET a hello world\nSET a hello".toCharArray()) {
