@@ -68,7 +68,7 @@ final class GuestClient<M> implements ClientContext<M>, ClientPort {
     if (stopped) {
       return;
     }
-    int place = run.letters.post(request);
+    int place = run.post(request);
     unanswered.put(place, answered);
     send(node, ByteBuffer.allocate(Integer.BYTES).putInt(place).array());
     later(
@@ -106,6 +106,7 @@ final class GuestClient<M> implements ClientContext<M>, ClientPort {
   }
 
   private void later(Duration delay, Runnable action) {
+    run.step();
     world.queue().after(delay.toNanos(), Event.of(() -> call(action)));
   }
 

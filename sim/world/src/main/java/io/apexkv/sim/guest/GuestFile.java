@@ -23,6 +23,7 @@ final class GuestFile implements DurableFile {
   private static final FileId FILE = new FileId(FileId.Kind.SUPERBLOCK, 0);
 
   private final Host host;
+  private final Runnable onSync;
   private final byte[] content;
   private final BitSet changedPages = new BitSet();
 
@@ -34,8 +35,9 @@ final class GuestFile implements DurableFile {
   private int underWay;
   private long tickets;
 
-  GuestFile(Host host, int sizeBytes) {
+  GuestFile(Host host, int sizeBytes, Runnable onSync) {
     this.host = host;
+    this.onSync = onSync;
     this.content = new byte[sizeBytes];
   }
 
@@ -101,6 +103,7 @@ final class GuestFile implements DurableFile {
 
   @Override
   public void sync(Runnable then) {
+    onSync.run();
     nextRound.add(then);
   }
 }

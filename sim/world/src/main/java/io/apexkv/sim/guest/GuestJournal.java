@@ -24,6 +24,8 @@ final class GuestJournal {
   private final ByteStrings.Interned values = new ByteStrings.Interned();
   private final HistoryBuilder builder = new HistoryBuilder(keys, values);
   private Journal.@Nullable Listener listener;
+  private long begun;
+  private long endedOk;
 
   void listen(Journal.Listener newListener) {
     listener = newListener;
@@ -31,6 +33,23 @@ final class GuestJournal {
 
   History history() {
     return builder.build();
+  }
+
+  /** Writes the first value of a key. It is no work of a client, so it is not counted. */
+  void initially(String key, Object value) {
+    of(0).write(key, value).ok();
+    begun--;
+    endedOk--;
+  }
+
+  /** Whether a client has begun an operation. */
+  boolean isUsed() {
+    return begun > 0;
+  }
+
+  /** Operations of clients that ended with {@code ok}. */
+  long endedOk() {
+    return endedOk;
   }
 
   /** The part of a client, counted from 0. */
@@ -101,6 +120,7 @@ final class GuestJournal {
 
     Entry(int process, int operation) {
       this.operation = operation;
+      begun++;
       if (listener != null) {
         listener.invoked(operation, process);
       }
@@ -109,19 +129,19 @@ final class GuestJournal {
     @Override
     public void ok(@Nullable Object value) {
       builder.okRead(operation, value(value));
-      returned();
+      succeeded();
     }
 
     @Override
     public void ok() {
       builder.ok(operation);
-      returned();
+      succeeded();
     }
 
     @Override
     public void ok(boolean swapped) {
       builder.okCas(operation, swapped);
-      returned();
+      succeeded();
     }
 
     @Override
@@ -133,6 +153,11 @@ final class GuestJournal {
     @Override
     public void unknown() {
       builder.info(operation);
+      returned();
+    }
+
+    private void succeeded() {
+      endedOk++;
       returned();
     }
 

@@ -20,8 +20,10 @@ import java.util.PriorityQueue;
 
 /**
  * One life of a guest. To the world it is a kernel, and to the guest it is the context. Inputs wait
- * until the flush, and there they become calls of the guest. So effects happen in the order in
- * which the guest asks for them, and a crash can come between any two.
+ * until the flush, and there they become calls of the guest. Answers, and messages that have
+ * credit, leave at once. Writes and syncs reach the disk later, in the rounds of {@link GuestFile}.
+ * So a message can leave before an earlier write, as with a page cache. Only the action of a sync
+ * comes after the write.
  */
 final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, NodeContext<M> {
 
@@ -56,7 +58,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
     this.id = id;
     this.host = host;
     this.prng = new Prng(seed);
-    this.file = new GuestFile(host, run.simulation.fileBytes);
+    this.file = new GuestFile(host, run.simulation.fileBytes, run::step);
     this.view = new GuestView(id, false, 0);
     this.outboxes = new GuestOutbox[run.simulation.nodes + 1];
     for (int peer = 1; peer < outboxes.length; peer++) {
@@ -142,7 +144,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
   @Override
   public void send(int to, M message) {
     run.requireNode(to);
-    int place = run.letters.post(message);
+    int place = run.post(message);
     if (to == id) {
       after(Duration.ZERO, () -> started().message(id, run.letters.open(place)));
     } else {
@@ -152,6 +154,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
 
   @Override
   public void after(Duration delay, Runnable action) {
+    run.step();
     timers.add(new Timer(monotonicNanos + delay.toNanos(), timersSoFar++, action));
   }
 
@@ -215,8 +218,7 @@ final class GuestProcess<M, G extends Guest<M>> implements Subject, Inputs, Node
   /** An answer's frame has the place of the request, and then its own. */
   private void reply(long connection, int request, M answer) {
     ByteBuffer frame = ByteBuffer.allocate(2 * Integer.BYTES);
-    host.reply(
-        connection, frame.putInt(request).putInt(run.letters.post(answer)), 0, frame.capacity());
+    host.reply(connection, frame.putInt(request).putInt(run.post(answer)), 0, frame.capacity());
   }
 
   @Override

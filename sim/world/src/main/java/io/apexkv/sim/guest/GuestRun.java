@@ -34,6 +34,11 @@ final class GuestRun<M, G extends Guest<M>> {
   /** How long the run then waits for something that must happen, likewise. */
   private static final int PATIENCE_BEATS = 100;
 
+  private static final String STORM_ADVICE =
+      ". Look for a storm of messages or timers, or raise eventBound(...).";
+
+  static final String PROGRESS = "progress";
+
   final Simulation<M, G> simulation;
   final Letters<M> letters;
   final World world;
@@ -45,11 +50,14 @@ final class GuestRun<M, G extends Guest<M>> {
   private @Nullable GuestLog log;
   private @Nullable Throwable thrown;
   private long leaders;
+  private long steps;
+  private boolean isIdle;
 
   GuestRun(Simulation<M, G> simulation, Plan plan) {
     this.simulation = simulation;
     this.letters = new Letters<>(simulation.nodes);
     this.world = new World(plan, new Factory());
+    world.queue().bound(simulation.eventBound);
     for (int id = 1; id <= world.size(); id++) {
       newestProcesses.add(null);
     }
@@ -81,9 +89,9 @@ final class GuestRun<M, G extends Guest<M>> {
       return RunResult.of(world, world.plan());
     } catch (Violation violation) {
       thrown = violation.getCause();
-      return failing(violation.check(), violation);
+      return failing(violation.check(), String.valueOf(violation.getMessage()));
     } catch (EndlessRun endless) {
-      return failing(EndlessRun.CHECK, endless);
+      return failing(EndlessRun.CHECK, endless.getMessage() + STORM_ADVICE);
     }
   }
 
@@ -110,24 +118,60 @@ final class GuestRun<M, G extends Guest<M>> {
     return clients.stream().mapToLong(GuestClient::answers).sum();
   }
 
-  private RunResult failing(String check, RuntimeException reason) {
-    return RunResult.of(world, world.plan()).failing(check, String.valueOf(reason.getMessage()));
+  /** Operations that ended with {@code ok}. If clients keep no history, answers are all we know. */
+  long successes() {
+    return journal.isUsed() ? journal.endedOk() : answers();
+  }
+
+  /** Whether all clients were finished before one could show that the healed cluster works. */
+  boolean isIdle() {
+    return isIdle;
+  }
+
+  /** Keeps a message, a request or an answer, and returns its place. */
+  int post(M message) {
+    step();
+    return letters.post(message);
+  }
+
+  /** Counts a message, timer or sync. One event can make any number, so they need a bound too. */
+  void step() {
+    if (++steps > simulation.eventBound) {
+      throw new Violation(
+          EndlessRun.CHECK,
+          "more than " + simulation.eventBound + " messages, timers and syncs" + STORM_ADVICE);
+    }
+  }
+
+  /** What the run has used of its bound. */
+  long cost() {
+    return Math.max(steps, world.queue().happened());
+  }
+
+  private RunResult failing(String check, String reason) {
+    return RunResult.of(world, world.plan()).failing(check, reason);
   }
 
   private void live() {
-    simulation.initialValues.forEach((key, value) -> journal.of(0).write(key, value).ok());
+    simulation.initialValues.forEach(journal::initially);
     for (GuestClient<M> client : clients) {
       client.after(Duration.ZERO, () -> simulation.client.accept(client));
     }
     world.runUntil(world.plan().safetyNanos());
     world.runUntil(world.nowNanos() + HEALED_BEATS * simulation.beatNanos());
-    long before = answers();
-    if (!await(() -> answers() > before || clients.stream().allMatch(GuestClient::isFinished))) {
-      throw new Violation("progress", "all faults have ended, but no client gets an answer");
-    }
+    awaitProgress();
     clients.forEach(GuestClient::stop);
     await(() -> clients.stream().noneMatch(GuestClient::isWaiting));
     simulation.endings.forEach((name, holds) -> guarded(name, () -> awaitEnding(name, holds)));
+  }
+
+  private void awaitProgress() {
+    long before = successes();
+    if (!await(() -> successes() > before || clients.stream().allMatch(GuestClient::isFinished))) {
+      String lack = journal.isUsed() ? "no operation ends with ok" : "no client gets an answer";
+      throw new Violation(PROGRESS, "all faults have ended, but " + lack);
+    }
+    isIdle = successes() <= before;
   }
 
   private void awaitEnding(String name, Predicate<List<G>> holds) {

@@ -23,16 +23,26 @@ import java.util.function.Consumer;
 /** Turns a run that failed into a {@link Counterexample}: repeats it, shrinks it, draws it. */
 final class Investigation<M, G extends Guest<M>> {
 
+  /** Shrinking may cost as much as this many runs that reach the event bound. */
+  private static final int SHRINK_BOUNDS = 20;
+
   private final Simulation<M, G> simulation;
+
+  /** The sum of {@link GuestRun#cost} over all trials. */
+  private long spent;
 
   Investigation(Simulation<M, G> simulation) {
     this.simulation = simulation;
   }
 
   /** Throws a {@link Counterexample} if a second run of the plan differs. */
-  void requireSameAgain(RunResult first) {
-    RunResult second = new GuestRun<>(simulation, first.plan()).run();
-    if (first.traceHash() == second.traceHash() && checkOf(first).equals(checkOf(second))) {
+  void requireSameAgain(GuestRun<M, G> run, RunResult first) {
+    GuestRun<M, G> again = new GuestRun<>(simulation, first.plan());
+    RunResult second = again.run();
+    Optional<String> difference = run.letters.firstDifference(again.letters);
+    if (difference.isEmpty()
+        && first.traceHash() == second.traceHash()
+        && checkOf(first).equals(checkOf(second))) {
       return;
     }
     long seed = first.plan().seed();
@@ -40,9 +50,25 @@ final class Investigation<M, G extends Guest<M>> {
         heading("seed " + seed, "determinism")
             + "  Two runs of this seed differ. Take time and random numbers only from the"
             + " context.\n"
-            + "  Keep no state in static fields, and do not depend on the order of a hash table.\n";
+            + "  Keep no state in static fields, and do not depend on the order of a hash table.\n"
+            + difference.orElse("").indent(2);
     throw counterexample(
         report, seed, "determinism", first.plan(), ofSeed(seed, ""), Long.toString(seed));
+  }
+
+  /** The report of seeds in which no client ever succeeded. Its page shows the first one. */
+  Counterexample withoutSuccess(long seed) {
+    String report =
+        heading("seed " + seed, GuestRun.PROGRESS)
+            + "  No client succeeded in any seed of this call, so the seeds tested nothing.\n"
+            + "  Let clients try again after a timeout or a refusal, and end operations with ok.\n";
+    return counterexample(
+        report,
+        seed,
+        GuestRun.PROGRESS,
+        simulation.plan(seed),
+        ofSeed(seed, ""),
+        Long.toString(seed));
   }
 
   /** The report of a seed, with the smallest plan that fails the same check. */
@@ -51,10 +77,11 @@ final class Investigation<M, G extends Guest<M>> {
     String check = checkOf(result);
     Trials.Goal goal =
         new Trials.Goal(new OwnPlanRunner(this::trial), Optional.empty(), check, new TreeSet<>());
-    // No clock: the result is the same on every machine.
-    Trials.Bounds bounds = new Trials.Bounds(simulation.shrinkRuns, Long.MAX_VALUE);
+    // The clock counts events, so the result is the same on every machine.
+    Trials.Bounds bounds =
+        new Trials.Bounds(simulation.shrinkRuns, (long) SHRINK_BOUNDS * simulation.eventBound);
     Shrinker.Shrunk shrunk =
-        Shrinker.shrink(new Trials(goal, bounds, () -> 0, (_, _, _) -> {}, plan));
+        Shrinker.shrink(new Trials(goal, bounds, () -> spent, (_, _, _) -> {}, plan));
     Plan after = shrunk.after();
     String report =
         heading("seed " + plan.seed(), check)
@@ -89,7 +116,9 @@ final class Investigation<M, G extends Guest<M>> {
     }
     GuestRun<M, G> run = new GuestRun<>(simulation, plan);
     prepare.accept(run.world);
-    return run.run();
+    RunResult result = run.run();
+    spent += run.cost();
+    return result;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * All messages, requests and answers of a run. The objects stay here, and frames carry only their
@@ -19,8 +20,8 @@ final class Letters<M> {
   private static final int NUMBER = 64;
   private static final int PLACE = 72;
 
-  /** A message, and its text when it was sent. */
-  private record Letter<M>(M message, String text) {}
+  /** A message, and its text and {@link ContentHash} when it was sent. */
+  private record Letter<M>(M message, String text, long hash) {}
 
   private final List<Letter<M>> letters = new ArrayList<>();
 
@@ -33,7 +34,7 @@ final class Letters<M> {
 
   /** Keeps a message, and returns its place. */
   int post(M message) {
-    letters.add(new Letter<>(message, message.toString()));
+    letters.add(new Letter<>(message, message.toString(), ContentHash.of(message)));
     return letters.size() - 1;
   }
 
@@ -41,12 +42,23 @@ final class Letters<M> {
   M open(int place) {
     Letter<M> letter = letters.get(place);
     String now = letter.message.toString();
-    if (!now.equals(letter.text)) {
+    if (!now.equals(letter.text) || ContentHash.of(letter.message) != letter.hash) {
+      String change = now.equals(letter.text) ? "its content changed" : "changed to " + now;
       throw new Violation(
-          "immutable-messages",
-          letter.text + " was sent, and then changed to " + now + ". Send a copy.");
+          "immutable-messages", letter.text + " was sent, and then " + change + ". Send a copy.");
     }
     return letter.message;
+  }
+
+  /** Describes the first message that says something else in another run. */
+  Optional<String> firstDifference(Letters<M> other) {
+    for (int place = 0; place < Math.min(letters.size(), other.letters.size()); place++) {
+      if (letters.get(place).hash != other.letters.get(place).hash) {
+        return Optional.of(
+            "One run sends " + text(place) + " where the other sends " + other.text(place) + ".");
+      }
+    }
+    return Optional.empty();
   }
 
   String text(int place) {

@@ -44,8 +44,13 @@ public final class Simulation<M, G extends Guest<M>> {
    * @param faults in their plans
    * @param events that happened
    * @param answers that clients got in time
+   * @param successes operations that ended with {@code ok}; answers, if clients keep no history
+   * @param idleRuns runs that did not test progress, because no client was at work after the faults
    */
-  public record Passed(long runs, long faults, long events, long answers) {}
+  public record Passed(
+      long runs, long faults, long events, long answers, long successes, long idleRuns) {
+    private static final Passed NOTHING = new Passed(0, 0, 0, 0, 0, 0);
+  }
 
   final String name;
   final Function<NodeContext<M>, G> guests;
@@ -58,6 +63,7 @@ public final class Simulation<M, G extends Guest<M>> {
   int fileBytes = 64 << 10;
   long timeoutNanos = DEFAULT_TIMEOUT_NANOS;
   int shrinkRuns = 500;
+  int eventBound = 1_000_000;
   Path folder = Path.of("target", "simulation");
 
   private final List<FaultKind> kinds = new ArrayList<>(GuestPlanner.KINDS);
@@ -176,6 +182,16 @@ public final class Simulation<M, G extends Guest<M>> {
     return this;
   }
 
+  /**
+   * Sets the most events of a run, at least 1000. The sum of its messages, timers and syncs has the
+   * same bound. Shrinking ends when its runs have used 20 times as many. Default: 1,000,000.
+   */
+  public Simulation<M, G> eventBound(int most) {
+    require(most >= 1000, "the event bound is at least 1000", most);
+    eventBound = most;
+    return this;
+  }
+
   /** Sets the folder for the pages of failures. Default: {@code target/simulation}. */
   public Simulation<M, G> pagesIn(Path pages) {
     folder = pages;
@@ -190,21 +206,25 @@ public final class Simulation<M, G extends Guest<M>> {
   /**
    * Runs the seeds from the first to the last. The first one runs twice, to check determinism.
    *
-   * @throws Counterexample at the first seed that fails, after its plan was shrunk
+   * @throws Counterexample at the first seed that fails, after its plan was shrunk; or at the end,
+   *     if there are clients and none succeeded in any seed
    */
   public Passed run(long firstSeed, long lastSeed) {
     require(firstSeed <= lastSeed, "the last seed is at least " + firstSeed, lastSeed);
-    Passed sum = new Passed(0, 0, 0, 0);
+    Passed sum = Passed.NOTHING;
     for (long done = 0; done <= lastSeed - firstSeed; done++) {
       GuestRun<M, G> run = new GuestRun<>(this, plan(firstSeed + done));
       RunResult result = run.run();
       if (done == 0 || !result.passed()) {
-        new Investigation<>(this).requireSameAgain(result);
+        new Investigation<>(this).requireSameAgain(run, result);
       }
       if (!result.passed()) {
         throw new Investigation<>(this).shrunk(result);
       }
       sum = plus(sum, run, result);
+    }
+    if (clients > 0 && sum.successes == 0) {
+      throw new Investigation<>(this).withoutSuccess(firstSeed);
     }
     return sum;
   }
@@ -230,7 +250,7 @@ public final class Simulation<M, G extends Guest<M>> {
     if (!result.passed()) {
       throw new Investigation<>(this).replayed(result);
     }
-    return plus(new Passed(0, 0, 0, 0), run, result);
+    return plus(Passed.NOTHING, run, result);
   }
 
   /** The plan of a seed. */
@@ -265,7 +285,9 @@ public final class Simulation<M, G extends Guest<M>> {
         sum.runs + 1,
         sum.faults + result.plan().faults().size(),
         sum.events + result.events(),
-        sum.answers + run.answers());
+        sum.answers + run.answers(),
+        sum.successes + run.successes(),
+        sum.idleRuns + (run.isIdle() ? 1 : 0));
   }
 
   private static void requireForGuests(FaultKind kind) {

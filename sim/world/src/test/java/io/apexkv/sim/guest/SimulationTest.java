@@ -14,11 +14,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +103,116 @@ class SimulationTest {
               log.add("b");
             });
     assertSays("[a] was sent", fails("immutable-messages", () -> simulation.replay(CALM)));
+  }
+
+  private record Parcel(Object content) {}
+
+  /** Ways to carry bytes that {@code toString} does not show. */
+  private static List<Function<byte[], Object>> wrappings() {
+    return List.of(
+        bytes -> bytes,
+        Parcel::new,
+        ByteBuffer::wrap,
+        bytes -> new byte[][] {bytes},
+        bytes -> new Parcel(List.of(Map.of("key", Optional.of(bytes)), new Object())));
+  }
+
+  @Test
+  void bytesThatChangeInsideAMessageAreFound() {
+    for (Function<byte[], Object> wrap : wrappings()) {
+      Simulation<Object, Toy> simulation =
+          toys(
+              toy -> {
+                byte[] bytes = {1};
+                toy.node.broadcast(wrap.apply(bytes));
+                bytes[0]++;
+              });
+      assertSays("its content changed", fails("immutable-messages", () -> simulation.replay(CALM)));
+    }
+  }
+
+  @Test
+  void twoRunsMustSendTheSameContentButNotTheSameObjects() {
+    byte[] starts = {0};
+    assertSays(
+        "One run sends 1 where the other sends ",
+        fails("determinism", () -> toys(toy -> toy.node.broadcast(++starts[0])).run(1)));
+    for (Function<byte[], Object> wrap : wrappings()) {
+      toys(toy -> toy.node.broadcast(wrap.apply(new byte[] {1}))).run(1);
+      Simulation<Object, Toy> leaks =
+          toys(toy -> toy.node.broadcast(wrap.apply(new byte[] {++starts[0]})));
+      fails("determinism", () -> leaks.run(1));
+    }
+  }
+
+  @Test
+  void everyKindOfStormEndsAtTheBound() {
+    List<Consumer<Toy>> storms =
+        List.of(
+            toy -> toy.every(0, () -> {}),
+            toy -> toy.every(10, () -> Collections.nCopies(100, "").forEach(toy.node::broadcast)),
+            toy -> doubles(action -> toy.node.after(Duration.ZERO, action)),
+            toy -> doubles(toy.node.file()::sync));
+    for (Consumer<Toy> storm : storms) {
+      Simulation<Object, Toy> simulation = toys(storm).eventBound(5000);
+      assertSays("more than 5000 ", fails("event-bound", () -> simulation.replay(CALM)));
+    }
+    Simulation<Object, Toy> writes =
+        toys(toy -> toy.every(10, () -> toy.node.file().write(0, new byte[64 << 10])));
+    assertSays("1000 events", fails("event-bound", () -> writes.eventBound(1000).replay(CALM)));
+  }
+
+  private static void doubles(Consumer<Runnable> later) {
+    later.accept(() -> doubles(later));
+    later.accept(() -> doubles(later));
+  }
+
+  @Test
+  void shrinkingAStormHasABudgetOfEvents() {
+    int[] starts = {0};
+    Simulation<Object, Toy> simulation =
+        toys(toy -> {
+              if (++starts[0] > 5) { // only after crashes, so the plan is hard to shrink
+                toy.every(0, () -> {});
+              }
+            })
+            .eventBound(5000)
+            .statefulInvariant(
+                "a new run",
+                () -> {
+                  starts[0] = 0;
+                  return _ -> true;
+                });
+    assertSays(
+        "runs, the limit",
+        fails("event-bound", () -> simulation.shrinkRuns(Integer.MAX_VALUE).run(1, 20)));
+  }
+
+  @Test
+  void anAnswerThatRefusesIsNoProgress() {
+    Simulation<Object, Toy> simulation = toys(_ -> {}).initially("x", 0);
+    simulation.clients(1, client -> writesForever(client, ClientHistory.Write::failed));
+    assertSays("no operation ends with ok", fails("progress", () -> simulation.replay(CALM)));
+    simulation.clients(1, client -> writesForever(client, ClientHistory.Write::ok));
+    Simulation.Passed passed = simulation.replay(CALM);
+    assertEquals(passed.answers(), passed.successes());
+    assertEquals(0, passed.idleRuns());
+  }
+
+  private static void writesForever(
+      ClientContext<Object> client, Consumer<ClientHistory.Write> end) {
+    ClientHistory.Write write = client.history().write("x", 1);
+    client.ask(1, "write", TIMEOUT, _ -> end.accept(write), write::unknown);
+    client.after(TIMEOUT.multipliedBy(2), () -> writesForever(client, end));
+  }
+
+  @Test
+  void clientsThatStopEarlyAreCountedAndMustHaveSucceededOnce() {
+    Simulation<Object, Toy> simulation = toys(_ -> {}).initially("x", 0);
+    simulation.clients(1, client -> client.ask(1, "be silent", TIMEOUT, _ -> {}, () -> {}));
+    assertSays("tested nothing", fails("progress", () -> simulation.run(1, 3)));
+    simulation.clients(1, client -> client.history().read("x").ok(0));
+    assertEquals(3, simulation.run(1, 3).idleRuns());
   }
 
   @Test
@@ -339,6 +453,7 @@ class SimulationTest {
     refuses("1 to 9 nodes, not 10", () -> simulation.nodes(10));
     refuses("1 to 8 clients, not 0", () -> simulation.clients(0, _ -> {}));
     refuses("a multiple of 4096 bytes", () -> simulation.fileBytes(100));
+    refuses("at least 1000, not 0", () -> simulation.eventBound(0));
     refuses("10 ms to 10 s", () -> simulation.timeout(Duration.ZERO));
     refuses("a name of its own", () -> simulation.eventually("a", _ -> true));
     refuses("the last seed is at least 2, not 1", () -> simulation.run(2, 1));
