@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -83,6 +84,9 @@ final class GuestRun<M, G extends Guest<M>> {
 
   /** Runs to the end, or to the first failure. */
   RunResult run() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("interrupted before a run of seed " + world.plan().seed());
+    }
     try {
       live();
       journal.judge();

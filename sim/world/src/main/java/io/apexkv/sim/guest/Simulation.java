@@ -25,7 +25,9 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>Each setting changes this simulation and returns it. A value outside its bounds throws {@link
- * IllegalArgumentException}. One thread at a time may use a simulation.
+ * IllegalArgumentException}. One thread at a time may use a simulation. If that thread is
+ * interrupted, the next run throws {@link java.util.concurrent.CancellationException}, so a timeout
+ * can end a test.
  *
  * @param <M> the type of all messages, requests and answers
  * @param <G> your state machine

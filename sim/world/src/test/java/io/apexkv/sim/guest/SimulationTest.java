@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -186,6 +187,17 @@ class SimulationTest {
     assertSays(
         "runs, the limit",
         fails("event-bound", () -> simulation.shrinkRuns(Integer.MAX_VALUE).run(1, 20)));
+  }
+
+  @Test
+  void anInterruptEndsTheSeeds() {
+    try {
+      assertThrows(
+          CancellationException.class,
+          () -> toys(_ -> Thread.currentThread().interrupt()).run(1, 3));
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
   }
 
   @Test
