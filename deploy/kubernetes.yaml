@@ -20,6 +20,7 @@ kind: Service
 metadata:
   name: apexkv
 spec:
+  sessionAffinity: ClientIP # a cursor of SCAN works only on the node that gave it
   selector: {app.kubernetes.io/name: apexkv}
   ports:
     - {name: client, port: 7001}

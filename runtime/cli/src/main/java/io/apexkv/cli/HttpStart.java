@@ -34,8 +34,12 @@ public final class HttpStart {
    * @throws UserMistake if the user chose it
    */
   public static void refuseIfChosen(HttpPort port, String reason) {
+    refuseIfChosen(port, reason, ExitCodes.WRONG_USE);
+  }
+
+  private static void refuseIfChosen(HttpPort port, String reason, int exitCode) {
     if (port.rule() == HttpPort.Rule.FIXED || port.rule() == HttpPort.Rule.OFFSET) {
-      throw new UserMistake("the node can't serve HTTP: " + reason + ".", REMEDY);
+      throw new UserMistake(exitCode, "the node can't serve HTTP: " + reason + ".", REMEDY);
     }
   }
 
@@ -60,12 +64,13 @@ public final class HttpStart {
           .log("serving HTTP");
       return Optional.of(front);
     } catch (IOException refused) {
-      return without("port " + http.port().of(settings.port()) + ": " + refused.getMessage());
+      String reason = "port " + http.port().of(settings.port()) + ": " + refused.getMessage();
+      refuseIfChosen(http.port(), reason, NodeCommand.NO_PORT);
+      return without(reason);
     }
   }
 
   private Optional<HttpFront> without(String reason) {
-    refuseIfChosen(http.port(), reason);
     if (http.port().rule() != HttpPort.Rule.OFF) {
       log().warn("no HTTP: {}. {}", reason, REMEDY);
     }

@@ -66,7 +66,9 @@ import picocli.CommandLine.Spec;
       ExitCodes.REMOVED
           + ":The server has left the cluster, or was replaced. Do not start it again.",
       ExitCodes.WRONG_USE_TEXT,
-      ExitCodes.BUG_TEXT
+      ExitCodes.BUG_TEXT,
+      NodeCommand.NO_PORT
+          + ":A port is taken, or the machine does not have the address. Try again later."
     },
     footerHeading = "%nExample, the first of three:%n",
     footer = {
@@ -84,6 +86,9 @@ final class NodeCommand implements Callable<Integer> {
   static final int DAMAGE = 4;
   static final int DISK_FAILURE = 5;
   static final int OUT_OF_MEMORY = 6;
+
+  /** EX_TEMPFAIL of sysexits.h: a supervisor should start the node again. */
+  static final int NO_PORT = 75;
 
   @Option(
       names = "--config",
@@ -171,7 +176,8 @@ final class NodeCommand implements Callable<Integer> {
     try {
       return printConfig ? print(config) : run(config);
     } catch (StartRefused refused) {
-      throw config.withSources(new UserMistake(refused.problem(), refused.remedy()));
+      int code = refused.isTemporary() ? NO_PORT : ExitCodes.WRONG_USE;
+      throw config.withSources(new UserMistake(code, refused.problem(), refused.remedy()));
     } catch (UserMistake mistake) {
       throw config.withSources(mistake);
     }
@@ -298,11 +304,16 @@ final class NodeCommand implements Callable<Integer> {
   private List<Member> adopt(List<Member> joinedWith, NodeConfig config) {
     Member self = joinedWith.getLast();
     Address address = Address.parse(self.address());
-    node = config.has("--id") && !isSuccessor(self, config) ? node : self.node();
+    List<Member> given = new ArrayList<>(peers);
+    if (config.has("--id") && isRenumbered(self, config)) {
+      given.remove(new Member(node, self.address())); // that id may be another server's
+      node = self.node();
+    }
+    node = config.has("--id") ? node : self.node();
     port = config.has("--port") ? port : address.port();
     bind = config.has("--bind") ? bind : address.host();
     List<Member> members = new ArrayList<>(joinedWith);
-    for (Member peer : peers) {
+    for (Member peer : given) {
       members.replaceAll(member -> member.node() == peer.node() ? peer : member);
       if (peer.node() > self.node()) { // an unknown one with a lower id had left before the join
         throw new UserMistake(
@@ -313,8 +324,8 @@ final class NodeCommand implements Callable<Integer> {
     return members;
   }
 
-  /** Whether --bootstrap has joined in the place of the founder that --id still names. */
-  private boolean isSuccessor(Member joined, NodeConfig config) {
+  /** Whether --bootstrap has joined at the address of --id, and the cluster chose another id. */
+  private boolean isRenumbered(Member joined, NodeConfig config) {
     return bootstrap.isOn()
         && node != joined.node()
         && founders(config).contains(new Member(node, joined.address()));

@@ -88,6 +88,13 @@ class NodeCommandTest {
   }
 
   @Test
+  void bootstrapNamesWhatKeepsItFromADirectory() throws IOException {
+    Files.createFile(directory.resolve("notes"));
+    String[] node = {"node", "--bootstrap", "--id", "1", "--port", "7001", "--data-dir"};
+    mistake("It holds 'notes', and 'apex format' and --bootstrap need", with(node, "" + directory));
+  }
+
+  @Test
   void aFileIsNoDirectory() throws IOException {
     String file = Files.createFile(directory.resolve("file")).toString();
     String[] node = {"node", "--id", "1", "--port", "7001", "--data-dir", file};
@@ -119,7 +126,8 @@ class NodeCommandTest {
     mistake(
         "a node with 4 groups in a cluster of 3 needs at least 76m",
         with(ofThree, "--peers", "127.0.0.1:7002:2,127.0.0.1:7003:3", "--memory", "1"));
-    mistake(
+    refusal(
+        NodeCommand.NO_PORT,
         "--bind is 192.0.2.1, which is not an address of this machine",
         with(usual, "--bind", "192.0.2.1"));
     String missing = directory.resolve("missing").toString();
@@ -162,8 +170,12 @@ class NodeCommandTest {
 
   /** One paragraph on standard error with these words, exit code 64, and no stack trace. */
   private void mistake(String words, String... arguments) {
+    refusal(ExitCodes.WRONG_USE, words, arguments);
+  }
+
+  private void refusal(int exitCode, String words, String... arguments) {
     err.reset();
-    assertEquals(ExitCodes.WRONG_USE, apex(arguments), words);
+    assertEquals(exitCode, apex(arguments), words);
     String said = err.toString(StandardCharsets.UTF_8);
     assertTrue(said.contains(words), said);
     assertTrue(said.startsWith("apex: "), said);

@@ -118,6 +118,8 @@ class NodeConfigTest {
     refused("nodes:\n  2: {port: 1}", "has only the nodes [2]");
     refused("port: 1\nport: 2", "line 2: 'port' is given twice");
     refused("port:", "line 1: 'port' has no value");
+    refused("data-dir: ~", "line 1: 'data-dir' has no value");
+    refused("cluster-key: null", "line 1: 'cluster-key' has no value");
     refused("port: {a: b}", "line 1: expected a single value");
     refused("port=1", "line 1: expected names with values");
     refused("port: 1\n\tbind: x", "line 2: found character");

@@ -2,8 +2,11 @@ package io.apexkv.cli.bootstrap;
 
 import io.apexkv.cli.Joining;
 import io.apexkv.cli.LabelOptions.Labels;
+import io.apexkv.cli.local.MapClient;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.node.FoundingFile;
 import io.apexkv.server.node.JoinFiles;
@@ -13,6 +16,7 @@ import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
@@ -23,6 +27,7 @@ public final class Bootstrap {
 
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration MAP_TIMEOUT = Duration.ofSeconds(30);
 
   private final NodeSettings settings;
   private final int groups;
@@ -55,6 +60,12 @@ public final class Bootstrap {
     Node.rehearse(settings, new ClusterId(0, 1), groups);
     if (JoinFiles.isInterrupted(settings.dataDirectory())) {
       join(others.stream().map(Member::address).toList());
+    } else if (others.isEmpty() && settings.node() != 1) {
+      throw new StartRefused(
+          "--id is %d, --peers has no other server, and the directory is empty. Only node 1 founds a cluster alone."
+              .formatted(settings.node()),
+          "To join a cluster, or to return after the loss of a directory, list its founders in"
+              + " --peers. For a new cluster, give --id 1.");
     } else if (found() instanceof BootstrapStep.Join(String through)) {
       join(List.of(through));
     }
@@ -66,8 +77,15 @@ public final class Bootstrap {
       Founder self = resume(file);
       try (FounderPort port = new FounderPort(settings.bind(), settings.port(), self)) {
         while (true) {
+          boolean hasListened = port.hasListened();
+          if (port.wasGreeted() && self.agreed() == null && !self.isMissed()) {
+            self = self.missed();
+            file.save(self.line()); // the servers may be down at the next start
+            port.tell(self);
+          }
           BootstrapStep step = BootstrapStep.next(self, address, askOthers());
           switch (step) {
+            case BootstrapStep.Agree _ when !hasListened -> Thread.sleep(PAUSE);
             case BootstrapStep.Agree(ClusterId cluster) -> {
               self = self.agreeing(cluster);
               file.save(self.line());
@@ -113,7 +131,17 @@ public final class Bootstrap {
     if (servers.isEmpty()) {
       JoinFiles.refuseIfInterrupted(settings.dataDirectory());
     }
-    Superblock made = Joining.run(settings.dataDirectory(), servers, address, Labels.DEFAULT);
+    ClusterMap map = new MapClient(servers, MAP_TIMEOUT).await("read the map", _ -> true);
+    Superblock made = Joining.run(settings.dataDirectory(), servers, address, labels(map));
     LOG.info("joined cluster {} as server {}", made.cluster(), made.node());
+  }
+
+  /** Those of the last server at this address: the lost one, or that of an interrupted join. */
+  private Labels labels(ClusterMap map) {
+    return map.servers().stream()
+        .filter(row -> row.address().equals(address))
+        .max(Comparator.comparingInt(ServerRow::id))
+        .map(row -> new Labels(row.zone(), row.virtualNodes()))
+        .orElse(Labels.DEFAULT);
   }
 }

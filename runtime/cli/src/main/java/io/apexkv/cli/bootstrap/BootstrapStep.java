@@ -1,6 +1,8 @@
 package io.apexkv.cli.bootstrap;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
@@ -11,9 +13,12 @@ import java.util.List;
  *
  * <pre>
  *   a server runs with the id that this node agreed to         Format
- *   a server runs, and its map has this node's id or address   Wait for 'server replace'
+ *   a server runs, and its map has this node's address         Wait for 'server replace'
+ *   a server runs, and its map has a founder with this id      Wait
+ *   a server runs, and its map contradicts --peers             Wait
  *   a server runs                                              Join
  *   a founder is absent, or has another plan                   Wait
+ *   a server of an older cluster has connected                 Wait
  *   the tokens give an id that this node has not agreed to     Agree
  *   a founder has not agreed to it                             Wait
  *   else                                                       Format
@@ -49,7 +54,7 @@ sealed interface BootstrapStep {
         servers.add(server);
       }
     }
-    return servers.isEmpty() ? found(self, others) : enter(self, address, servers);
+    return servers.isEmpty() ? found(self, others) : enter(self, address, others, servers);
   }
 
   private static BootstrapStep found(Founder self, List<PeerState> others) {
@@ -74,6 +79,13 @@ sealed interface BootstrapStep {
               + String.join(" and ", absent)
               + ". The first start of a cluster needs all founders.");
     }
+    if (self.isMissed()) {
+      return new Wait(
+          "a server of an existing cluster has connected to this address, so the node founds no"
+              + " new one. If you have its directory, start the node with that. To join that"
+              + " cluster, add one of its servers to --peers. For a new cluster, stop the old"
+              + " servers, and delete this directory.");
+    }
     ClusterId cluster = Founder.clusterOf(all);
     if (!cluster.equals(self.agreed())) {
       return new Agree(cluster);
@@ -84,7 +96,7 @@ sealed interface BootstrapStep {
   }
 
   private static BootstrapStep enter(
-      Founder self, String address, List<PeerState.Serving> servers) {
+      Founder self, String address, List<PeerState> others, List<PeerState.Serving> servers) {
     MapReport newest = null;
     String through = servers.getFirst().peer().address();
     for (PeerState.Serving server : servers) {
@@ -100,9 +112,13 @@ sealed interface BootstrapStep {
               + through
               + ", but that server is still starting, or has another address in its --peers.");
     }
-    for (ServerRow row : newest.map().servers()) {
-      boolean isThisPlace = row.id() == self.node() || row.address().equals(address);
-      if (isThisPlace && row.state() != ServerRow.State.LOST) {
+    return joinIfFree(self, address, others, newest.map(), through);
+  }
+
+  private static BootstrapStep joinIfFree(
+      Founder self, String address, List<PeerState> others, ClusterMap map, String through) {
+    for (ServerRow row : map.servers()) {
+      if (row.address().equals(address) && row.state() != ServerRow.State.LOST) {
         return new Wait(
             ("the cluster already has server %1$d, which must not return without its data."
                     + " If you have its directory, start the node with that. If it is lost, run"
@@ -111,6 +127,33 @@ sealed interface BootstrapStep {
                 .formatted(row.id(), through));
       }
     }
+    // Only a founder's id is its --id. The cluster chose the others, in the order of the joins.
+    ServerRow namesake = map.server(self.node());
+    if (namesake != null && isFounder(namesake) && namesake.state() != ServerRow.State.LOST) {
+      return new Wait(
+          ("--id %1$d is the founder at %2$s, but this node is at %3$s. For a new server, choose"
+                  + " another --id. If the server at %2$s is lost, replace it first.")
+              .formatted(self.node(), namesake.address(), address));
+    }
+    for (PeerState other : others) {
+      if (contradicts(map, other.peer())) {
+        return new Wait(
+            "--peers has %s, but the cluster has no such server. List only the founders and this node."
+                .formatted(other.peer()));
+      }
+    }
     return new Join(through);
+  }
+
+  /** A founder may have moved or left. Any other peer must be as in the map. */
+  private static boolean contradicts(ClusterMap map, Member peer) {
+    ServerRow row = map.server(peer.node());
+    return row == null
+        ? peer.node() > map.highestServer()
+        : !isFounder(row) && !row.address().equals(peer.address());
+  }
+
+  private static boolean isFounder(ServerRow row) {
+    return row.token() == 0;
   }
 }

@@ -18,18 +18,21 @@ import java.util.stream.Collectors;
  * @param plan the ids of all founders and the number of groups; all must have the same
  * @param token random, and different for each empty directory
  * @param agreed the cluster's id; null until the node has had the tokens of all founders
+ * @param isMissed whether a server connected to this node before it had agreed. That server is of
+ *     an older cluster, which knows this address
  */
-record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed) {
+record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed, boolean isMissed) {
 
   private static final Pattern LINE =
       Pattern.compile(
           "ApexKV node (\\d{1,5}) waits for its cluster: (founders=[\\d,]+ groups=\\d+)"
-              + " token=(\\S+) cluster=(\\w+)");
+              + " token=(\\S+) cluster=(\\w+)( missed)?");
 
   /** With a new token. */
   static Founder fresh(int node, List<Member> founders, int groups) {
     String ids = founders.stream().map(one -> "" + one.node()).collect(Collectors.joining(","));
-    return new Founder(node, "founders=" + ids + " groups=" + groups, UUID.randomUUID(), null);
+    return new Founder(
+        node, "founders=" + ids + " groups=" + groups, UUID.randomUUID(), null, false);
   }
 
   /** Empty if the text has no such line. */
@@ -45,7 +48,8 @@ record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed) {
               Integer.parseInt(line.group(1)),
               line.group(2),
               UUID.fromString(line.group(3)),
-              agreed));
+              agreed,
+              line.group(5) != null));
     } catch (IllegalArgumentException invalid) {
       return Optional.empty();
     }
@@ -63,11 +67,15 @@ record Founder(int node, String plan, UUID token, @Nullable ClusterId agreed) {
   }
 
   Founder agreeing(ClusterId cluster) {
-    return new Founder(node, plan, token, cluster);
+    return new Founder(node, plan, token, cluster, isMissed);
+  }
+
+  Founder missed() {
+    return new Founder(node, plan, token, agreed, true);
   }
 
   String line() {
-    return "ApexKV node %d waits for its cluster: %s token=%s cluster=%s"
-        .formatted(node, plan, token, agreed == null ? "none" : agreed);
+    return "ApexKV node %d waits for its cluster: %s token=%s cluster=%s%s"
+        .formatted(node, plan, token, agreed == null ? "none" : agreed, isMissed ? " missed" : "");
   }
 }

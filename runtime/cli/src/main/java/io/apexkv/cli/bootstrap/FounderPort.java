@@ -1,13 +1,17 @@
 package io.apexkv.cli.bootstrap;
 
 import io.apexkv.client.core.Address;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.wire.Hello;
+import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,17 +19,28 @@ import java.util.Optional;
 /**
  * The port of a node that waits. Each connection gets the {@link Founder}'s line, and is closed.
  * The line has the form of a Redis error, so redis-cli and netcat show why nothing is served.
+ *
+ * <p>It also notices servers that connect: they expect a node that has run here before.
  */
 final class FounderPort implements AutoCloseable {
 
   private static final int MOST_BYTES = 1024;
 
+  /** How long a connection may stay silent before it gets the line. */
+  private static final int SILENCE_MILLIS = 500;
+
+  /** A server tries to reach a missing peer again after at most a second. */
+  private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
+
   private final ServerSocketChannel listener;
   private final Thread thread;
+  private final long openedNanos;
   private volatile Founder told;
+  private volatile boolean wasGreeted;
 
   FounderPort(String bind, int port, Founder first) throws StartRefused {
     listener = Node.listen(bind, port);
+    openedNanos = System.nanoTime();
     told = first;
     thread = Thread.ofPlatform().daemon().name("founder").start(this::serve);
   }
@@ -35,13 +50,48 @@ final class FounderPort implements AutoCloseable {
     told = founder;
   }
 
+  /** Whether the port has been open so long that a running server would have connected. */
+  boolean hasListened() {
+    return System.nanoTime() - openedNanos >= LISTEN_NANOS;
+  }
+
+  /** Whether a server of any cluster has connected. */
+  boolean wasGreeted() {
+    return wasGreeted;
+  }
+
   private void serve() {
     while (listener.isOpen()) {
-      try (SocketChannel asker = listener.accept()) {
-        asker.write(StandardCharsets.US_ASCII.encode("-LOADING " + told.line() + "\r\n"));
+      try {
+        Socket asker = listener.accept().socket();
+        Thread.startVirtualThread(() -> answer(asker));
       } catch (IOException gone) {
         // The other side asks again, or the port was closed.
       }
+    }
+  }
+
+  private void answer(Socket asker) {
+    try (asker) {
+      if (greets(asker)) {
+        wasGreeted = true;
+      }
+      String line = "-LOADING " + told.line() + "\r\n";
+      asker.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException gone) {
+      // The other side asks again.
+    }
+  }
+
+  /** Whether the first bytes are a server's HELLO, which is written at once. */
+  private static boolean greets(Socket asker) throws IOException {
+    asker.setSoTimeout(SILENCE_MILLIS);
+    byte[] first = new byte[MOST_BYTES];
+    try {
+      int length = asker.getInputStream().read(first);
+      return Hello.isHello(ByteBuffer.wrap(first), 0, length, new Crc());
+    } catch (SocketTimeoutException silent) {
+      return false;
     }
   }
 
@@ -52,6 +102,7 @@ final class FounderPort implements AutoCloseable {
       int millis = (int) patience.toMillis();
       socket.connect(new InetSocketAddress(parsed.host(), parsed.port()), millis);
       socket.setSoTimeout(millis);
+      socket.shutdownOutput();
       byte[] bytes = socket.getInputStream().readNBytes(MOST_BYTES);
       String line = new String(bytes, StandardCharsets.US_ASCII);
       return line.endsWith("\r\n") ? Founder.parse(line) : Optional.empty();

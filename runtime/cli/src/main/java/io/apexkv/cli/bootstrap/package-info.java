@@ -17,5 +17,9 @@
  * <p>So a node only ever formats for a cluster id that contains a token which was never used. A
  * lost directory takes its token with it. Its node can come back only by a join, under a new id.
  * {@link io.apexkv.cli.bootstrap.BootstrapStep} has the rule, without any input or output.
+ *
+ * <p>If all founders are empty, they would found a second cluster beside the servers that joined
+ * the first. Those servers keep connecting, so a founder listens for them before it agrees ({@link
+ * io.apexkv.cli.bootstrap.FounderPort}). This is only a precaution: they may be down too.
  */
 package io.apexkv.cli.bootstrap;

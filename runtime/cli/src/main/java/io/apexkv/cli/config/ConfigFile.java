@@ -22,6 +22,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A YAML file with options for all nodes at its top, and for single nodes below {@code nodes}.
@@ -148,7 +149,7 @@ final class ConfigFile {
     if (!(node instanceof ScalarNode scalar)) {
       throw invalid(node, "expected a single value", EXAMPLE);
     }
-    return scalar.getValue();
+    return scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue(); // ~ and null
   }
 
   private UserMistake invalid(Node node, String problem, String remedy) {

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  *     apex                   a link to bin/apex, so that every line of the documentation can be pasted
  *     bin/apex               the repository's launcher, which builds nothing here
  *     bin/apex-maelstrom
+ *     deploy/apexkv.yaml     for systemd (docs/deploy.md)
+ *     deploy/apexkv@.service
  *     lib/*.jar              what the repository's launcher runs
  *     lib/classes-first.sh   parts of the launchers
  *     lib/environment.sh
@@ -53,6 +55,9 @@ record ReleaseFiles(String folder, Map<String, Path> sources) {
     sources.put("README.md", repository.resolve("docs/release.md"));
     sources.put("bin/apex", repository.resolve("apex"));
     sources.put("bin/apex-maelstrom", repository.resolve("maelstrom/apex-maelstrom"));
+    for (String file : List.of("deploy/apexkv.yaml", "deploy/apexkv@.service")) {
+      sources.put(file, repository.resolve(file));
+    }
     for (String part : List.of("classes-first.sh", "environment.sh", "find-jdk.sh")) {
       sources.put("lib/" + part, repository.resolve(".mvn").resolve(part));
     }

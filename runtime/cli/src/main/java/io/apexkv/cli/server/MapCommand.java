@@ -131,7 +131,9 @@ abstract class MapCommand implements Callable<Integer> {
   final String howToAddServer() {
     return servers.isEmpty()
         ? "To add one: " + pasted("up --add")
-        : "To add one, use 'apex format --join " + servers.getFirst() + "'.";
+        : "To add one, use 'apex format --join "
+            + servers.getFirst()
+            + "'. A node that waits with --bootstrap joins by itself.";
   }
 
   /** Writes a result: the facts for programs, or else the sentences. */

@@ -136,9 +136,39 @@ class BootstrapStepTest {
   }
 
   @Test
+  void aNewServerIsNotMistakenForTheOneThatGotItsNumber() {
+    ClusterMap four = FIRST_MAP.with(new ServerRow(4, "e:1", "", 150, ServerRow.State.MEMBER, 9));
+    List<PeerState> founders = List.of(serving(ALL.get(0), OTHER, 1, four));
+    assertEquals(
+        new BootstrapStep.Join("a:1"),
+        BootstrapStep.next(Founder.fresh(4, ALL, 1), "d:1", founders));
+    assertWaits(
+        "--id 3 is the founder at c:1, but this node is at d:1",
+        BootstrapStep.next(Founder.fresh(3, ALL, 1), "d:1", founders));
+  }
+
+  @Test
+  void aNodeDoesNotJoinWithPeersThatTheClusterDoesNotHave() {
+    ClusterMap four = FIRST_MAP.with(new ServerRow(4, "e:1", "", 150, ServerRow.State.MEMBER, 9));
+    for (Member stranger : List.of(new Member(6, "f:1"), new Member(4, "f:1"))) {
+      List<PeerState> others =
+          List.of(serving(ALL.get(0), OTHER, 1, four), new PeerState.Absent(stranger));
+      assertWaits(
+          "--peers has " + stranger, BootstrapStep.next(Founder.fresh(5, ALL, 1), "d:1", others));
+    }
+  }
+
+  @Test
+  void emptyFoundersThatAnOlderClusterMissesFoundNothing() {
+    Founder missed = Founder.fresh(1, ALL, 1).missed();
+    assertWaits(
+        "founds no new one", BootstrapStep.next(missed, "a:1", List.of(empty(2, 1), empty(3, 1))));
+  }
+
+  @Test
   void aFounderIsReadFromItsLine() {
     Founder fresh = Founder.fresh(2, ALL, 16);
-    for (Founder founder : List.of(fresh, fresh.agreeing(OTHER))) {
+    for (Founder founder : List.of(fresh, fresh.agreeing(OTHER), fresh.missed())) {
       assertEquals(Optional.of(founder), Founder.parse(founder.line()));
     }
     assertEquals(Optional.empty(), Founder.parse(fresh.line().replace("none", "0")));
@@ -153,7 +183,11 @@ class BootstrapStepTest {
   }
 
   private static void assertWaits(String words, PeerState... others) {
-    String reason = assertInstanceOf(BootstrapStep.Wait.class, next(others)).reason();
+    assertWaits(words, next(others));
+  }
+
+  private static void assertWaits(String words, BootstrapStep step) {
+    String reason = assertInstanceOf(BootstrapStep.Wait.class, step).reason();
     assertTrue(reason.contains(words), reason);
   }
 }

@@ -107,12 +107,14 @@ class DistCommandTest {
 
   private Path makeRepository(String name, List<String> jars) throws IOException {
     Path made = directory.resolve(name);
-    for (String folder : List.of("docs", "maelstrom", ".mvn", "target/app", "target")) {
+    for (String folder : List.of("deploy", "docs", "maelstrom", ".mvn", "target/app", "target")) {
       Files.createDirectories(made.resolve(folder));
     }
     Files.writeString(made.resolve("pom.xml"), "<project/>");
     Files.writeString(made.resolve("LICENSE"), "licence");
     Files.writeString(made.resolve("docs/release.md"), "read me");
+    Files.writeString(made.resolve("deploy/apexkv.yaml"), "");
+    Files.writeString(made.resolve("deploy/apexkv@.service"), "");
     Files.writeString(made.resolve("apex"), "launcher");
     Files.writeString(made.resolve("maelstrom/apex-maelstrom"), "");
     Files.writeString(made.resolve(".mvn/find-jdk.sh"), "x".repeat(512)); // fills a block of tar
@@ -169,6 +171,8 @@ class DistCommandTest {
               "apex",
               "bin/apex",
               "bin/apex-maelstrom",
+              "deploy/apexkv.yaml",
+              "deploy/apexkv@.service",
               "lib/classes-first.sh",
               "lib/environment.sh",
               "lib/find-jdk.sh",

@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.local.MapClient;
 import io.apexkv.client.core.Address;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,12 +68,49 @@ class BootstrapEndToEndTest {
     await(3, "run 'apex server replace 3 ");
     assertFalse(Files.exists(data(3).resolve("superblock-0000000000000000")));
 
+    apex("server", "set", "3", "--zone", "attic", "--virtual-nodes", "77");
     apex("server", "replace", "3");
     await(3, "as server 4");
     await(3, "peer connected");
     start(3); // still with --id 3
     await(3, "\"node\":\"4\"");
     assertEquals("hello\n", apex("cli", "GET", "greeting"));
+    ServerRow successor = Objects.requireNonNull(mapWith(4).server(4));
+    assertEquals("attic 77", successor.zone() + " " + successor.virtualNodes());
+  }
+
+  @Test
+  @Timeout(240)
+  void neitherALoneFounderNorItsJoinedServerFoundsASecondCluster() throws Exception {
+    configure();
+    resolve("node1", "node2");
+    String first = "node1:" + ports.get(0) + ":1";
+    Files.createDirectories(data(1).resolve("lost+found"));
+    start(1, "--peers", first);
+    await(1, "formatted the directory");
+    // It lists itself, as in a container, and gets another id than the one in that entry.
+    start(3, "--peers", first + ",node2:" + ports.get(2) + ":3");
+    await(3, "as server 2");
+    await(3, "peer connected");
+
+    Objects.requireNonNull(nodes.get(1)).kill();
+    Files.move(data(1), temporary.resolve("lost1"));
+    start(1, "--peers", first);
+    await(1, "founds no new one");
+    stop();
+    start(1, "--peers", first); // now nobody connects
+    await(1, "founds no new one");
+
+    Files.move(data(3), temporary.resolve("lost3"));
+    start(3, "--peers", "node2:" + ports.get(2) + ":3");
+    SpawnedNode alone = Objects.requireNonNull(nodes.get(3));
+    assertEquals(64, alone.awaitExit());
+    assertTrue(alone.errors().contains("Only node 1 founds a cluster alone"), alone.errors());
+  }
+
+  private ClusterMap mapWith(int server) {
+    return new MapClient(List.of("127.0.0.1:" + ports.getFirst()), Duration.ofSeconds(60))
+        .await("find the server", map -> map.server(server) != null);
   }
 
   private void configure() throws IOException {
@@ -101,17 +142,18 @@ class BootstrapEndToEndTest {
   }
 
   /** Kills the node first, if it runs. */
-  private void start(int id) throws Exception {
+  private void start(int id, String... options) throws Exception {
     SpawnedNode old = nodes.get(id);
     if (old != null) {
       old.kill();
     }
+    List<String> arguments = new ArrayList<>(List.of("node", "--id", "" + id));
+    arguments.addAll(List.of("--config", "" + temporary.resolve("apexkv.yaml")));
+    arguments.addAll(List.of(options));
     nodes.put(
         id,
         SpawnedNode.startWithJava(
-            "-Djdk.net.hosts.file=" + temporary.resolve("hosts"),
-            temporary,
-            List.of("node", "--config", "" + temporary.resolve("apexkv.yaml"), "--id", "" + id)));
+            "-Djdk.net.hosts.file=" + temporary.resolve("hosts"), temporary, arguments));
   }
 
   private void await(int id, String words) throws Exception {

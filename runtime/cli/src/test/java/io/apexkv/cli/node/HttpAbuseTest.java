@@ -159,7 +159,7 @@ class HttpAbuseTest {
   void aChosenPortThatIsTakenRefusesTheStart() throws Exception {
     try (ServerSocket taken = new ServerSocket(httpPort, 1, InetAddress.getLoopbackAddress());
         SpawnedNode node = SpawnedNode.start(temporary, arguments())) {
-      assertEquals(64, node.awaitExit());
+      assertEquals(75, node.awaitExit());
       assertTrue(node.errors().contains("can't serve HTTP: port " + httpPort), node.errors());
     }
   }

@@ -188,7 +188,7 @@ class SpawnedNodeTest {
       DataDirectory.format(other, RunningNode.CLUSTER, 1, 1);
       directory = other;
       try (SpawnedNode samePort = start()) {
-        assertEquals(64, samePort.awaitExit());
+        assertEquals(75, samePort.awaitExit());
         assertOneLine(samePort.errors(), "can't listen on 127.0.0.1:" + port);
       }
       assertEquals("v", client.get("k"));

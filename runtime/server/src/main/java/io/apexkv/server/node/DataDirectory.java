@@ -14,11 +14,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A node's data directory. It is formatted once, for one node of one cluster, and never again. A
@@ -143,15 +144,32 @@ public final class DataDirectory implements Closeable {
           "'" + path + "' is already formatted" + owner + ".",
           "To use it, start its node; to make a new one, give another path.");
     }
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-      for (Path entry : entries) {
-        if (allowed.contains(String.valueOf(entry.getFileName()))) {
-          continue;
-        }
-        throw new StartRefused(
-            "'" + path + "' is not empty: it holds '" + entry.getFileName() + "'.",
-            "Give an empty directory, or a path that does not exist yet.");
-      }
+    Optional<String> other = otherEntry(path, allowed);
+    if (other.isPresent()) {
+      throw new StartRefused(
+          "'" + path + "' is not empty: it holds '" + other.get() + "'.",
+          "Give an empty directory, or a path that does not exist yet.");
+    }
+  }
+
+  /** A name in a directory that is not allowed. A new ext4 volume has lost+found, and is empty. */
+  static Optional<String> otherEntry(Path path, Set<String> allowed) throws IOException {
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries
+          .map(entry -> String.valueOf(entry.getFileName()))
+          .filter(name -> !allowed.contains(name) && !name.equals("lost+found"))
+          .findFirst();
+    }
+  }
+
+  /** A sentence if a directory without a superblock is not empty either; else nothing. */
+  private static String whyNotEmpty(Path path) {
+    try {
+      return otherEntry(path, Set.of(DirectoryLock.FILE_NAME))
+          .map(" It holds '%s', and 'apex format' and --bootstrap need an empty one."::formatted)
+          .orElse("");
+    } catch (IOException unreadable) {
+      return " It can't be read: " + reason(unreadable) + ".";
     }
   }
 
@@ -202,7 +220,8 @@ public final class DataDirectory implements Closeable {
               + path
               + "' is not a formatted data directory: it holds no '"
               + file.getFileName()
-              + "'.",
+              + "'."
+              + whyNotEmpty(path),
           "If this node never ran, make it with: " + format + ". " + LOST);
     }
     try {

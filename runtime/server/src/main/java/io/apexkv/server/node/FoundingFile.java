@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The file {@code founding}, in which a node keeps its state while it waits for the other founders.
@@ -37,10 +36,7 @@ public final class FoundingFile implements Closeable {
     if (!Files.isDirectory(directory)) {
       return Files.notExists(directory);
     }
-    Set<String> allowed = allowed(directory);
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.allMatch(file -> allowed.contains(String.valueOf(file.getFileName())));
-    }
+    return DataDirectory.otherEntry(directory, allowed(directory)).isEmpty();
   }
 
   private static Set<String> allowed(Path directory) {

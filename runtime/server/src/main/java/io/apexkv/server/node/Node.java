@@ -279,7 +279,7 @@ public final class Node {
   public static ServerSocketChannel listen(String bind, int port) throws StartRefused {
     InetSocketAddress address = new InetSocketAddress(bind, port);
     if (address.isUnresolved()) {
-      throw new StartRefused(
+      throw StartRefused.temporary(
           "'" + bind + "' is not an address of this machine: the name is unknown.",
           "Give --bind an address of this machine, for instance 127.0.0.1.");
     }
@@ -294,11 +294,11 @@ public final class Node {
       }
     } catch (IOException refused) {
       if (!isOwn(address.getAddress())) {
-        throw new StartRefused(
+        throw StartRefused.temporary(
             "--bind is " + bind + ", which is not an address of this machine.",
             "Give an address of this machine, for instance 127.0.0.1.");
       }
-      throw new StartRefused(
+      throw StartRefused.temporary(
           "the node can't listen on " + bind + ":" + port + ": " + refused.getMessage() + ".",
           "Free that port (something may be running there already), or choose another: --port.");
     }
