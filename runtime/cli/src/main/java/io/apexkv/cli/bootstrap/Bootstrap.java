@@ -62,8 +62,10 @@ public final class Bootstrap {
       join(others.stream().map(Member::address).toList());
     } else if (others.isEmpty() && settings.node() != 1) {
       throw new StartRefused(
-          "--id is %d, --peers has no other server, and the directory is empty. Only node 1 founds a cluster alone."
-              .formatted(settings.node()),
+          "--id is "
+              + settings.node()
+              + ", --peers has no other server, and the directory is empty."
+              + " Only node 1 founds a cluster alone.",
           "To join a cluster, or to return after the loss of a directory, list its founders in"
               + " --peers. For a new cluster, give --id 1.");
     } else if (found() instanceof BootstrapStep.Join(String through)) {

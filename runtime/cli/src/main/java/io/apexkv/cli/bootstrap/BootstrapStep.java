@@ -138,8 +138,9 @@ sealed interface BootstrapStep {
     for (PeerState other : others) {
       if (contradicts(map, other.peer())) {
         return new Wait(
-            "--peers has %s, but the cluster has no such server. List only the founders and this node."
-                .formatted(other.peer()));
+            "--peers has "
+                + other.peer()
+                + ", but the cluster has no such server. List only the founders and this node.");
       }
     }
     return new Join(through);

@@ -92,6 +92,8 @@ class BootstrapEndToEndTest {
     start(3, "--peers", first + ",node2:" + ports.get(2) + ":3");
     await(3, "as server 2");
     await(3, "peer connected");
+    String advice = apex("server", "policy", "--copies", "3");
+    assertTrue(advice.contains("--bootstrap"), advice);
 
     Objects.requireNonNull(nodes.get(1)).kill();
     Files.move(data(1), temporary.resolve("lost1"));
