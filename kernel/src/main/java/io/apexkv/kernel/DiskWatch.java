@@ -25,7 +25,7 @@ import io.apexkv.kernel.store.wal.Wal;
  */
 final class DiskWatch implements DiskRoom {
 
-  /** A disk hangs if a write of the log takes so long: many thousand times the usual. */
+  /** A disk hangs if the log waits for it so long: many thousand times the usual. */
   private static final long HANG_NANOS = 1_000_000_000L;
 
   private final Kernel kernel;
@@ -40,7 +40,7 @@ final class DiskWatch implements DiskRoom {
   /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
   private boolean staysOverBudget;
 
-  /** The last moment without a write under way; one begins in a flush, behind {@link #time}. */
+  /** The last moment at which the log did not wait; a write begins in a flush, behind {@link #time}. */
   private long idleNanos;
 
   DiskWatch(Kernel kernel, Wal wal) {
@@ -105,15 +105,20 @@ final class DiskWatch implements DiskRoom {
       }
       tellGroups(nowNanos);
     }
-    long writingNanos = nowNanos - idleNanos;
-    if ((wal.isWriting() && writingNanos >= HANG_NANOS) != hangs) {
+    long waitedNanos = nowNanos - idleNanos;
+    if ((logWaits() && waitedNanos >= HANG_NANOS) != hangs) {
       hangs = !hangs;
-      trace(hangs ? Trace.DISK_HANGS : Trace.DISK_GOES_ON, writingNanos / 1_000_000);
+      trace(hangs ? Trace.DISK_HANGS : Trace.DISK_GOES_ON, waitedNanos / 1_000_000);
       tellGroups(nowNanos);
     }
-    if (!wal.isWriting()) {
+    if (!logWaits()) {
       idleNanos = nowNanos;
     }
+  }
+
+  /** For a write, or for the file of its next segment. A full disk has answered. */
+  private boolean logWaits() {
+    return wal.isWriting() || (kernel.bootId() != 0 && !wal.idle() && !wal.isFull());
   }
 
   private void watchBudget(long nowNanos) {
@@ -131,7 +136,7 @@ final class DiskWatch implements DiskRoom {
 
   /** When {@link #time} has something to notice though nothing happens until then. */
   long nextDeadlineNanos() {
-    return wal.isWriting() && !hangs ? idleNanos + HANG_NANOS : TimerQueue.NONE;
+    return logWaits() && !hangs ? idleNanos + HANG_NANOS : TimerQueue.NONE;
   }
 
   private void trace(Trace event, long second) {
