@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>The method may have any number of {@link io.apexkv.client.ApexClient} parameters, each a
  * client of its own, and a {@link SimulatedCluster}. The same seed gives the same run, to the last
- * byte, as long as the test uses one thread. If it fails, the seed is in the failure.
+ * byte, as long as the test uses one thread. If it fails, the seed is in the failure's message.
  *
  * <p>After the method, the cluster itself is judged: what the clients saw has to be linearizable.
  */
@@ -44,4 +44,10 @@ public @interface ApexTest {
 
   /** Servers of the cluster, 1 to 9. */
   int servers() default 3;
+
+  /**
+   * Raft groups of the cluster, 1 to 16. With several, a transaction on keys of different groups is
+   * refused, as in production.
+   */
+  int groups() default 1;
 }

@@ -14,12 +14,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.AssertionFailedError;
+import org.opentest4j.TestAbortedException;
 
 /** Runs a method once for each seed, each time with a cluster of its own. See {@link ApexTest}. */
 final class ApexTestExtension implements TestTemplateInvocationContextProvider {
@@ -61,11 +64,12 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     }
   }
 
-  /** The cluster of one run, started for the first parameter that needs it. */
+  /** The cluster of one run. */
   private static final class OneCluster
       implements ParameterResolver,
           AfterTestExecutionCallback,
           TestExecutionExceptionHandler,
+          LifecycleMethodExecutionExceptionHandler,
           AfterEachCallback {
 
     private final long seed;
@@ -75,7 +79,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     OneCluster(long seed, ApexTest test) {
       this.seed = seed;
       this.test = test;
-      this.cluster = SimulatedCluster.start(seed, test.servers(), test.faults());
+      this.cluster = SimulatedCluster.start(seed, test.servers(), test.groups(), test.faults());
     }
 
     @Override
@@ -95,7 +99,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       if (context.getExecutionException().isEmpty()) {
         try {
           cluster.verify();
-        } catch (RuntimeException violation) {
+        } catch (RuntimeException | AssertionError violation) {
           throw told(violation, context);
         }
       }
@@ -104,7 +108,19 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure)
         throws Throwable {
-      throw told(failure, context);
+      throw failure instanceof TestAbortedException ? failure : told(failure, context);
+    }
+
+    @Override
+    public void handleBeforeEachMethodExecutionException(
+        ExtensionContext context, Throwable failure) throws Throwable {
+      handleTestExecutionException(context, failure);
+    }
+
+    @Override
+    public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
+        throws Throwable {
+      handleTestExecutionException(context, failure);
     }
 
     @Override
@@ -112,12 +128,23 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       cluster.close();
     }
 
-    /** The same failure, which now says how to repeat it. */
-    private <T extends Throwable> T told(T failure, ExtensionContext context) throws IOException {
-      failure.addSuppressed(
-          new HowToRepeat(
-              "seed " + seed + ". To repeat it alone: " + line() + page(failure, context)));
-      return failure;
+    /** The failure, with how to repeat it in its message: summaries show nothing else. */
+    private AssertionError told(Throwable failure, ExtensionContext context) throws IOException {
+      String message =
+          (failure instanceof AssertionError ? failure.getMessage() : failure.toString())
+              + "\nTo repeat it alone: "
+              + line()
+              + "\n"
+              + page(failure, context);
+      AssertionError told =
+          failure instanceof AssertionFailedError unequal
+                  && unequal.isExpectedDefined()
+                  && unequal.isActualDefined()
+              ? new AssertionFailedError(
+                  message, unequal.getExpected(), unequal.getActual(), failure)
+              : new AssertionFailedError(message, failure);
+      told.setStackTrace(failure.getStackTrace());
+      return told;
     }
 
     private String line() {
@@ -126,13 +153,14 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
           + (seed == (int) seed ? "" : "L")
           + (test.faults() == Faults.NONE ? "" : ", faults = Faults." + test.faults())
           + (test.servers() == 3 ? "" : ", servers = " + test.servers())
+          + (test.groups() == 1 ? "" : ", groups = " + test.groups())
           + ")";
     }
 
     private String page(Throwable failure, ExtensionContext context) throws IOException {
       Optional<String> folder = context.getConfigurationParameter(PAGES);
       if (folder.isEmpty()) {
-        return ". To see it: -D" + PAGES + "=FOLDER writes a page for the browser";
+        return "To see it: -D" + PAGES + "=FOLDER writes a page for the browser";
       }
       String name = context.getRequiredTestClass().getSimpleName();
       String title = name + "." + context.getRequiredTestMethod().getName() + ", seed " + seed;
@@ -140,24 +168,7 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
       Files.createDirectories(file.toAbsolutePath().getParent());
       Files.writeString(
           file, cluster.page(new Origin(title, line(), ""), String.valueOf(failure.getMessage())));
-      return ". Page: " + file;
-    }
-  }
-
-  /** Says how to repeat a failure; it has no stack of its own. */
-  private static final class HowToRepeat extends RuntimeException {
-
-    private final String advice;
-
-    HowToRepeat(String advice) {
-      super(advice, null, false, false);
-      this.advice = advice;
-    }
-
-    @Override
-    @SuppressWarnings("OverrideThrowableToString") // its class says nothing to the reader
-    public String toString() {
-      return advice;
+      return "Page: " + file;
     }
   }
 }

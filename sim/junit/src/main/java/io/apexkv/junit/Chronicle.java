@@ -5,23 +5,21 @@ import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.HistoryBuilder;
 import io.apexkv.checker.transactions.Submission;
-import io.apexkv.client.UnknownOutcomeException;
+import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Transaction;
-import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.sim.client.Journal;
 import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** What clients asked and what they were told, as a history for the checker. */
 final class Chronicle {
@@ -41,8 +39,6 @@ final class Chronicle {
 
   private final TreeSet<String> transactionKeys = new TreeSet<>();
 
-  private int[] processes = new int[64];
-
   Chronicle(World world, Journal.Listener listener) {
     transactions = new TransactionJournal(world);
     this.listener = listener;
@@ -52,100 +48,87 @@ final class Chronicle {
     return history.build();
   }
 
-  /** Throws a {@link io.apexkv.sim.world.Violation} if no order explains what clients saw. */
-  void verify() {
-    List<Submission> submissions = transactions.submissions();
-    new StrictlySerializable()
-        .check(
-            submissions.stream().filter(each -> transactionKeys.containsAll(each.keys())).toList());
+  /** See {@link SimulatedCluster#verify}. */
+  void verify(StrictlySerializable serializable) {
+    List<Submission> submissions =
+        transactions.submissions().stream()
+            .filter(each -> transactionKeys.containsAll(each.keys()))
+            .toList();
     BitSet judged = new BitSet();
     transactionKeys.forEach(key -> judged.set(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
-    new Linearizable().check(history(), judged);
+    History plain = history();
+    boolean isDecided = serializable.check(submissions);
+    if (!new Linearizable().check(plain, judged)) {
+      isDecided &= Linearizable.result(plain).undecidedKeys().stream().allMatch(judged::get);
+    }
+    if (!isDecided) {
+      throw new AssertionError(
+          "The history is undecided: it has too many possible orders to check."
+              + " Let fewer requests on one key be under way at the same time.");
+    }
   }
 
-  /** Writes down a request as the transaction that it means, and how it ends. */
-  Completion noted(Transaction meaning, boolean isTransaction, Completion completion) {
-    if (isTransaction) {
-      meaning.clauses().forEach(each -> transactionKeys.add(TransactionJournal.text(each.key())));
+  /** Writes down a request; the returned completion writes down the outcome that the core tells. */
+  Completion noted(int client, ClientRequest request, Completion completion) {
+    Transaction meaning = request.readFrom() == ReadFrom.STALE ? null : request.meaning();
+    if (meaning == null) {
+      return completion; // it has no place in a linearizable history
     }
     int number = transactions.invoked(meaning);
+    Completion told =
+        outcome -> {
+          transactions.ended(number, outcome);
+          completion.completed(outcome);
+        };
+    List<Transaction.Clause> clauses = meaning.clauses();
+    if (request.isTransaction() || clauses.getFirst().kind() == ClauseKind.VERSION) {
+      clauses.forEach(each -> transactionKeys.add(TransactionJournal.text(each.key())));
+      return told;
+    }
+    // A process does one thing at a time, so a client has one for each operation under way.
+    int process = busy.nextClearBit(client << CLIENT_SHIFT);
+    busy.set(process);
+    int operation = invoke(process, clauses);
+    listener.invoked(operation, process);
     return outcome -> {
-      transactions.ended(number, outcome);
-      completion.completed(outcome);
+      end(operation, outcome);
+      busy.set(process, outcome instanceof Outcome.Unknown);
+      listener.returned(operation);
+      told.completed(outcome);
     };
   }
 
-  int read(int client, byte[] key) {
-    int process = process(client);
-    return invoked(process, history.invokeRead(process, id(keys, key)));
+  private int invoke(int process, List<Transaction.Clause> clauses) {
+    Transaction.Clause first = clauses.getFirst();
+    int key = id(keys, first.key());
+    byte[] value = clauses.getLast().value();
+    return switch (first.kind()) {
+      case GET -> history.invokeRead(process, key);
+      case PUT -> history.invokeWrite(process, key, id(values, value));
+      case DEL -> history.invokeDelete(process, key);
+      case ABSENT -> history.invokeCas(process, key, History.ABSENT, id(values, value));
+      case VALUE -> history.invokeCas(process, key, id(values, first.value()), id(values, value));
+      default -> throw new IllegalArgumentException("no plain request begins with " + first.kind());
+    };
   }
 
-  int write(int client, byte[] key, byte[] value) {
-    int process = process(client);
-    return invoked(process, history.invokeWrite(process, id(keys, key), id(values, value)));
-  }
-
-  int delete(int client, byte[] key) {
-    int process = process(client);
-    return invoked(process, history.invokeDelete(process, id(keys, key)));
-  }
-
-  int swap(int client, byte[] key, byte @Nullable [] expected, byte[] value) {
-    int process = process(client);
-    long before = expected == null ? History.ABSENT : id(values, expected);
-    return invoked(process, history.invokeCas(process, id(keys, key), before, id(values, value)));
-  }
-
-  void found(int operation, Optional<byte[]> value) {
-    history.okRead(operation, value.map(bytes -> (long) id(values, bytes)).orElse(History.ABSENT));
-  }
-
-  void written(int operation) {
-    history.ok(operation);
-  }
-
-  void deleted(int operation, boolean found) {
-    history.okDelete(operation, found);
-  }
-
-  void swapped(int operation, boolean swapped) {
-    history.okCas(operation, swapped);
-  }
-
-  /** Writes down how an operation ends, before anybody else hears of it. */
-  <T> CompletableFuture<T> ends(CompletableFuture<T> future, Consumer<T> ok, int operation) {
-    var _ =
-        future.whenComplete(
-            (result, error) -> {
-              if (error == null) {
-                ok.accept(result);
-              } else if (error instanceof UnknownOutcomeException) {
-                history.info(operation);
-              } else {
-                history.fail(operation);
-              }
-              if (!(error instanceof UnknownOutcomeException)) {
-                busy.clear(processes[operation]);
-              }
-              listener.returned(operation);
-            });
-    return future;
-  }
-
-  /** A process does one thing at a time, so a client has as many as it has operations under way. */
-  private int process(int client) {
-    int process = busy.nextClearBit(client << CLIENT_SHIFT);
-    busy.set(process);
-    return process;
-  }
-
-  private int invoked(int process, int operation) {
-    if (operation == processes.length) {
-      processes = Arrays.copyOf(processes, 2 * operation);
+  private void end(int operation, Outcome outcome) {
+    switch (outcome) {
+      case Outcome.Unknown _ -> history.info(operation);
+      case Outcome.Failed _ -> history.fail(operation);
+      case Outcome.Value found -> history.okRead(operation, id(values, found.bytes()));
+      case Outcome.Item found -> history.okRead(operation, id(values, found.value()));
+      default -> answered(operation, outcome instanceof Outcome.Done);
     }
-    processes[operation] = process;
-    listener.invoked(operation, process);
-    return operation;
+  }
+
+  private void answered(int operation, boolean isDone) {
+    switch (history.action(operation)) {
+      case READ -> history.okRead(operation, History.ABSENT);
+      case DELETE -> history.okDelete(operation, isDone);
+      case CAS -> history.okCas(operation, isDone);
+      default -> history.ok(operation);
+    }
   }
 
   private static int id(ByteStrings.Interned strings, byte[] bytes) {

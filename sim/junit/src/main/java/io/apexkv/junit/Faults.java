@@ -10,7 +10,8 @@ public enum Faults {
   /**
    * Answers are lost, servers crash, stand still, lose power or are cut off, for milliseconds or
    * for longer than a request may take. So requests may end with {@link
-   * io.apexkv.client.FailedException} or {@link io.apexkv.client.UnknownOutcomeException}.
+   * io.apexkv.client.FailedException} or {@link io.apexkv.client.UnknownOutcomeException}. Some
+   * writes are applied and lose all their answers. What the test itself has broken stays broken.
    */
   ALL
 }

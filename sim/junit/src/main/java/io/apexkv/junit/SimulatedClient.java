@@ -5,13 +5,11 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.ReadFrom;
-import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.WatchCore;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /** The production client's session and retry core, on the simulated network and in its time. */
@@ -20,94 +18,49 @@ final class SimulatedClient extends AbstractApexClient {
   private final SimulatedCluster cluster;
   private final int number;
   private final CoreDriver core;
-  private final Chronicle chronicle;
+  private final LostAnswers lost;
 
-  SimulatedClient(SimulatedCluster cluster, int number, CoreDriver core, Chronicle chronicle) {
-    this(cluster, number, core, chronicle, ReadFrom.LEADER);
+  SimulatedClient(SimulatedCluster cluster, int number, CoreDriver core) {
+    this(cluster, number, core, new LostAnswers(), ReadFrom.LEADER);
+    core.loseAnswersIf(lost::loses);
   }
 
   private SimulatedClient(
-      SimulatedCluster cluster,
-      int number,
-      CoreDriver core,
-      Chronicle chronicle,
-      ReadFrom readFrom) {
+      SimulatedCluster cluster, int number, CoreDriver core, LostAnswers lost, ReadFrom readFrom) {
     super(readFrom);
     this.cluster = cluster;
     this.number = number;
     this.core = core;
-    this.chronicle = chronicle;
+    this.lost = lost;
   }
 
   @Override
   public ApexClient reading(ReadFrom from) {
-    return new SimulatedClient(cluster, number, core, chronicle, from);
+    return new SimulatedClient(cluster, number, core, lost, from);
   }
 
   @Override
   protected <T> CompletableFuture<T> newFuture() {
-    return new SimulatedFuture<>(cluster);
+    return new SimulatedFuture<>(cluster.time());
+  }
+
+  @Override
+  protected void requireMayWait() {
+    cluster.time().requireMayWait();
   }
 
   @Override
   protected CompletableFuture<Void> after(Duration delay) {
     CompletableFuture<Void> over = newFuture();
-    cluster.later(delay, () -> over.complete(null));
+    cluster.time().later(TimeUnit.NANOSECONDS.convert(delay), () -> over.complete(null));
     return over;
   }
 
   @Override
   public void submit(ClientRequest request, Completion completion) {
     synchronized (cluster) {
-      cluster.asked();
-      Transaction meaning = request.readFrom() == ReadFrom.STALE ? null : request.meaning();
-      core.submit(
-          request,
-          meaning == null
-              ? completion
-              : chronicle.noted(meaning, request.isTransaction(), completion));
-    }
-  }
-
-  @Override
-  public CompletableFuture<Optional<byte[]>> getAsync(byte[] key) {
-    if (readFrom() == ReadFrom.STALE) {
-      return super.getAsync(key); // it has no place in a linearizable history
-    }
-    synchronized (cluster) {
-      int operation = chronicle.read(number, key);
-      return chronicle.ends(
-          super.getAsync(key), value -> chronicle.found(operation, value), operation);
-    }
-  }
-
-  @Override
-  public CompletableFuture<Boolean> putAsync(byte[] key, byte[] value) {
-    synchronized (cluster) {
-      int operation = chronicle.write(number, key, value);
-      return chronicle.ends(
-          super.putAsync(key, value), done -> chronicle.written(operation), operation);
-    }
-  }
-
-  @Override
-  public CompletableFuture<Boolean> deleteAsync(byte[] key) {
-    synchronized (cluster) {
-      int operation = chronicle.delete(number, key);
-      return chronicle.ends(
-          super.deleteAsync(key), found -> chronicle.deleted(operation, found), operation);
-    }
-  }
-
-  @Override
-  public CompletableFuture<Boolean> compareAndSetAsync(
-      byte[] key, byte @Nullable [] expected, byte[] value) {
-    synchronized (cluster) {
-      int operation = chronicle.swap(number, key, expected, value);
-      return chronicle.ends(
-          super.compareAndSetAsync(key, expected, value),
-          set -> chronicle.swapped(operation, set),
-          operation);
+      Completion noted = cluster.asked(number, request, completion);
+      core.submit(request, request.isWrite() ? lost.writing(noted) : noted);
     }
   }
 
@@ -118,9 +71,8 @@ final class SimulatedClient extends AbstractApexClient {
     }
   }
 
-  /** Lets the next answer to an operation be lost on its way. */
-  void loseNextAnswer() {
-    core.loseNextAnswer();
+  LostAnswers lostAnswers() {
+    return lost;
   }
 
   @Override

@@ -2,11 +2,12 @@ package io.apexkv.junit;
 
 import io.apexkv.checker.history.History;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
+import io.apexkv.client.core.Completion;
 import io.apexkv.sim.client.CoreDriver;
-import io.apexkv.sim.event.Event;
-import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RunRecorder;
 import io.apexkv.sim.run.KernelSubject;
@@ -16,9 +17,11 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * A cluster inside this process: the real servers and clients, with a simulated network, simulated
@@ -29,46 +32,65 @@ import java.util.function.BooleanSupplier;
  * several threads, but then each run is different.
  *
  * <p>The simulator checks the cluster after each event. If a check finds a bug of ApexKV, the call
- * during which time passed throws {@link io.apexkv.sim.world.Violation}.
+ * during which time passed throws an {@link AssertionError}, and so do all later calls and {@link
+ * #verify}.
  */
 public final class SimulatedCluster implements AutoCloseable {
 
   /** Clients that a cluster may have. */
   public static final int MOST_CLIENTS = 16;
 
-  private static final long START_WITHIN_NANOS = 30_000_000_000L;
+  /** Groups that a cluster may have. */
+  public static final int MOST_GROUPS = 16;
+
+  private static final long ELECTION_NANOS = 30_000_000_000L;
 
   private final World world;
   private final RunRecorder recorder = new RunRecorder();
   private final Chronicle chronicle;
   private final List<SimulatedClient> clients = new ArrayList<>();
+  private final SimulatedTime time;
+  private final StandIn standIn;
+  private final Damage damage;
   private final Trouble trouble;
 
-  private SimulatedCluster(long seed, int servers, Faults faults) {
-    world = World.idle(TestPlan.of(seed, servers), KernelSubject.FACTORY);
+  private SimulatedCluster(long seed, int servers, int groups, Faults faults) {
+    world = World.idle(TestPlan.of(seed, servers, groups), KernelSubject.FACTORY);
     chronicle = new Chronicle(world, recorder);
     recorder.begins(world);
     world.observe(
         new BothObservers(recorder, new Oracles(world.plan(), TestPlan.disks(world), Set.of())));
     world.observeFrames(recorder);
-    trouble = new Trouble(this, world, faults);
+    time = new SimulatedTime(this, world.queue());
+    standIn = new StandIn(this, time);
+    damage = new Damage(world);
+    trouble = new Trouble(this, world, damage, faults);
     restartAll();
-    long bound = world.nowNanos() + START_WITHIN_NANOS;
-    runWhile(() -> leader() == 0 && world.nowNanos() < bound);
+    IntStream.rangeClosed(1, groups).forEach(this::awaitLeader);
+  }
+
+  /** Starts a cluster with one group; see {@link #start(long, int, int, Faults)}. */
+  public static SimulatedCluster start(long seed, int servers, Faults faults) {
+    return start(seed, servers, 1, faults);
   }
 
   /**
-   * Starts a cluster, which has a leader when this returns.
+   * Starts a cluster. Each group has a leader when this returns.
    *
    * @param seed of everything that luck decides
    * @param servers 1 to 9
+   * @param groups Raft groups, 1 to 16
    * @param faults what goes wrong by itself
    */
-  public static SimulatedCluster start(long seed, int servers, Faults faults) {
+  public static SimulatedCluster start(long seed, int servers, int groups, Faults faults) {
     if (servers < 1 || servers > 9) {
       throw new IllegalArgumentException("a cluster has 1 to 9 servers, not " + servers);
     }
-    return new SimulatedCluster(seed, servers, faults);
+    if (groups < 1 || groups > MOST_GROUPS) {
+      throw new IllegalArgumentException(
+          "a cluster has 1 to " + MOST_GROUPS + " groups, not " + groups);
+    }
+    return new SimulatedCluster(seed, servers, groups, faults);
   }
 
   /** A new client, with the settings that {@link ApexClient#connect} gives. */
@@ -80,18 +102,29 @@ public final class SimulatedCluster implements AutoCloseable {
     }
     ClientSettings settings = CoreDriver.usual(world, number);
     SimulatedClient client =
-        new SimulatedClient(this, number, new CoreDriver(world, number, settings), chronicle);
+        new SimulatedClient(this, number, new CoreDriver(world, number, settings));
     clients.add(client);
     return client;
   }
 
-  /** The server that leads, or 0 if none does. */
-  public synchronized int leader() {
+  /** The server that leads group 1, or 0 if none does. */
+  public int leader() {
+    return leader(1);
+  }
+
+  /** The server that leads a group, or 0 if none does. Groups have numbers from 1. */
+  public synchronized int leader(int group) {
+    int groups = world.plan().cluster().groups();
+    if (group < 1 || group > groups) {
+      throw new IllegalArgumentException(
+          "groups have the numbers 1 to " + groups + ", there is no " + group);
+    }
     int leader = 0;
     long newest = -1;
     for (int server = 1; server <= world.size(); server++) {
       Subject subject = world.node(server).subject();
-      ReplicaView replica = subject == null || subject.bootId() == 0 ? null : subject.replica(1);
+      ReplicaView replica =
+          subject == null || subject.bootId() == 0 ? null : subject.replica(group);
       if (replica != null && replica.leads() && replica.term() > newest) {
         newest = replica.term();
         leader = server;
@@ -106,116 +139,134 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * The leader's process ends at once, as by {@code kill -9}. It stays down until {@link #heal}.
+   * Kills the leader of group 1, see {@link #kill}. If there is none, this waits for one.
+   *
+   * @throws IllegalStateException if no server leads within 30 simulated seconds
    */
   public synchronized void killLeader() {
-    if (leader() != 0) {
-      kill(leader());
-    }
+    kill(awaitLeader(1));
   }
 
-  /** A server's process ends at once. */
+  private int awaitLeader(int group) {
+    time.waitFor(() -> leader(group) != 0, ELECTION_NANOS);
+    if (leader(group) == 0) {
+      throw new IllegalStateException(
+          "group " + group + " got no leader in 30 simulated seconds; restart servers, or heal()");
+    }
+    return leader(group);
+  }
+
+  /**
+   * A server's process ends at once, as by {@code kill -9}. It stays down until {@link #restart} or
+   * {@link #heal}.
+   */
   public synchronized void kill(int server) {
-    world.operator().kill(known(server));
+    damage.kill(known(server));
   }
 
   /** Ends a server's process if it runs, and starts it again. */
   public synchronized void restart(int server) {
     kill(server);
-    world.operator().start(server);
+    damage.start(server);
   }
 
   /** Restarts every server at the same moment. */
   public synchronized void restartAll() {
-    for (int server = 1; server <= world.size(); server++) {
-      restart(server);
-    }
+    everyServer().forEach(this::restart);
   }
 
   /** All machines lose power: what no disk had synced is gone. Then they start again. */
   public synchronized void losePower() {
-    for (int server = 1; server <= world.size(); server++) {
-      world.operator().losePower(server);
-    }
-    for (int server = 1; server <= world.size(); server++) {
-      world.operator().start(server);
-    }
+    everyServer().forEach(damage::losePower);
+    everyServer().forEach(damage::start);
   }
 
   /** These servers and all others do not reach each other any more. Clients reach everybody. */
   public synchronized void partition(int... side) {
-    for (int one : side) {
-      for (int other = 1; other <= world.size(); other++) {
-        if (!contains(side, other)) {
-          cut(Reach.node(known(one)), Reach.node(other));
-        }
-      }
-    }
+    damage.partition(Arrays.stream(side).mapToObj(this::known).toList());
   }
 
   /** No client reaches these servers any more, nor do they reach a client. */
   public synchronized void partitionClients(int... from) {
-    for (int server : from) {
-      for (int client = 0; client < MOST_CLIENTS; client++) {
-        cut(Reach.client(client), Reach.node(known(server)));
-      }
-    }
-  }
-
-  private void cut(int one, int other) {
-    world.operator().cut(one, other);
-    world.operator().cut(other, one);
+    Arrays.stream(from).map(this::known).forEach(damage::partitionClients);
   }
 
   /** These servers stand still, as in a long garbage collection, and do not notice. */
   public synchronized void pause(int... paused) {
-    for (int server : paused) {
-      world.operator().pause(known(server));
-    }
+    Arrays.stream(paused).map(this::known).forEach(damage::pause);
   }
 
   /**
-   * Ends all partitions and pauses, and starts every server that is down. From now on nothing goes
-   * wrong by itself.
+   * Ends all partitions, pauses and losses of answers, and starts every server that is down. From
+   * now on nothing goes wrong by itself.
    */
   public synchronized void heal() {
     trouble.end();
-    repair();
+    damage.forget();
+    damage.repairAllElse();
+    clients.forEach(client -> client.lostAnswers().none());
   }
 
-  /** Ends what is wrong now. */
-  void repair() {
-    world.operator().heal();
-    for (int server = 1; server <= world.size(); server++) {
-      world.operator().resume(server);
-      world.operator().start(server);
-    }
-  }
-
-  /** Of each client, the next answer to an operation is lost on its way, after it was applied. */
+  /**
+   * Each client loses its next answer, after the request was applied. The client asks again by
+   * itself, so the application notices only a delay.
+   */
   public synchronized void loseNextAnswer() {
-    for (SimulatedClient client : clients) {
-      client.loseNextAnswer();
-    }
+    clients.forEach(client -> client.lostAnswers().next());
+  }
+
+  /**
+   * The next write of each client is applied, but ends with {@link
+   * io.apexkv.client.UnknownOutcomeException}: the client loses all answers until it gives up.
+   */
+  public synchronized void loseAnswersToNextWrite() {
+    clients.forEach(client -> client.lostAnswers().allToNextWrite());
   }
 
   /** Lets simulated time pass. */
-  public synchronized void advance(Duration time) {
-    world.runUntil(world.nowNanos() + time.toNanos());
+  public void advance(Duration duration) {
+    time.advance(duration);
   }
 
-  /** What all clients asked and were told so far. */
+  /**
+   * Lets simulated time pass until any future is done, and returns or throws as its {@code join}.
+   */
+  public <T> T await(CompletableFuture<T> future) {
+    time.waitFor(future::isDone, SimulatedTime.NO_TIMEOUT);
+    return future.join();
+  }
+
+  /**
+   * The test fails as stuck when all its waits together are longer than this simulated time. {@link
+   * #advance} does not count. Default: 10 minutes.
+   */
+  public synchronized void waitAtMost(Duration duration) {
+    time.waitAtMost(duration);
+  }
+
+  /**
+   * The gets, puts, deletes and compare-and-sets by value of all clients so far. Requests with
+   * versions, transactions, locks and leases do not fit into it, but {@link #verify} judges them
+   * too.
+   */
   public synchronized History history() {
     return chronicle.history();
   }
 
   /**
    * Judges what the clients saw: it has to be linearizable, and transactions strictly serializable.
+   * It does not judge scans, watches and stale reads.
    *
    * @throws io.apexkv.sim.world.Violation if it is not, which would be a bug of ApexKV
+   * @throws AssertionError if the checker can't decide, or if the simulation has failed before
    */
-  public synchronized void verify() {
-    chronicle.verify();
+  public void verify() {
+    verify(new StrictlySerializable());
+  }
+
+  synchronized void verify(StrictlySerializable serializable) {
+    time.requireNoFailure();
+    chronicle.verify(serializable);
   }
 
   /** A page for the browser that shows servers, faults, messages and clients on one time line. */
@@ -233,14 +284,15 @@ public final class SimulatedCluster implements AutoCloseable {
     clients.forEach(SimulatedClient::close);
   }
 
-  /** A client is about to ask something. */
-  void asked() {
-    trouble.mayStrike();
+  /** A client is about to ask something; returns the completion to submit with it. */
+  Completion asked(int client, ClientRequest request, Completion completion) {
+    time.requireNoFailure();
+    trouble.mayStrike(clients.get(client).lostAnswers(), request.isWrite());
+    return standIn.asked(chronicle.noted(client, request, completion));
   }
 
-  /** Runs an action when so much simulated time has passed. */
-  synchronized void later(Duration delay, Runnable action) {
-    world.queue().after(delay.toNanos(), Event.of(action));
+  SimulatedTime time() {
+    return time;
   }
 
   long nowNanos() {
@@ -252,15 +304,8 @@ public final class SimulatedCluster implements AutoCloseable {
     return world.traceHash().value();
   }
 
-  /** Lets event after event happen while something holds; other threads may ask in between. */
-  void runWhile(BooleanSupplier holds) {
-    while (true) {
-      synchronized (this) {
-        if (!holds.getAsBoolean() || !world.queue().step()) {
-          return;
-        }
-      }
-    }
+  private IntStream everyServer() {
+    return IntStream.rangeClosed(1, world.size());
   }
 
   private int known(int server) {
@@ -269,14 +314,5 @@ public final class SimulatedCluster implements AutoCloseable {
           "servers have the numbers 1 to " + world.size() + ", there is no " + server);
     }
     return server;
-  }
-
-  private static boolean contains(int[] servers, int server) {
-    for (int each : servers) {
-      if (each == server) {
-        return true;
-      }
-    }
-    return false;
   }
 }

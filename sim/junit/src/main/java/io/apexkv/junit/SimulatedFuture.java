@@ -8,34 +8,45 @@ import java.util.concurrent.TimeoutException;
 /** A future whose answer comes in simulated time. Waiting for it lets that time pass. */
 final class SimulatedFuture<T> extends CompletableFuture<T> {
 
-  private final SimulatedCluster cluster;
+  private final SimulatedTime time;
 
-  SimulatedFuture(SimulatedCluster cluster) {
-    this.cluster = cluster;
+  SimulatedFuture(SimulatedTime time) {
+    this.time = time;
   }
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return new SimulatedFuture<>(cluster);
+    return new SimulatedFuture<>(time);
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    cluster.runWhile(() -> !isDone());
+    time.waitInterruptiblyFor(this::isDone, SimulatedTime.NO_TIMEOUT);
     return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long untilNanos = cluster.nowNanos() + unit.toNanos(timeout);
-    cluster.runWhile(() -> !isDone() && cluster.nowNanos() < untilNanos);
+    time.waitInterruptiblyFor(this::isDone, unit.toNanos(timeout));
     return super.get(0, TimeUnit.NANOSECONDS);
   }
 
   @Override
   public T join() {
-    cluster.runWhile(() -> !isDone());
+    time.waitFor(this::isDone, SimulatedTime.NO_TIMEOUT);
     return super.join();
+  }
+
+  @Override
+  public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+    time.later(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+    return this;
+  }
+
+  @Override
+  public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+    time.later(unit.toNanos(timeout), () -> complete(value));
+    return this;
   }
 }

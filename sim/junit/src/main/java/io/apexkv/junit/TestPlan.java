@@ -50,10 +50,15 @@ final class TestPlan {
 
   private TestPlan() {}
 
-  static Plan of(long seed, int servers) {
+  static Plan of(long seed, int servers, int groups) {
     Cluster cluster =
         new Cluster(
-            servers, 1, new Timing(150 * MILLI, 30 * MILLI), LIMITS, CHUNK_BYTES, MEMORY_CHUNKS);
+            servers,
+            groups,
+            new Timing(150 * MILLI, 30 * MILLI),
+            LIMITS,
+            CHUNK_BYTES,
+            MEMORY_CHUNKS);
     Latency link = new Latency(100 * MICRO, 100 * MICRO, 0, 1);
     Shapes shapes =
         new Shapes(

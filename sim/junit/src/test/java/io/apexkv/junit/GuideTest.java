@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.TestExecutionResult;
@@ -67,19 +68,17 @@ class GuideTest {
   }
 
   @Test
-  void theOrdinaryRetryDoublesMoneyAndTheTestFindsIt() {
-    Events tests = testsOf(PurseTest.Ordinary.class);
-    assertTrue(tests.succeeded().count() > 90, "most seeds do no harm");
-    List<Throwable> failures =
-        tests.failed().stream()
-            .map(event -> event.getRequiredPayload(TestExecutionResult.class))
-            .map(result -> result.getThrowable().orElseThrow())
-            .toList();
-    assertTrue(!failures.isEmpty());
-    Throwable first = failures.getFirst();
-    assertTrue(GUIDE.contains("\n    " + first.getMessage() + "\n"), first.getMessage());
-    String repeat = first.getSuppressed()[0].toString();
-    assertTrue(GUIDE.contains(repeat.substring(0, repeat.indexOf(')') + 1)), repeat);
+  void theOrdinaryRetryDoublesAndLosesMoneyAsTheGuideShows() {
+    List<String> failures = failuresOf(PurseTest.Ordinary.class);
+    for (String sum : List.of("<110>", "<90>")) {
+      List<String> found = failures.stream().filter(each -> each.contains(sum)).toList();
+      assertTrue(found.size() >= 3, sum + " in several seeds: " + failures);
+      assertTrue(
+          GUIDE.contains("\n\n" + found.getFirst().indent(4) + "\n"),
+          failures.size() + " failures; " + found.getFirst());
+    }
+    assertTrue(GUIDE.contains("It fails for " + failures.size() + " seeds."));
+    assertTrue(GUIDE.contains("`Tests run: 101, Failures: " + failures.size() + "`"));
   }
 
   @Test
@@ -100,6 +99,29 @@ class GuideTest {
       assertTrue(read(page).contains("\"keys\":[\"alice\"]"), "keys have their names");
       assertTrue(read(page).contains("\"replay\":\"@ApexTest(seed = "));
     }
+  }
+
+  static class FailsEarly {
+    @BeforeEach
+    void prepare() {
+      throw new IllegalStateException("no money");
+    }
+
+    @ApexTest(seed = 7, groups = 2)
+    void neverRuns() {}
+  }
+
+  @Test
+  void aFailureBeforeTheTestNamesItsSeedToo() {
+    String message = failuresOf(FailsEarly.class).getFirst();
+    assertTrue(message.contains("no money\nTo repeat it alone: @ApexTest(seed = 7, groups = 2)"));
+  }
+
+  private static List<String> failuresOf(Class<?> tests) {
+    return testsOf(tests).failed().stream()
+        .map(event -> event.getRequiredPayload(TestExecutionResult.class))
+        .map(result -> String.valueOf(result.getThrowable().orElseThrow().getMessage()))
+        .toList();
   }
 
   private static String read(Path file) {

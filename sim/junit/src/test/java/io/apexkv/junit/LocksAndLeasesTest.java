@@ -39,11 +39,13 @@ class LocksAndLeasesTest {
   @ApexTest(seeds = 3)
   void theNextInLineHearsAtOnceOfAnUnlock(ApexClient client, SimulatedCluster cluster) {
     long token = client.transact(new Transaction().takeTicket("l", LIVES)).get(0).version();
-    cluster.later(
-        Duration.ofMillis(500),
-        () -> {
-          var _ = client.transactAsync(new Transaction().dropTicket("l", token));
-        });
+    cluster
+        .time()
+        .later(
+            Duration.ofMillis(500).toNanos(),
+            () -> {
+              var _ = client.transactAsync(new Transaction().dropTicket("l", token));
+            });
     long startNanos = cluster.nowNanos();
     assertTrue(cluster.newClient().lock("l", LIVES).token() > token);
     assertEquals(550, millisSince(startNanos, cluster), 50);
@@ -74,11 +76,13 @@ class LocksAndLeasesTest {
     client.transact(new Transaction().takeTicket("l", LIVES));
     long startNanos = cluster.nowNanos();
     long token = client.transact(new Transaction().takeTicket("l", hour)).get(0).version();
-    cluster.later(
-        Duration.ofSeconds(2),
-        () -> {
-          var _ = client.transactAsync(new Transaction().dropTicket("l", token));
-        });
+    cluster
+        .time()
+        .later(
+            Duration.ofSeconds(2).toNanos(),
+            () -> {
+              var _ = client.transactAsync(new Transaction().dropTicket("l", token));
+            });
     assertTrue(cluster.newClient().tryLock("l", hour, LIVES.multipliedBy(2)).isPresent());
     assertEquals(6000, millisSince(startNanos, cluster), 600);
   }

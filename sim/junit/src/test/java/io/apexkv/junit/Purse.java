@@ -8,7 +8,7 @@ record Purse(ApexClient client, String owner) {
 
   // begin: ordinary
   void receive(int amount) {
-    while (true) {
+    for (int attempt = 1; attempt <= 3; attempt++) {
       try {
         String before = client.get(owner).orElse(null);
         int sum = before == null ? amount : Integer.parseInt(before) + amount;

@@ -11,7 +11,7 @@ class PurseTest {
 
   static class Ordinary {
     // begin: test
-    @ApexTest(seed = 101, seeds = 100, faults = Faults.ALL)
+    @ApexTest(seeds = 100, faults = Faults.ALL)
     void everyPaymentCountsOnce(ApexClient client, SimulatedCluster cluster) {
       Purse purse = new Purse(client, "alice");
       for (int payment = 1; payment <= 10; payment++) {
@@ -24,7 +24,7 @@ class PurseTest {
   }
 
   static class Careful {
-    @ApexTest(seed = 101, seeds = 100, faults = Faults.ALL)
+    @ApexTest(seeds = 100, faults = Faults.ALL)
     void everyPaymentCountsOnce(ApexClient client, SimulatedCluster cluster) {
       Purse purse = new Purse(client, "alice");
       for (int payment = 1; payment <= 10; payment++) {

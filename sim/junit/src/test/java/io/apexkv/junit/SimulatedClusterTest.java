@@ -35,8 +35,9 @@ class SimulatedClusterTest {
     Item item = client.getItem("k").orElseThrow();
     assertEquals("two", item.text());
     assertTrue(item.version() > item.created());
-    assertTrue(client.compareAndSet("k", item.version(), "two"));
+    assertTrue(client.compareAndSet("k", item.version(), "2"));
     assertFalse(client.compareAndSet("k", item.version(), "three"), "somebody has set it since");
+    assertEquals(Optional.of("2"), client.get("k"));
     assertTrue(client.getItem("absent").isEmpty());
     assertTrue(client.delete("k"));
     assertFalse(client.delete("k"));
@@ -135,7 +136,7 @@ class SimulatedClusterTest {
     try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
       List<Future<?>> counters = new ArrayList<>();
       for (ApexClient client : List.of(one, one, other, other)) {
-        counters.add(threads.submit(() -> receiveOneByOne(new Purse(client, "alice"), 25)));
+        counters.add(threads.submit(() -> count(client, 25)));
       }
       cluster.loseNextAnswer();
       for (Future<?> counter : counters) {
@@ -145,9 +146,11 @@ class SimulatedClusterTest {
     assertEquals(Optional.of("100"), one.get("alice"));
   }
 
-  private static void receiveOneByOne(Purse purse, int sum) {
-    for (int i = 0; i < sum; i++) {
-      purse.receive(1);
+  private static void count(ApexClient client, int times) {
+    for (int counted = 0; counted < times; ) {
+      String before = client.get("alice").orElse(null);
+      int next = before == null ? 1 : Integer.parseInt(before) + 1;
+      counted += client.compareAndSet("alice", before, Integer.toString(next)) ? 1 : 0;
     }
   }
 

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
 
 /** Drives the core of the real Java client on the simulated network and in simulated time. */
@@ -39,6 +40,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   private long wakeAtNanos = Long.MAX_VALUE;
   private boolean losesAnswer;
+  private IntPredicate isLost = code -> false;
 
   /** Whether the core reads a CHANGES. Then it ends a watch only if the node lags. */
   private boolean readsChanges;
@@ -95,6 +97,11 @@ public final class CoreDriver implements ClientPort, Transport {
   /** The next answer to an operation is lost, and its connection with it. */
   public void loseNextAnswer() {
     losesAnswer = true;
+  }
+
+  /** From now on, a rule decides by its {@link ClientAnswer} code whether an answer is lost. */
+  public void loseAnswersIf(IntPredicate rule) {
+    isLost = rule;
   }
 
   /** Ends what is pending and the connections. */
@@ -170,7 +177,8 @@ public final class CoreDriver implements ClientPort, Transport {
   @Override
   public void received(ClientConnection connection, byte[] frame) {
     long number = numberOf(connection);
-    if (losesAnswer && isOperations(frame)) {
+    if ((losesAnswer && isOperations(frame))
+        || (number >= 0 && isLost.test(ClientFrame.command(ByteBuffer.wrap(frame), 0)))) {
       losesAnswer = false;
       world.clients().closeFromClient(connection);
       disconnected(connection);

@@ -14,8 +14,17 @@ public final class StrictlySerializable implements Oracle {
 
   private static final int MOST_POSITIONS = 200_000;
 
+  private final int mostPositions;
+
   /** Ready to judge histories. */
-  public StrictlySerializable() {}
+  public StrictlySerializable() {
+    this(MOST_POSITIONS);
+  }
+
+  /** With another budget than a run's, for tests. */
+  public StrictlySerializable(int mostPositions) {
+    this.mostPositions = mostPositions;
+  }
 
   @Override
   public String name() {
@@ -25,7 +34,7 @@ public final class StrictlySerializable implements Oracle {
   /** Judges a whole history; true if it was decided, false if the budget ran out. */
   public boolean check(List<Submission> submissions) {
     SerializabilityChecker.Finding finding =
-        SerializabilityChecker.check(submissions, MOST_POSITIONS);
+        SerializabilityChecker.check(submissions, mostPositions);
     if (finding.verdict() == Verdict.NOT_LINEARIZABLE) {
       throw violation("no order of the transactions explains " + finding.culprit().orElseThrow());
     }

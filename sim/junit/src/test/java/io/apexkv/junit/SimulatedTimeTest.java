@@ -1,0 +1,127 @@
+package io.apexkv.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.sim.world.Violation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Each way to wait lets time pass, and a test that can't go on fails. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SimulatedTimeTest {
+
+  private final SimulatedCluster cluster = SimulatedCluster.start(1, 3, Faults.NONE);
+  private final ApexClient client = cluster.newClient();
+
+  @Test
+  void foreignFuturesAndLatchesLetTimePassAlikeInEachRun() throws InterruptedException {
+    assertEquals(pipeline(), pipeline());
+  }
+
+  private static long pipeline() throws InterruptedException {
+    try (SimulatedCluster own = SimulatedCluster.start(1, 3, Faults.NONE)) {
+      ApexClient one = own.newClient();
+      for (int round = 0; round < 10; round++) {
+        CompletableFuture.allOf(one.putAsync("a", "1"), one.putAsync("b", "2")).join();
+        CompletableFuture.anyOf(one.getAsync("a"), one.putAsync("b", "3")).join();
+        CountDownLatch latch = new CountDownLatch(1);
+        var _ = one.deleteAsync("a").thenCompose(_ -> one.getAsync("a")).thenRun(latch::countDown);
+        latch.await();
+      }
+      own.verify();
+      return own.traceHash();
+    }
+  }
+
+  @Test
+  void awaitLetsTimePassWithoutARequest() {
+    CompletableFuture<String> later = new CompletableFuture<>();
+    cluster.time().later(1_000_000_000L, () -> later.complete("now"));
+    assertEquals("now", cluster.await(later));
+  }
+
+  @Test
+  void timeoutsAreInSimulatedTime() throws Exception {
+    assertTrue(client.putAsync("k", "v").get(Long.MAX_VALUE, TimeUnit.DAYS));
+    cluster.pause(1, 2, 3);
+    long before = cluster.nowNanos();
+    CompletableFuture<Boolean> put = client.putAsync("k", "w").orTimeout(2, TimeUnit.SECONDS);
+    assertInstanceOf(
+        TimeoutException.class, assertThrows(CompletionException.class, put::join).getCause());
+    assertFalse(client.putAsync("k", "x").completeOnTimeout(false, 1, TimeUnit.SECONDS).join());
+    assertEquals(3_000_000_000L, cluster.nowNanos() - before);
+  }
+
+  @Test
+  void aCallbackMayNotWait() {
+    assertRefused(() -> client.get("k"));
+    assertRefused(() -> client.getAsync("k").join());
+    assertRefused(() -> cluster.advance(Duration.ofSeconds(1)));
+  }
+
+  private void assertRefused(Runnable callback) {
+    CompletableFuture<Void> called = client.putAsync("k", "v").thenRun(callback);
+    assertInstanceOf(
+        IllegalStateException.class,
+        assertThrows(CompletionException.class, called::join).getCause());
+  }
+
+  @Test
+  void anInterruptEndsAWaitAndThenARetryLoop() {
+    Thread.currentThread().interrupt();
+    assertThrows(InterruptedException.class, () -> client.getAsync("k").get());
+    Thread.currentThread().interrupt();
+    assertFails("interrupted", () -> new Purse(client, "alice").receive(10, "first"));
+  }
+
+  @Test
+  void anEndlessRetryIsStuck() {
+    cluster.waitAtMost(Duration.ofSeconds(20));
+    cluster.advance(Duration.ofSeconds(21));
+    client.put("advance", "does not count");
+    cluster.kill(1);
+    cluster.kill(2);
+    assertFails("waited for 20 ", () -> new Purse(client, "alice").receive(10, "first"));
+  }
+
+  @Test
+  void aViolationIsNotForgotten() {
+    breakSoon();
+    assertFails("two leaders", () -> client.put("k", "v"));
+    assertFails("two leaders", () -> client.put("k", "v"));
+    assertFails("two leaders", cluster::verify);
+  }
+
+  @Test
+  void aViolationEndsTheWaitForAForeignFuture() {
+    breakSoon();
+    assertThrows(CompletionException.class, CompletableFuture.allOf(client.getAsync("k"))::join);
+    assertFails("two leaders", cluster::verify);
+  }
+
+  private void breakSoon() {
+    cluster
+        .time()
+        .later(
+            1,
+            () -> {
+              throw new Violation("test", "two leaders");
+            });
+  }
+
+  private static void assertFails(String words, Runnable code) {
+    String message = String.valueOf(assertThrows(AssertionError.class, code::run).getMessage());
+    assertTrue(message.contains(words), message);
+  }
+}
