@@ -51,7 +51,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final List<SimulatedClient> clients = new ArrayList<>();
   private final SimulatedTime time;
   private final StandIn standIn;
-  private final Damage damage;
+  private final Breakage breakage;
   private final Trouble trouble;
 
   private SimulatedCluster(long seed, int servers, int groups, Faults faults) {
@@ -63,8 +63,8 @@ public final class SimulatedCluster implements AutoCloseable {
     world.observeFrames(recorder);
     time = new SimulatedTime(this, world.queue());
     standIn = new StandIn(this, time);
-    damage = new Damage(world);
-    trouble = new Trouble(this, world, damage, faults);
+    breakage = new Breakage(world);
+    trouble = new Trouble(this, world, breakage, faults);
     restartAll();
     IntStream.rangeClosed(1, groups).forEach(this::awaitLeader);
   }
@@ -161,13 +161,13 @@ public final class SimulatedCluster implements AutoCloseable {
    * {@link #heal}.
    */
   public synchronized void kill(int server) {
-    damage.kill(known(server));
+    breakage.kill(known(server));
   }
 
   /** Ends a server's process if it runs, and starts it again. */
   public synchronized void restart(int server) {
     kill(server);
-    damage.start(server);
+    breakage.start(server);
   }
 
   /** Restarts every server at the same moment. */
@@ -177,23 +177,23 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** All machines lose power: what no disk had synced is gone. Then they start again. */
   public synchronized void losePower() {
-    everyServer().forEach(damage::losePower);
-    everyServer().forEach(damage::start);
+    everyServer().forEach(breakage::losePower);
+    everyServer().forEach(breakage::start);
   }
 
   /** These servers and all others do not reach each other any more. Clients reach everybody. */
   public synchronized void partition(int... side) {
-    damage.partition(Arrays.stream(side).mapToObj(this::known).toList());
+    breakage.partition(Arrays.stream(side).mapToObj(this::known).toList());
   }
 
   /** No client reaches these servers any more, nor do they reach a client. */
   public synchronized void partitionClients(int... from) {
-    Arrays.stream(from).map(this::known).forEach(damage::partitionClients);
+    Arrays.stream(from).map(this::known).forEach(breakage::partitionClients);
   }
 
   /** These servers stand still, as in a long garbage collection, and do not notice. */
   public synchronized void pause(int... paused) {
-    Arrays.stream(paused).map(this::known).forEach(damage::pause);
+    Arrays.stream(paused).map(this::known).forEach(breakage::pause);
   }
 
   /**
@@ -202,8 +202,8 @@ public final class SimulatedCluster implements AutoCloseable {
    */
   public synchronized void heal() {
     trouble.end();
-    damage.forget();
-    damage.repairAllElse();
+    breakage.forget();
+    breakage.repairAllElse();
     clients.forEach(client -> client.lostAnswers().none());
   }
 

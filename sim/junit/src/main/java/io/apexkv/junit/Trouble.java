@@ -28,17 +28,17 @@ final class Trouble {
 
   private final SimulatedCluster cluster;
   private final World world;
-  private final Damage ofTest;
-  private final Damage own;
+  private final Breakage ofTest;
+  private final Breakage own;
   private int requests;
   private boolean isStriking;
   private boolean isOver;
 
-  Trouble(SimulatedCluster cluster, World world, Damage ofTest, Faults faults) {
+  Trouble(SimulatedCluster cluster, World world, Breakage ofTest, Faults faults) {
     this.cluster = cluster;
     this.world = world;
     this.ofTest = ofTest;
-    this.own = new Damage(world);
+    this.own = new Breakage(world);
     this.isOver = faults == Faults.NONE;
   }
 

@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /** What one party has broken: the test, or {@link Trouble}. It can be done again after a repair. */
-final class Damage {
+final class Breakage {
 
   /** Two endpoints that do not reach each other. */
   private record Gap(int one, int other) {}
@@ -19,7 +19,7 @@ final class Damage {
   private final BitSet paused = new BitSet();
   private final List<Gap> gaps = new ArrayList<>();
 
-  Damage(World world) {
+  Breakage(World world) {
     operator = world.operator();
     servers = world.size();
   }
@@ -70,7 +70,7 @@ final class Damage {
     gaps.clear();
   }
 
-  /** Afterwards this damage is all that is wrong. */
+  /** Afterwards this breakage is all that is wrong. */
   void repairAllElse() {
     operator.heal();
     gaps.forEach(this::cut);
