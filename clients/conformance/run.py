@@ -61,8 +61,7 @@ async def expect(process, call, expected):
 
 async def converse(dialogue, cluster, process):
     if dialogue.get("together"):
-        process.stdin.write("".join("+%s\n" % call for call, _ in dialogue["calls"]).encode())
-        process.stdin.close()
+        process.stdin.write("".join("+%s\n" % call for call, _ in dialogue["calls"]).encode() + b"WAIT\n")
     before = []
     for entry in dialogue["calls"]:
         if isinstance(entry, str):
@@ -71,6 +70,8 @@ async def converse(dialogue, cluster, process):
         call, expected, *meanwhile = entry
         await steps(cluster, before)
         before = []
+        if cluster.stranger:
+            call = call.replace("$STRANGER", cluster.stranger.told_address(1).decode())
         if not dialogue.get("together"):
             process.stdin.write(call.encode() + b"\n")
         await steps(cluster, meanwhile)
@@ -84,6 +85,9 @@ async def converse(dialogue, cluster, process):
         raise Differs("the driver did not end with its input") from None
     if cluster.applied != dialogue.get("applied", cluster.applied):
         raise Differs("applied was %s, expected %s" % (cluster.applied, dialogue["applied"]))
+    for fault in cluster.faults:
+        if not fault.get("has-struck"):
+            raise Differs("the fault '%s' on %s never struck, so it was not tested" % (fault["do"], fault["on"]))
     asked = set(+cluster.stranger.counts) - {"DESCRIBE", "descriptions"} if cluster.stranger else None
     if asked:
         raise Differs("another cluster was asked %s" % asked)

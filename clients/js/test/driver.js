@@ -57,6 +57,7 @@ const CALLS = {
   PUT_TTL: (key, text, millis) => client.put(decode(key), decode(text), { timeToLiveMillis: Number(millis) }),
   EXPIRE: async (key, millis) => found(await client.expire(decode(key), Number(millis))),
   PERSIST: async (key) => found(await client.persist(decode(key))),
+  PING: (address) => client.ping({ address }),
   UNWATCH: () => watch.close(),
   LEASE_PUT: (key, text) => held.put(decode(key), decode(text)),
   LOST: (millis) => Promise.race([held.lost().then(() => 'LOST'), delay(Number(millis), 'HELD', { ref: false })]),
@@ -162,9 +163,9 @@ async function main() {
   const together = [];
   for await (const line of readline.createInterface({ input: process.stdin })) {
     if (line.startsWith('+')) together.push(outcome(line.slice(1)));
+    else if (line === 'WAIT') for (const each of together.splice(0)) console.log(await each);
     else console.log(await outcome(line));
   }
-  for (const each of together) console.log(await each);
   base.close(); // the process ends only if this leaves no timer or socket, also with open watches and locks
 }
 

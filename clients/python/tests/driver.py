@@ -99,6 +99,9 @@ class Driver:
     def metrics(self):
         return "METRICS %(gets)d %(puts)d %(p99_get_us)d %(p99_put_us)d" % self.client.metrics()
 
+    def ping(self, address):
+        self.client.ping(address.decode())
+
     def reading(self, source):
         self.client = self.client.reading(ReadFrom[source.decode()])
 
@@ -184,12 +187,13 @@ def main():
         for line in sys.stdin:
             command, *words = line.rstrip("\n").lstrip("+").split(" ")
             words = [unquote_to_bytes(each) for each in words]
-            if line.startswith("+"):
+            if command == "WAIT":
+                while together:
+                    print(outcome(together.pop(0)), flush=True)
+            elif line.startswith("+"):
                 together.append(driver.begin(command, *words))
             else:
                 print(outcome(driver.call, command, *words), flush=True)
-        for wait in together:
-            print(outcome(wait), flush=True)
 
 
 if __name__ == "__main__":

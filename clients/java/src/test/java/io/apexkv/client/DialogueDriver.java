@@ -123,6 +123,7 @@ public final class DialogueDriver {
       case "TXN" -> transact(rest);
       case "SCAN" -> scan(rest);
       case "METRICS" -> metrics(client.metrics());
+      case "PING" -> ok(() -> client.ping(key));
       case "READING" -> ok(() -> client = client.reading(ReadFrom.valueOf(key)));
       case "FENCED" -> ok(() -> client = client.fenced(key, parseLong(words[2])));
       case "WATCH" -> ok(() -> watch = client.watch(request(key, rest.subList(1, rest.size()))));
