@@ -8,6 +8,7 @@ from apexkv import ApexClient, ReadFrom, Transaction
 
 CLAUSES = {"absent": "if_absent", "present": "if_present", "value": "if_value", "version": "if_version",
            "del": "delete", "incr": "increment", "else": "otherwise"}  # fmt: skip
+OPTIONS = {"previous": "with_previous", "window": "window_bytes"}
 
 
 class Driver:
@@ -110,7 +111,7 @@ class Driver:
 
     def watch(self, key, *words):
         given = options(words)
-        how = {name: int(text) if text else True for name, text in given.items() if name != "resume"}
+        how = {OPTIONS.get(name, name): int(text) if text else True for name, text in given.items() if name != "resume"}
         if "resume" in given:
             how["after"] = self.last_watch.position()
         self.last_watch = self.client.watch(key, **how)

@@ -1,24 +1,45 @@
 """The dialogues that all clients have to pass, wrong arguments, threads and forks."""
 
 import asyncio
+import collections
+import gc
 import os
 import pathlib
 import shlex
 import signal
+import socket
 import subprocess
 import sys
 import threading
 import unittest
+import weakref
+from unittest import mock
 
 HERE = pathlib.Path(__file__).resolve().parent
 CONFORMANCE = HERE.parents[1] / "conformance"
 sys.path[:0] = [str(HERE.parent / "src"), str(CONFORMANCE)]
 os.environ["PYTHONPATH"] = str(HERE.parent / "src")
 
+import counter  # noqa: E402
 import wire  # noqa: E402
 from apexkv import ApexClient, FailedError, Scan, Transaction  # noqa: E402
 from cluster import Cluster  # noqa: E402
 from store import numbered  # noqa: E402
+
+FORGETFUL_DRIVER = """
+import driver
+from apexkv.core import Core
+
+def lost(core, link, calls, why, original=Core.lost):
+    for call in calls:
+        if call.session is not None:
+            core.groups[call.group].session = call.session = None
+            call.group = 0
+    original(core, link, calls, why)
+
+Core.lost = lost
+driver.main()
+"""
 
 
 @unittest.skipIf(os.environ.get("APEX_SERVERS"), "the dialogues bring their own cluster")
@@ -40,15 +61,49 @@ class ConformanceTest(unittest.TestCase):
         for fault in twice, never:
             cluster, _ = small_cluster(self)
             cluster.apply = fault(cluster.apply)
-            driver = "python=" + shlex.join([sys.executable, str(HERE / "driver.py")])
-            command = [sys.executable, CONFORMANCE / "counter.py", "127.0.0.1:%d" % cluster.ports[0], driver]
-            with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as run:
-                give_up = threading.Timer(30, run.stdin.close)
-                give_up.start()
-                said = run.stdout.read()
-                give_up.cancel()
-            self.assertRegex(said, r"FAILED python read \d+ where \d+ to \d+ was possible")
-            self.assertEqual(1, run.returncode)
+            self.assert_counter_fails(cluster, "driver.py")
+
+    def test_the_counter_test_finds_a_client_that_retries_under_a_new_session(self):
+        cluster, _ = small_cluster(self, faults=[{"on": "COMMAND", "do": "apply-and-close", "after": 1}] * 50)
+        self.assert_counter_fails(cluster, "-c", FORGETFUL_DRIVER)
+
+    def test_the_counter_test_fails_if_no_addition_met_a_kill(self):
+        client = mock.Mock(under_way=0, met_kill=0, reads=1, additions=collections.Counter(OK=1))
+        client.read = client.work = client.read_finally = mock.AsyncMock()
+
+        async def with_kill():
+            has_died = asyncio.Event()
+
+            def die(_, writer):
+                server.close()
+                writer.close()
+
+            async def notice(*parts):
+                task = asyncio.create_task(notice_kills(*parts))
+                while not parts[-1]:
+                    await asyncio.sleep(0.01)
+                task.cancel()
+                has_died.set()
+
+            server = await asyncio.start_server(die, "127.0.0.1", 0)
+            client.work = lambda *_: asyncio.wait_for(has_died.wait(), 10)
+            with mock.patch("counter.notice_kills", notice), mock.patch("counter.os"), mock.patch("builtins.print"):
+                await counter.count("127.0.0.1:%d" % server.sockets[0].getsockname()[1], [client])
+
+        notice_kills = counter.notice_kills
+        with self.assertRaisesRegex(counter.Broken, "no addition met one of the 1 kills"):
+            asyncio.run(with_kill())
+
+    def assert_counter_fails(self, cluster, *driver):
+        named = "python=" + shlex.join([sys.executable, *driver])
+        command = [sys.executable, CONFORMANCE / "counter.py", "127.0.0.1:%d" % cluster.ports[0], named]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, cwd=HERE) as run:
+            give_up = threading.Timer(30, run.stdin.close)
+            give_up.start()
+            said = run.stdout.read()
+            give_up.cancel()
+        self.assertRegex(said, r"FAILED python read \d+ where \d+ to \d+ was possible")
+        self.assertEqual(1, run.returncode)
 
 
 def small_cluster(test, **dialogue):
@@ -88,7 +143,7 @@ class ArgumentsTest(unittest.TestCase):
             (lambda: self.client.transact(Transaction()), ValueError, "1 to 64 comparisons and operations, not 0"),
             (lambda: Transaction().get("k").if_absent("k"), ValueError, "comparisons come before"),
             (lambda: self.client.scan(limit=0), ValueError, "a limit is 1 to"),
-            (lambda: self.client.watch("k", window=63), ValueError, "a window is 64 to"),
+            (lambda: self.client.watch("k", window_bytes=63), ValueError, "a window is 64 to"),
             (lambda: self.client.lock("k", 0.01), ValueError, "0.1 seconds to a day"),
         ]:
             with self.subTest(reason), self.assertRaisesRegex(error, reason):
@@ -116,6 +171,10 @@ class NativeTest(unittest.TestCase):
         self.assertEqual((["k"], [b"k"]), (list(self.client.keys("")), list(self.client.keys(b""))))
         self.assertEqual("ä", self.client.get_and_set("k", "b"))
         self.assertEqual(b"b", self.client.get_and_set("k", b"c"))
+
+    def test_get_and_set_raises_nothing_after_it_has_set_the_key(self):
+        self.client.put("k", b"\xff")
+        self.assertEqual(b"\xff", self.client.get_and_set("k", "new").encode("utf-8", "surrogateescape"))
 
     def test_a_time_to_live_is_rounded_up_but_not_for_the_error_of_a_float(self):
         for seconds, expected in (0.0000001, 0.001), (0.0011, 0.002), (4.009, 4.009):
@@ -173,6 +232,117 @@ class NativeTest(unittest.TestCase):
         self.assertEqual(["{a}k"], list(self.client.keys("")))
 
 
+class ProcessTest(unittest.TestCase):
+    """Threads, memory, signals and names."""
+
+    def setUp(self):
+        self.cluster, self.client = small_cluster(self)
+        self.address = "127.0.0.1:%d" % self.cluster.ports[0]
+
+    def connect(self, address=None, **options):
+        client = ApexClient(address or self.address, **options)
+        self.addCleanup(client.close)
+        return client
+
+    def assert_ends(self, work):
+        thread = threading.Thread(target=work, daemon=True)
+        thread.start()
+        thread.join(10)
+        self.assertFalse(thread.is_alive())
+
+    def test_a_signal_handler_can_close_the_client_while_a_request_is_submitted(self):
+        loop = self.client._runner.loop()
+        ended = []
+
+        def interrupted(task):
+            del loop._do
+            self.client.close()
+            ended.append(not loop._thread.is_alive())
+            loop._do(task)
+
+        loop._do = interrupted
+        self.assert_ends(lambda: ended.append(str(self.client.put_async("k", "v").exception())[:6]))
+        self.assertEqual([True, "CLOSED"], ended)
+
+    def test_or_while_the_lock_of_a_future_is_held(self):
+        pending = self.connect("127.0.0.1:1")
+        future = pending.get_async("k")
+
+        def interrupted():
+            with future._condition:
+                pending.close()
+
+        with mock.patch("apexkv.loop.CLOSE_SECONDS", 0.01):
+            self.assert_ends(interrupted)
+        self.assertIsInstance(future.exception(10), FailedError)
+
+    def test_ended_requests_leave_memory(self):
+        self.cluster.faults.append({"on": "GET", "do": "silence"})
+        client = self.connect(timeout=600, attempt_timeout=600)
+        client.get_async("its timer is the first")
+        futures = [weakref.ref(client.put_async("k", "v")) for _ in range(300)]
+        client.put("k", "v")
+        client.ping()
+        self.assertEqual([], [future for future in futures if future()])
+        for _ in range(100):
+            client.ping()
+        self.assertLess(len(client._runner.loop()._core.timers._heap), 100)
+
+    def test_pending_bytes_have_a_bound(self):
+        client, value = self.connect("127.0.0.1:1", timeout=600), bytes(2**20)
+        futures = [client.put_async("k", value) for _ in range(64)]
+        self.assertRegex(str(futures[-1].exception(10)), "BUSY: 63 requests")
+
+    def test_the_time_of_a_try_can_be_set(self):
+        client = self.connect(timeout=600, attempt_timeout=0.2)
+        client.ping()
+        self.cluster.faults.append({"on": "GET", "do": "silence"})
+        self.assertIsNone(client.get_async("k").result(1.4))
+
+    def test_a_thread_that_does_not_start_costs_a_try(self):
+        self.client._runner.loop()
+        failures, start = [RuntimeError("can't start new thread")], threading.Thread.start
+
+        def start_or_fail(thread):
+            if failures:
+                raise failures.pop()
+            start(thread)
+
+        with mock.patch("threading.Thread.start", start_or_fail):
+            self.assertIsNone(self.client.get_async("k").result(10))
+        self.assertEqual([], failures)
+
+    def test_tasks_that_add_tasks_do_not_starve_requests(self):
+        loop, done = self.client._runner.loop(), threading.Event()
+        self.addCleanup(done.set)
+
+        def again(_):  # as a callback that sends its request again after BUSY
+            if not done.is_set():
+                loop.tell(again)
+
+        loop.tell(again)
+        self.assertIsNone(self.client.get_async("k").result(10))
+
+    def test_a_name_whose_first_address_is_silent(self):
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            targets = silent.getsockname(), ("127.0.0.1", self.cluster.ports[0])
+            found = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", target) for target in targets]
+            with mock.patch("socket.getaddrinfo", return_value=found):
+                self.connect("apex.test:7001", attempt_timeout=0.3).ping()
+
+    def test_a_dropped_client_ends_its_thread_after_its_requests_and_watches(self):
+        client = ApexClient(self.address)
+        thread, watch = client._runner.loop()._thread, client.watch("k")
+        del client
+        self.client.put("k", "v")
+        self.assertEqual("v", watch.next(10).text)
+        del watch
+        self.assertTrue(ApexClient(self.address).put_async("k", "w").result(10))
+        gc.collect()
+        thread.join(10)
+        self.assertFalse(thread.is_alive())
+
+
 @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
 class ForkTest(unittest.TestCase):
     """A client that was made before a fork: gunicorn --preload, multiprocessing."""
@@ -185,6 +355,18 @@ class ForkTest(unittest.TestCase):
         client.put("parent", "after")
         self.assertEqual(["PUT parent before", "PUT child before", "PUT parent after"], cluster.applied)
         self.assertEqual(2, cluster.last_session)
+
+    def test_a_child_neither_holds_nor_releases_the_lock_and_the_lease_of_its_parent(self):
+        _, client = small_cluster(self)
+        with client.lock("lock", 30) as lock, client.lease("lease", 30) as lease:
+
+            def in_child():
+                with lock, lease:
+                    self.assertTrue(lock.lost.is_set() and lease.lost.is_set())
+
+            self.assertEqual(0, os.waitpid(self.fork(in_child), 0)[1])
+            self.assertEqual(["lease", "lock"], list(client.keys("")))
+            self.assertFalse(lock.lost.is_set() or lease.lost.is_set())
 
     def test_a_closed_client_is_closed_in_a_child_too(self):
         client = ApexClient("127.0.0.1:1")

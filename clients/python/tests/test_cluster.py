@@ -103,7 +103,7 @@ class CountingTest(unittest.TestCase):
             return seen
 
         with ThreadPoolExecutor(1) as pool, self.client.watch(
-            self.name, prefix=True, previous=True, window=4096
+            self.name, prefix=True, with_previous=True, window_bytes=4096
         ) as watch:
             seen = pool.submit(follow, watch)
             self.repeat(2, lambda thread: [self.client.increment(key) for key in keys[thread::2]])

@@ -66,13 +66,23 @@ class ApexClient:
 
     :param addresses: "host:port,host:port", or a host, if ``port`` is given
     :param timeout: seconds that a request may take, with all its tries
+    :param attempt_timeout: seconds after which the client closes a connection that leaves a request unanswered, and
+        tries again. Raise it, and ``timeout``, if a large value needs longer on a slow link.
     """
 
-    def __init__(self, addresses: str = "127.0.0.1", port: Optional[int] = None, *, timeout: float = 5.0) -> None:
-        if not timeout > 0:
-            raise ValueError("a timeout is a positive number of seconds, not %r" % timeout)
+    def __init__(
+        self,
+        addresses: str = "127.0.0.1",
+        port: Optional[int] = None,
+        *,
+        timeout: float = 5.0,
+        attempt_timeout: float = 1.5,
+    ) -> None:
+        for seconds in timeout, attempt_timeout:
+            if not seconds > 0:
+                raise ValueError("a timeout is a positive number of seconds, not %r" % seconds)
         seeds = [arguments.address(each, port) for each in addresses.split(",")]
-        self._runner = Runner(seeds, Settings(timeout=timeout, attempt_timeout=min(1.5, timeout)))
+        self._runner = Runner(seeds, Settings(timeout=timeout, attempt_timeout=min(attempt_timeout, timeout)))
         self._read_from = ReadFrom.LEADER
         self._fences: List[Transaction] = []
 
@@ -192,9 +202,12 @@ class ApexClient:
         return self._first(Transaction().append(key, value)).number
 
     def get_and_set(self, key: Text, value: AnyStr) -> Optional[AnyStr]:
-        """Sets a key, and returns the value that it had, of the same type as the new one; None if it was absent."""
-        before = self._first(Transaction().get(key).put(key, value))
-        return before.text if isinstance(value, str) else before.value
+        """Sets a key, and returns the value that it had, of the same type as the new one; None if it was absent.
+
+        Bytes that are no UTF-8 come as surrogates (``surrogateescape``). An error would hide that the key was set.
+        """
+        before = self._first(Transaction().get(key).put(key, value)).value
+        return before.decode("utf-8", "surrogateescape") if before is not None and isinstance(value, str) else before
 
     def compare_and_delete(self, key: Text, expected: Text) -> bool:
         """Removes a key if it holds ``expected``; False if it does not."""
@@ -262,9 +275,9 @@ class ApexClient:
         key: Text,
         *,
         prefix: bool = False,
-        previous: bool = False,
+        with_previous: bool = False,
         after: Union[int, str, None] = None,
-        window: int = 256 << 10,
+        window_bytes: int = 256 << 10,
     ) -> Watch:
         """Begins a watch, and returns when all its groups have taken it. Close it, or use ``with``.
 
@@ -272,18 +285,18 @@ class ApexClient:
         call. So to follow keys, watch first and then read them.
 
         :param prefix: watches all keys that begin with ``key``, which may then be empty
-        :param previous: each event also has the value that the key had before
+        :param with_previous: each event also has the value that the key had before
         :param after: begins behind this version, or this :meth:`Watch.position`. Default: now.
-        :param window: bytes of changes that each group may send ahead of the reader, 64 to 16 MiB
+        :param window_bytes: bytes of changes that each group may send ahead of the reader, 64 to 16 MiB
         :raises HistoryGoneError: if ``after`` is too old
         """
         data = arguments.bound(key) if prefix else arguments.key(key)
-        arguments.number(window, "window", 64, 16 << 20)
+        arguments.number(window_bytes, "window", 64, 16 << 20)
         cluster, _, placement, _, _ = self.describe()
         groups = wire.groups_of_prefix(data, placement) if prefix else [wire.group_of(data, placement)]
-        options = (watch.PREFIX if prefix else 0) | (watch.PREVIOUS if previous else 0)
-        inbox = watch.Inbox(data, options, window, cluster, groups)
-        return Watch(self._runner.loop(), inbox, after, self._runner.settings.timeout)
+        options = (watch.PREFIX if prefix else 0) | (watch.PREVIOUS if with_previous else 0)
+        inbox = watch.Inbox(data, options, window_bytes, cluster, groups)
+        return Watch(self._runner, inbox, after)
 
     def lease(self, name: Text, time_to_live: float) -> Lease:
         """Begins a lease, and renews it until it is closed. An earlier lease with this name can't be renewed any more.
@@ -312,7 +325,7 @@ class ApexClient:
         """
         return lock.acquire(self, name, time_to_live, patience)
 
-    # One node: the one at "host:port", or by default any.
+    # One node: the one at "host:port", or by default any. A node of another cluster counts as not reachable.
 
     def ping(self, address: Optional[str] = None) -> None:
         """Returns when the node has answered."""

@@ -47,28 +47,34 @@ class Core:
         self.links = Links(self, seeds, transport)
         self.streams = Streams(self)
         self.groups: Dict[int, Group] = {}
-        self.cluster = b""  # the id of the cluster that the first node described
+        self.cluster = b""  # the id of the cluster that the first seed described
         self.is_closed = False
         self._writes = Writes(self)
         self._placement: List[int] = []  # the group of each partition; empty while it is not known
         self._open: Dict[Call, None] = {}
+        self._open_bytes = 0
         self._unrouted: Dict[Call, None] = {}
         self._describing: Optional[Call] = None
         self._refresh_at = NEVER
         self._trouble = "no node has answered"
+
+    @property
+    def is_idle(self) -> bool:
+        return not self._open
 
     def submit(self, call: Call) -> None:
         if not call.future.set_running_or_notify_cancel():
             return  # cancelled before it was begun; from here on it cannot be
         if self.is_closed:
             self.end(call, FailedError(CLOSED))
-        elif len(self._open) >= self.settings.pending:
+        elif len(self._open) >= self.settings.pending or self._open_bytes + len(call.parts) > self.settings.pending_bytes:
             self.end(call, FailedError("BUSY: %d requests of this client are pending" % len(self._open)))
         else:
+            self._open[call] = None
+            self._open_bytes += len(call.parts)
             if self.timers.now >= self._refresh_at:
                 self._refresh_at = self.timers.now + REFRESH_SECONDS
                 self.describe()
-            self._open[call] = None
             call.deadline = self.timers.now + self.settings.timeout
             self._resume(call)
 
@@ -83,11 +89,13 @@ class Core:
     # Where requests go.
 
     def _route(self, call: Call) -> None:
-        if call.group or (call.key is None and not call.named_group):
-            self.dispatch(call)
-        elif not self._placement:
-            self._unrouted[call] = None
+        is_for_group = not call.group and (call.key is not None or call.named_group != 0)
+        may_meet_stranger = call.address is not None and not self.links.is_seed(call.address)
+        if (is_for_group and not self._placement) or (may_meet_stranger and not self.cluster):
+            self._unrouted[call] = None  # only a seed can tell which cluster is the right one
             self.describe()
+        elif not is_for_group:
+            self.dispatch(call)
         elif call.key is None and call.named_group not in self._placement:
             self.end(call, FailedError("WRONG_GROUP: the cluster has no group %d" % call.named_group))
         else:
@@ -112,12 +120,18 @@ class Core:
             return link if link.is_usable(now) else None
         seed = self.links.next_seed() if call.read_flag and not call.tries and not call.redirects else None
         for wanted in seed, self.groups[call.group].leader if call.group else None:
-            if wanted is not None and wanted.is_usable(now):
+            if wanted is not None and wanted.is_out_of_reach:
+                self.links.probe(wanted)
+            elif wanted is not None and wanted.is_usable(now):
                 return wanted
         usable = [link for link in self.links.all() if link.is_usable(now)]
-        looks_further = call.tries % 4 == 3  # the nodes that answer may be cut off, or have left the cluster unawares
-        preferred = [link for link in usable if link.connected != looks_further]
-        return self._random.choice(preferred or usable) if usable else None
+        preferred = [link for link in usable if link.connected]
+        if call.tries % 4 == 3:  # the nodes that answer may be cut off, or have left the cluster unawares
+            preferred = [link for link in usable if link.has_answered and not link.connected] or preferred
+            for link in usable:
+                self.links.probe(link)
+        among = preferred or [link for link in usable if not link.is_out_of_reach] or usable
+        return self._random.choice(among) if among else None
 
     def is_forwarded(self, call: Call) -> bool:
         return bool(call.group) and self.timers.now < self.groups[call.group].forward_until
@@ -134,6 +148,7 @@ class Core:
         if description.cluster != self.cluster:
             if self.cluster and not link.is_seed:
                 self.links.close(link, "a node of another cluster answers there")
+                link.has_answered = False
                 link.rests_until = self.timers.now + STRANGER_SECONDS
                 return
             if self.cluster:
@@ -168,7 +183,7 @@ class Core:
             if call.may_be_applied:
                 self.end(call, UnknownOutcomeError(message))
             else:
-                self.await_deadline(call)
+                self._await_deadline(call)
                 self._unrouted[call] = None
 
     # Answers.
@@ -217,12 +232,13 @@ class Core:
         if not call.group or named is None or call.redirects > MOST_REDIRECTS:
             self._leads_not(call, link)
             self._pause(call, "NO_LEADER: %s redirects to '%s'" % (link.address, address))
-        elif named.is_usable(self.timers.now):
+        elif named.is_usable(self.timers.now) and not named.is_out_of_reach:
             self.groups[call.group].leader = named
             self.dispatch(call)
         else:  # behind a forwarded port, or in a container: the node that answers can forward
             group = self.groups[call.group]
             group.leader, group.forward_until = link, self.timers.now + FORWARD_SECONDS
+            self.links.probe(named)
             self.dispatch(call)
 
     def _refused(self, call: Call, link: Link, message: str) -> None:
@@ -235,7 +251,7 @@ class Core:
         elif word == "BUSY" or (word == "LOG_FULL" and call.may_be_applied):
             self._pause(call, message)
         elif word == "SESSION_EXPIRED" and call.session is not None:
-            self._writes.expired(call.group, call.session, message)
+            self._writes.expired(call, message)
         elif word == "WRONG_GROUP":
             self._placement = []  # requests wait for a description
             self.describe()
@@ -300,7 +316,7 @@ class Core:
             self._writes.abandon(call)
         return False
 
-    def await_deadline(self, call: Call) -> None:
+    def _await_deadline(self, call: Call) -> None:
         """Its pause, if it has one, is cancelled."""
         self.timers.set(call, call.deadline, self._resume)
 
@@ -309,7 +325,7 @@ class Core:
         if call.ended:
             return
         if self.timers.now < call.deadline:
-            self.await_deadline(call)
+            self._await_deadline(call)
             self._route(call)
         elif call.sent_at is not None:
             self._give_up(call, "TIMEOUT: no answer came in time")
@@ -323,8 +339,10 @@ class Core:
         if call.ended:
             return
         call.ended = True
-        call.due = None
-        self._open.pop(call, None)
+        self.timers.cancel(call)
+        if call in self._open:
+            del self._open[call]
+            self._open_bytes -= len(call.parts)
         self._unrouted.pop(call, None)
         self._writes.withdraw(call)
         if error is None:

@@ -11,6 +11,9 @@ from .state import Call, Link, Transport
 if TYPE_CHECKING:
     from .core import Core
 
+#: How often the client looks whether an address answers that never did.
+PROBE_SECONDS = 1.0
+
 
 class Links:
     def __init__(self, core: Core, seeds: List[str], transport: Transport) -> None:
@@ -28,6 +31,9 @@ class Links:
 
     def all(self) -> List[Link]:
         return list(self._by_address.values())
+
+    def is_seed(self, address: str) -> bool:
+        return any(seed.address == address for seed in self._seeds)
 
     def next_seed(self) -> Link:
         """Each in turn."""
@@ -89,13 +95,20 @@ class Links:
         if link.connection is None:
             link.connection = next(self._numbers)
             self._by_connection[link.connection] = link
-            self._expect_answer(link, self._timers.now)
+            self._timers.set(link, self._timers.now + self._core.settings.attempt_timeout, self._silent)
             self._transport.connect(link.connection, link.address)
+
+    def probe(self, link: Link) -> None:
+        """Connects in the background, so that no request waits for an address that may be silent."""
+        now = self._timers.now
+        if not link.has_answered and link.is_usable(now) and now >= link.probed_at + PROBE_SECONDS:
+            link.probed_at = now
+            self.connect(link)
 
     def open(self, link: Link) -> None:
         """A node of the right cluster has answered: what waited for that is sent."""
         if not link.connected:
-            link.connected = True
+            link.connected = link.has_answered = True
             waiting, link.waiting = link.waiting, []
             for call in waiting:
                 if not call.ended:
@@ -130,31 +143,32 @@ class Links:
         call.sent_at = self._timers.now
         if call.first_sent_at is None:
             call.first_sent_at = call.sent_at
+        is_forwarded = self._core.is_forwarded(call)  # then its node may have to wait for a leader
+        call.patience = self._core.settings.attempt_timeout * (2 if is_forwarded else 1)
         if not link.in_flight:
-            self._expect_answer(link, call.sent_at)
+            self._timers.set(link, call.sent_at + call.patience, self._silent)
         command = wire.COMMAND if call.session is not None else call.command
-        flags = call.read_flag | (0 if self._core.is_forwarded(call) else wire.FLAG_DIRECT)
+        flags = call.read_flag | (0 if is_forwarded else wire.FLAG_DIRECT)
         link.in_flight[self.send_frame(link, command, call.payload(), flags)] = call
-
-    def _expect_answer(self, link: Link, since: float) -> None:
-        self._timers.set(link, since + self._core.settings.attempt_timeout, self._silent)
 
     def _silent(self, link: Link) -> None:
         """A connection's timer fired: it is closed if its oldest request is unanswered for too long."""
         if not link.connected:
             self.close(link, "it could not be connected in time")
         elif link.in_flight:
-            since = next(iter(link.in_flight.values())).sent_at or self._timers.now
-            if since + self._core.settings.attempt_timeout <= self._timers.now:
+            oldest = next(iter(link.in_flight.values()))
+            due = (oldest.sent_at or self._timers.now) + oldest.patience
+            if due <= self._timers.now:
                 self.close(link, "it left a request unanswered for too long")
             else:
-                self._expect_answer(link, since)
+                self._timers.set(link, due, self._silent)
 
     def _fail(self, link: Link, reason: str) -> None:
         assert link.connection is not None
         del self._by_connection[link.connection]
         calls = link.waiting + list(link.in_flight.values())
-        link.connection, link.connected, link.due = None, False, None
+        self._timers.cancel(link)
+        link.connection, link.connected = None, False
         link.waiting, link.in_flight = [], {}
         link.failures += 1
         link.rests_until = self._timers.after_pause(link.failures)

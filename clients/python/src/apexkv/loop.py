@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import selectors
 import socket
 import threading
 import time
-from collections import deque
+from collections import Counter, deque
 from typing import Callable, Deque, Dict, List, Optional
 
 from . import wire
@@ -14,6 +15,9 @@ from .core import Core
 from .state import Settings
 
 READ_BYTES = 1 << 18
+
+#: How long ``close`` waits for the thread. A signal handler may have interrupted the holder of a lock that it needs.
+CLOSE_SECONDS = 2.0
 
 
 class Loop:
@@ -28,18 +32,20 @@ class Loop:
         self._selector.register(self._woken, selectors.EVENT_READ, None)
         self._connections: Dict[int, _Connection] = {}
         self.is_running = True
-        self._has_ended = False  # and has done its last task
-        self._ending = threading.RLock()
+        self._is_dropped = False
+        self._has_ended = False
+        self._turns: Counter[str] = Counter()  # by address: how often it was connected
         self._thread = threading.Thread(target=self._run, name="apexkv", daemon=True)
         self._thread.start()
 
     def tell(self, task: Callable[[Core], None]) -> None:
-        """Gives the core an input. When the thread has ended, the closed core takes it on the caller's thread."""
-        with self._ending:
-            if self._has_ended:
-                task(self._core)
-            else:
-                self._do(lambda: task(self._now()))
+        """Gives the core an input. When the thread has ended, the closed core takes it on the caller's thread.
+
+        It takes no lock, because a signal handler may interrupt it and close the client.
+        """
+        self._do(lambda: task(self._now()))
+        if self._has_ended:
+            self._do_last_tasks()
 
     def require_other_thread(self) -> None:
         if threading.current_thread() is self._thread:
@@ -49,7 +55,15 @@ class Loop:
         if self.is_running:
             self._do(self._stop)
             if threading.current_thread() is not self._thread:
-                self._thread.join()
+                self._thread.join(CLOSE_SECONDS)
+
+    def drop(self) -> None:
+        """Nobody has the client any more: the thread ends after the pending requests."""
+
+        def note() -> None:
+            self._is_dropped = True
+
+        self._do(note)
 
     def forget(self) -> None:
         """Closes this process's copies of what belongs to its parent, which goes on using them."""
@@ -63,7 +77,12 @@ class Loop:
 
     def connect(self, connection: int, address: str) -> None:
         # A thread of its own: to look up a name may take long, and a name may have several addresses.
-        threading.Thread(target=self._open, args=(connection, address), name="apexkv-connect", daemon=True).start()
+        work = connection, address, self._turns[address]
+        self._turns[address] += 1
+        try:
+            threading.Thread(target=self._open, args=work, name="apexkv-connect", daemon=True).start()
+        except RuntimeError as e:  # the process may have no more threads just now
+            self._not_opened(connection, str(e))
 
     def send(self, connection: int, data: bytes) -> None:
         open_connection = self._connections.get(connection)
@@ -90,13 +109,19 @@ class Loop:
         except OSError:
             pass  # it is awake already, or it has ended
 
-    def _open(self, connection: int, address: str) -> None:
-        host, _, port = address.rpartition(":")
+    def _do_last_tasks(self) -> None:
+        with contextlib.suppress(IndexError):  # none is left; several threads may take them
+            while True:
+                self._tasks.popleft()()
+
+    def _not_opened(self, connection: int, reason: str) -> None:
+        self._do(lambda: self._now().links.disconnected(connection, reason))
+
+    def _open(self, connection: int, address: str, turn: int) -> None:
         try:
-            opened = socket.create_connection((host.strip("[]"), int(port)), self._connect_timeout)
+            opened = _connect(address, turn, self._connect_timeout)
         except (OSError, ValueError) as e:
-            reason = str(e)
-            self._do(lambda: self._now().links.disconnected(connection, reason))
+            self._not_opened(connection, str(e))
         else:
             if self.is_running:
                 self._do(lambda: self._opened(connection, opened))
@@ -129,10 +154,8 @@ class Loop:
             self._selector.close()
             self._wakes.close()
             self._woken.close()
-            with self._ending:
-                while self._tasks:  # submitted while it closed
-                    self._tasks.popleft()()
-                self._has_ended = True
+            self._has_ended = True
+            self._do_last_tasks()
 
     def _turn(self) -> None:
         deadline = self._core.timers.next_deadline()
@@ -142,9 +165,11 @@ class Loop:
                 self._woken.recv(4096)
             elif events & selectors.EVENT_READ:
                 self._read(key.data)
-        while self._tasks:
+        for _ in range(len(self._tasks)):  # not those that they add: sockets and timers must have their turn
             self._tasks.popleft()()
         self._now().timers.fire()
+        if self._is_dropped and self._core.is_idle:
+            self._stop()
         for connection in list(self._connections.values()):
             self._write(connection)
 
@@ -181,6 +206,25 @@ class Loop:
         if connection.number in self._connections:
             self.close_connection(connection.number)
             self._now().links.disconnected(connection.number, reason)
+
+
+def _connect(address: str, turn: int, timeout: float) -> socket.socket:
+    """Each turn begins with the next address of a name, because a silent one uses up the time."""
+    host, _, port = address.rpartition(":")
+    found = socket.getaddrinfo(host.strip("[]"), int(port), type=socket.SOCK_STREAM)
+    error = OSError("the name has no address")
+    for place in range(turn, turn + len(found)):
+        family, kind, protocol, _, target = found[place % len(found)]
+        try:
+            with contextlib.ExitStack() as on_failure:
+                opened = on_failure.enter_context(socket.socket(family, kind, protocol))
+                opened.settimeout(timeout)
+                opened.connect(target)
+                on_failure.pop_all()
+                return opened
+        except OSError as e:
+            error = e
+    raise error
 
 
 class _Connection:

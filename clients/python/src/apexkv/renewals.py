@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import concurrent.futures
+import os
 import threading
 import time
+import weakref
 from typing import TYPE_CHECKING
 
 from .errors import ApexError, FencedError, word_of
@@ -35,6 +37,7 @@ class Renewals:
         self._time_to_live = time_to_live
         self._confirmed_at = time.monotonic()  # when that request was sent
         self._stopped = threading.Event()
+        _all.add(self)
 
     def begin(self, renewal: Transaction) -> None:
         """The first request was answered. The first result of a renewal tells whether the thing was found."""
@@ -50,6 +53,13 @@ class Renewals:
             self._stopped.set()
             if not self._ends(ending):
                 threading.Thread(target=self._insist, args=(ending,), name="apexkv-release", daemon=True).start()
+
+    def after_fork(self) -> None:
+        """In the child: the thing stays with the parent. So it is lost here, and ``release`` does nothing."""
+        if not self._stopped.is_set():
+            for event in self._stopped, self.lost:
+                threading.Event.__init__(event)  # a thread of the parent may have held its lock
+                event.set()
 
     def _seconds_left(self) -> float:
         return self._confirmed_at + 0.9 * self._time_to_live - time.monotonic()
@@ -93,3 +103,15 @@ class Renewals:
 
 def _is_final(error: Exception) -> bool:
     return isinstance(error, FencedError) or word_of(error) == "CLOSED"
+
+
+_all: weakref.WeakSet[Renewals] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    for renewals in list(_all):
+        renewals.after_fork()
+
+
+if hasattr(os, "register_at_fork"):  # not on Windows, which has no fork
+    os.register_at_fork(after_in_child=_after_fork)

@@ -1,4 +1,4 @@
-"""Starts a client's thread when it is first needed, and again in the child of a fork."""
+"""Starts a client's thread when it is first needed, and again in the child of a fork. Ends it when the client is gone."""
 
 from __future__ import annotations
 
@@ -16,19 +16,24 @@ class Runner:
         self.settings = settings
         self._seeds = seeds
         self._loop: Optional[Loop] = None
-        self._making = threading.Lock()
+        self._making = threading.RLock()  # a signal handler may interrupt its holder
         _runners.add(self)
 
     def loop(self) -> Loop:
         loop = self._loop
         if loop is None:
             with self._making:
-                loop = self._loop = self._loop or Loop(self._seeds, self.settings)
+                loop = self._loop = self._loop or self._start()
+        return loop
+
+    def _start(self) -> Loop:
+        loop = Loop(self._seeds, self.settings)
+        weakref.finalize(self, loop.drop)
         return loop
 
     def after_fork(self) -> None:
         """In the child: the thread and the connections stay with the parent, and perhaps somebody held the lock."""
-        self._making = threading.Lock()
+        self._making = threading.RLock()
         loop = self._loop
         if loop is not None and loop.is_running:
             self._loop = None

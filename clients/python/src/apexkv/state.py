@@ -20,6 +20,7 @@ class Settings(NamedTuple):
     attempt_timeout: float = 1.5  # a connection that leaves a request unanswered for so long is closed
     window: int = 1024  # writes of one group that may be unanswered at a time
     pending: int = 16_384  # requests submitted and not ended; beyond it they fail with BUSY
+    pending_bytes: int = 64 << 20  # of their payloads; likewise
 
 
 class Transport(Protocol):
@@ -57,12 +58,12 @@ class Call:
         self.future: Future[Any] = Future()
         self.own = False  # whether the client asks for itself
         self.deadline = NEVER
-        self.due: Optional[float] = None  # when its timer fires
         self.group = 0
         self.session: Optional[Session] = None
         self.number = 0
         self.link: Optional[Link] = None  # where it waits for an answer or a connection
         self.sent_at: Optional[float] = None  # the sending under way
+        self.patience = 0.0  # how long its answer may take
         self.first_sent_at: Optional[float] = None
         self.doubt = False  # an earlier sending ended without saying whether it was applied
         self.tries = 0
@@ -132,13 +133,19 @@ class Link:
         self.is_seed = is_seed  # the user gave it; the others are what nodes call each other
         self.connection: Optional[int] = None
         self.connected = False  # and a node of the right cluster answered
+        self.has_answered = False  # whether such a node ever has
         self.failures = 0
         self.rests_until = -NEVER
-        self.due: Optional[float] = None
+        self.probed_at = -NEVER
         self.waiting: List[Call] = []  # until it is connected
         self.in_flight: Dict[int, Call] = {}  # by sequence, the oldest first; ended ones too
         self.streams: Dict[Stream, None] = {}  # that use it, or wait until it is connected
         self.by_sequence: Dict[int, Stream] = {}  # of each WATCH and unanswered WATCH_MORE
+
+    @property
+    def is_out_of_reach(self) -> bool:
+        """Nodes may call each other by addresses that a client can't reach: in containers, behind a forwarded port."""
+        return not self.has_answered and self.failures > 0
 
     def is_usable(self, now: float) -> bool:
         return self.connection is not None or self.rests_until <= now

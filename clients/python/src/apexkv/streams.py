@@ -61,7 +61,7 @@ class Streams:
             check = self._checks[stream.group]
             del check.streams[stream]
             if not check.streams:
-                check.due = None
+                self._core.timers.cancel(check)
                 del self._checks[stream.group]
         inbox.finish(why)
 
@@ -93,7 +93,6 @@ class LagCheck:
 
     def __init__(self, core: Core, group: int) -> None:
         self.streams: Dict[Stream, None] = {}
-        self.due: Optional[float] = None
         self._core = core
         self._group = group
         self._last_index: Optional[int] = None
@@ -132,7 +131,6 @@ class Stream:
     def __init__(self, core: Core, inbox: Inbox, group: int, start: Optional[Place]) -> None:
         self.group = group
         self.place = start  # behind the last change that came; from now: None until the leader has told its index
-        self.due: Optional[float] = None
         self._core = core
         self._inbox = inbox
         self._from_now = FROM_NOW if start is None else 0  # until it has begun
@@ -305,7 +303,8 @@ class Stream:
         """The node has answered WATCH or WATCH_MORE."""
         if at.asked != at.sequence:
             del at.link.by_sequence[at.asked]
-        at.asked, self.due = 0, None
+        at.asked = 0
+        self._core.timers.cancel(self)
         if not self._has_begun:
             self._has_begun, self._from_now = True, 0
             self._inbox.group_began()
@@ -337,7 +336,8 @@ class Stream:
             self._core.links.send_frame(at.link, wire.UNWATCH, struct.pack(">I", at.sequence))
 
     def end(self) -> None:
-        self._has_ended, self.due = True, None
+        self._has_ended = True
+        self._core.timers.cancel(self)
         if self._visit is not None:
             self._unwatch(self._visit)
             self.leave()

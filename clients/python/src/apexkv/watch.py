@@ -12,7 +12,7 @@ from . import arguments, wire
 from .errors import ApexError, FailedError, HistoryGoneError
 
 if TYPE_CHECKING:
-    from .loop import Loop
+    from .runner import Runner
 
 # Options of WATCH.
 PREFIX, PREVIOUS, FROM_NOW = 1, 2, 4
@@ -116,16 +116,18 @@ class Watch:
     watch goes on at another node. While no node can serve it, no events come. Any thread may close it.
     """
 
-    def __init__(self, loop: Loop, inbox: Inbox, after: Union[int, str, None], timeout: float) -> None:
-        self._loop = loop
+    def __init__(self, runner: Runner, inbox: Inbox, after: Union[int, str, None]) -> None:
+        self._runner = runner  # its thread runs as long as somebody has it
+        self._loop = runner.loop()
         self._inbox = inbox
         self._freed_bytes = 0
         self._is_closed = False
         starts = _starts(inbox, after)
-        loop.tell(lambda core: core.streams.open(inbox, starts))
+        self._loop.tell(lambda core: core.streams.open(inbox, starts))
+        seconds = min(runner.settings.timeout, threading.TIMEOUT_MAX)
         try:
             with inbox.news:
-                inbox.news.wait_for(lambda: not inbox.unbegun or inbox.end, min(timeout, threading.TIMEOUT_MAX))
+                inbox.news.wait_for(lambda: not inbox.unbegun or inbox.end, seconds)
                 if inbox.unbegun:
                     raise inbox.end or FailedError("TIMEOUT: no node took the watch in time")
         except BaseException:

@@ -45,24 +45,17 @@ class Writes:
         waiting, group.queued = group.queued, {}
         return list(waiting)
 
-    def expired(self, number: int, session: Session, message: str) -> None:
-        """What may have been applied under the session is UNKNOWN; the rest goes under the next one."""
-        group = self._core.groups[number]
-        if group.session is not session:
-            return
-        group.session = None
-        again = []
-        for call in list(session.calls.values()):
-            if call.may_be_applied:
-                self._core.end(call, UnknownOutcomeError(message))
-            else:
-                call.session = None
-                if call.link is not None and call in call.link.waiting:
-                    call.link.waiting.remove(call)
-                self._core.await_deadline(call)
-                again.append(call)
-        group.queued = {**dict.fromkeys(again), **group.queued}
-        self._pump(number)
+    def expired(self, call: Call, message: str) -> None:
+        """It goes under a new session, unless it may be applied. Other writes of its session get their own answers."""
+        group = self._core.groups[call.group]
+        if group.session is call.session:
+            group.session = None
+        if call.may_be_applied:
+            self._core.end(call, UnknownOutcomeError(message))
+        else:
+            self.withdraw(call)
+            call.session = None
+            self.add(call)
 
     def close(self) -> None:
         """Says farewell to the sessions, and waits for no answer."""
