@@ -6,6 +6,7 @@ const { groupsOfPrefix } = require('./core/placement');
 const requests = require('./core/requests');
 const { Flag } = require('./core/wire');
 const { closeOnDispose } = require('./dispose');
+const { UnknownOutcomeError } = require('./errors');
 const { beginLease } = require('./lease');
 const { acquireLock } = require('./lock');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
@@ -115,7 +116,9 @@ class ApexClient {
 
   async increment(key, delta = 1, options = undefined) {
     const sum = await this.#first(new Transaction().increment(key, delta), options);
-    return typeof delta === 'bigint' ? sum.bigint : sum.number;
+    if (typeof delta === 'bigint') return sum.bigint;
+    if (Number.isSafeInteger(sum.number)) return sum.number;
+    throw new UnknownOutcomeError(`INEXACT: applied, but the sum ${sum.bigint} is no exact number; add a bigint`);
   }
 
   async append(key, value, options) {

@@ -84,7 +84,7 @@ export class ApexClient {
 
   /**
    * Adds to the decimal number of 64 bits in a key, and returns the sum. An absent key counts as 0. Give a bigint if
-   * the sum can exceed 2^53, because a number is rounded there.
+   * the sum can reach 2^53. With a number, such a sum is applied, and an UnknownOutcomeError `INEXACT` names it.
    *
    * @param delta Default: 1.
    */
@@ -164,8 +164,9 @@ export class ApexClient {
   ping(options?: NodeOptions): Promise<void>;
 
   /**
-   * Ends pending requests and watches, and closes the connections. An open client keeps the process alive. Close leases
-   * and locks first: otherwise they last until their time to live is over.
+   * Ends pending requests and watches, and closes the connections. Close leases and locks first: otherwise they last
+   * until their time to live is over. Without `close`, only pending requests and open watches, leases and locks keep
+   * the process alive.
    */
   close(): void;
   [Symbol.asyncDispose](): Promise<void>;

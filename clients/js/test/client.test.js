@@ -3,7 +3,7 @@
 // Tests that need no real cluster. With APEX_SERVERS they are skipped, so that cluster.test.js begins at once.
 
 const assert = require('node:assert/strict');
-const { execFile } = require('node:child_process');
+const { execFile, spawn } = require('node:child_process');
 const { getEventListeners, once } = require('node:events');
 const net = require('node:net');
 const path = require('node:path');
@@ -48,6 +48,13 @@ async function silentNode(t) {
       });
   });
   return { address, server };
+}
+
+/** The address of the conformance suite's cluster. */
+async function smallCluster(t) {
+  const python = spawn('python3', [path.join(__dirname, '../../conformance/cluster.py')]);
+  t.after(() => python.kill());
+  return String(await once(python.stdout, 'data')).trim();
 }
 
 describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 'APEX_SERVERS names one' }, () => {
@@ -148,6 +155,28 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     let keys = 0;
     for await (const { key } of mergedScan(scanOf(''), [1], askForPage)) assert.equal(key[0], keys++);
     assert.equal(keys, 99);
+  });
+
+  it('lets a process end without close, but not while it has a request or a watch', async (t) => {
+    const program = `
+      const client = new (require('../src').ApexClient)(process.argv[1]);
+      (async () => {
+        await client.put('key', 'value');
+        const watch = await client.watch({ key: 'key' });
+        setTimeout(() => client.delete('key'), 300).unref();
+        console.log((await watch.next()).kind);
+        watch.close();
+        console.log(await client.get('key'));
+      })();`;
+    const command = ['-e', program, await smallCluster(t)];
+    const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: __dirname, timeout: 20_000 });
+    assert.equal(stdout, 'deleted\nnull\n');
+  });
+
+  it('gives no rounded sum', async (t) => {
+    const client = connect(t, await smallCluster(t));
+    assert.equal(await client.increment('n', Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
+    await assert.rejects(client.increment('n', 2), { code: 'INEXACT', message: /9007199254740993/ });
   });
 
   it('names a cluster in a position as the Java client does', () => {

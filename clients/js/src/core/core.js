@@ -106,12 +106,13 @@ class Core {
 
   /** Sends a call on its way. A write with a number stays in its group: only that one knows if it was applied. */
   route(call) {
-    const { key, isWrite } = call.request;
-    if (key === undefined || call.session !== null) {
-      this.dispatch(call);
-    } else if (this.topology.placement === null) {
+    const { key, isWrite, address } = call.request;
+    const isForGroup = key !== undefined && call.session === null;
+    if (isForGroup ? this.topology.placement === null : !this.topology.canJudge(address)) {
       this.#unrouted.add(call);
       this.refresh();
+    } else if (!isForGroup) {
+      this.dispatch(call);
     } else {
       call.group = groupOf(this.topology.placement, key);
       if (isWrite) this.writesOf(call.group).add(call);

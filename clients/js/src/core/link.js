@@ -42,7 +42,7 @@ class Link {
   #waiting = new Set(); // until it is open
   #inFlight = new Map(); // by sequence, the oldest first: { sending, due }
   #sequence = 0;
-  #silence = new Timer();
+  #silence = new Timer({ keepsAlive: false });
   #probedAt = -Infinity;
 
   /** @param owner has `greeted(link, description)`, which returns false for another cluster, and `down(link)` */
@@ -104,11 +104,7 @@ class Link {
   /** Closes the connection after what was written, and tells nobody. */
   close() {
     const socket = this.#socket;
-    if (this.isOpen)
-      socket
-        .end()
-        .unref()
-        .setTimeout(FAREWELL_MILLIS, () => socket.destroy());
+    if (this.isOpen) socket.end().setTimeout(FAREWELL_MILLIS, () => socket.destroy());
     else socket?.destroy();
     this.#reset();
   }
@@ -127,6 +123,7 @@ class Link {
     const colon = this.address.lastIndexOf(':');
     const host = this.address.slice(0, colon).replace(/^\[|\]$/g, '');
     const socket = net.connect({ host, port: Number(this.address.slice(colon + 1)), noDelay: true });
+    socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
     const received = new ByteQueue();
     socket.on('data', (piece) => this.#read(socket, received, piece));
     socket.on('error', (error) => this.#socket === socket && this.fail(error.message || error.code));

@@ -19,6 +19,12 @@ function backoffMillis(failures) {
 /** Runs one action at a time of `now`. Unlike setTimeout, it is never early. */
 class Timer {
   #timeout = null;
+  #keepsAlive;
+
+  /** @param keepsAlive whether the process waits for it */
+  constructor({ keepsAlive = true } = {}) {
+    this.#keepsAlive = keepsAlive;
+  }
 
   get isSet() {
     return this.#timeout !== null;
@@ -33,6 +39,7 @@ class Timer {
       if (now() < due) this.set(due, action);
       else action();
     }, millis);
+    if (!this.#keepsAlive) this.#timeout.unref();
   }
 
   cancel() {

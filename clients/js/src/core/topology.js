@@ -4,7 +4,7 @@ const { Link } = require('./link');
 
 /** What the client knows of the cluster, and so where a request goes. A wrong leader costs a REDIRECT. */
 class Topology {
-  /** The id of the cluster that the first node described. */
+  /** The id of the cluster that the first seed described. */
   cluster = null;
 
   /** The group of each partition; null while it is not known. */
@@ -41,6 +41,11 @@ class Topology {
 
   isSeed(link) {
     return this.#seeds.includes(link);
+  }
+
+  /** Whether it can tell if the node at an address, if any, is of the right cluster. Only a seed says which that is. */
+  canJudge(address) {
+    return address === undefined || this.cluster !== null || this.#seeds.some((seed) => seed.address === address);
   }
 
   /** Takes a description over. Its leaders count only where none is known. */

@@ -65,9 +65,10 @@ class Core:
     def submit(self, call: Call) -> None:
         if not call.future.set_running_or_notify_cancel():
             return  # cancelled before it was begun; from here on it cannot be
+        is_too_much = self._open_bytes + len(call.parts) > self.settings.pending_bytes
         if self.is_closed:
             self.end(call, FailedError(CLOSED))
-        elif len(self._open) >= self.settings.pending or self._open_bytes + len(call.parts) > self.settings.pending_bytes:
+        elif len(self._open) >= self.settings.pending or is_too_much:
             self.end(call, FailedError("BUSY: %d requests of this client are pending" % len(self._open)))
         else:
             self._open[call] = None

@@ -1,4 +1,4 @@
-"""Starts a client's thread when it is first needed, and again in the child of a fork. Ends it when the client is gone."""
+"""Starts a client's thread when it is first needed, and again in the child of a fork. It ends with the client."""
 
 from __future__ import annotations
 

@@ -57,10 +57,15 @@ public final class DialogueDriver {
       List<CompletableFuture<String>> together = new ArrayList<>();
       for (String line = calls.readLine(); line != null; line = calls.readLine()) {
         String[] words = line.replaceFirst("^\\+", "").split(" ", -1);
-        if (line.startsWith("+")) together.add(driver.begin(words));
-        else out.println(outcome(() -> driver.call(words)));
+        if (line.startsWith("+")) {
+          together.add(driver.begin(words));
+        } else if (line.equals("WAIT")) {
+          for (CompletableFuture<String> call : together) out.println(outcome(call::join));
+          together.clear();
+        } else {
+          out.println(outcome(() -> driver.call(words)));
+        }
       }
-      for (CompletableFuture<String> call : together) out.println(outcome(call::join));
     }
   }
 

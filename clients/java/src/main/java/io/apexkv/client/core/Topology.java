@@ -194,7 +194,7 @@ final class Topology {
     routes.clear();
   }
 
-  /** The node to send a call to; null if all rest that could take it. */
+  /** The node to send a call to; null if none can take it now. */
   @Nullable
   NodeLink choose(Call call, long nowNanos) {
     if (call.group != 0) {
@@ -208,6 +208,10 @@ final class Topology {
       return links.any(nowNanos);
     }
     NodeLink link = links.to(address, false);
+    if (link != null && !link.isSeed && !isKnown()) { // only a seed can tell the right cluster
+      links.connectSeedsBut(members, nowNanos);
+      return null;
+    }
     return link != null && link.isUsable(nowNanos) ? link : null;
   }
 
