@@ -8,6 +8,7 @@ from apexkv import ApexClient, ReadFrom, Transaction
 
 CLAUSES = {"absent": "if_absent", "present": "if_present", "value": "if_value", "version": "if_version",
            "del": "delete", "incr": "increment", "else": "otherwise"}  # fmt: skip
+OPTIONS = {"previous": "with_previous", "window": "window_bytes"}
 
 
 class Driver:
@@ -99,6 +100,9 @@ class Driver:
     def metrics(self):
         return "METRICS %(gets)d %(puts)d %(p99_get_us)d %(p99_put_us)d" % self.client.metrics()
 
+    def ping(self, address):
+        self.client.ping(address.decode())
+
     def reading(self, source):
         self.client = self.client.reading(ReadFrom[source.decode()])
 
@@ -107,7 +111,7 @@ class Driver:
 
     def watch(self, key, *words):
         given = options(words)
-        how = {name: int(text) if text else True for name, text in given.items() if name != "resume"}
+        how = {OPTIONS.get(name, name): int(text) if text else True for name, text in given.items() if name != "resume"}
         if "resume" in given:
             how["after"] = self.last_watch.position()
         self.last_watch = self.client.watch(key, **how)
@@ -184,12 +188,13 @@ def main():
         for line in sys.stdin:
             command, *words = line.rstrip("\n").lstrip("+").split(" ")
             words = [unquote_to_bytes(each) for each in words]
-            if line.startswith("+"):
+            if command == "WAIT":
+                while together:
+                    print(outcome(together.pop(0)), flush=True)
+            elif line.startswith("+"):
                 together.append(driver.begin(command, *words))
             else:
                 print(outcome(driver.call, command, *words), flush=True)
-        for wait in together:
-            print(outcome(wait), flush=True)
 
 
 if __name__ == "__main__":

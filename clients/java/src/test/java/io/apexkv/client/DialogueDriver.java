@@ -57,10 +57,15 @@ public final class DialogueDriver {
       List<CompletableFuture<String>> together = new ArrayList<>();
       for (String line = calls.readLine(); line != null; line = calls.readLine()) {
         String[] words = line.replaceFirst("^\\+", "").split(" ", -1);
-        if (line.startsWith("+")) together.add(driver.begin(words));
-        else out.println(outcome(() -> driver.call(words)));
+        if (line.startsWith("+")) {
+          together.add(driver.begin(words));
+        } else if (line.equals("WAIT")) {
+          for (CompletableFuture<String> call : together) out.println(outcome(call::join));
+          together.clear();
+        } else {
+          out.println(outcome(() -> driver.call(words)));
+        }
       }
-      for (CompletableFuture<String> call : together) out.println(outcome(call::join));
     }
   }
 
@@ -123,6 +128,7 @@ public final class DialogueDriver {
       case "TXN" -> transact(rest);
       case "SCAN" -> scan(rest);
       case "METRICS" -> metrics(client.metrics());
+      case "PING" -> ok(() -> client.ping(key));
       case "READING" -> ok(() -> client = client.reading(ReadFrom.valueOf(key)));
       case "FENCED" -> ok(() -> client = client.fenced(key, parseLong(words[2])));
       case "WATCH" -> ok(() -> watch = client.watch(request(key, rest.subList(1, rest.size()))));
