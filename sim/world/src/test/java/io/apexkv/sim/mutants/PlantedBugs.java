@@ -204,6 +204,8 @@ final class PlantedBugs {
 
   static final List<Edit> FORWARDS_NOTHING = ofMutant(41);
 
+  static final List<Edit> TIMES_ONLY_WRITES = edit("DiskWatch", "!wal.idle()", "false");
+
   static final List<Edit> LOG_HAS_NO_BUDGET =
       List.of(
           new Edit(

@@ -4,6 +4,7 @@ import static io.apexkv.sim.mutants.PlantedBugs.*;
 import static io.apexkv.sim.mutants.PlantedBugs.GIVES_UP_WITHOUT_A_SUCCESSOR;
 import static io.apexkv.sim.mutants.PlantedBugs.HAND_OVER_HOLDS_NOTHING;
 import static io.apexkv.sim.mutants.PlantedBugs.TAKES_OVER_WITHOUT_CONSENT;
+import static io.apexkv.sim.mutants.PlantedBugs.TIMES_ONLY_WRITES;
 import static io.apexkv.sim.mutants.PlantedBugs.WAITS_FOR_A_DEAD_LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -86,6 +87,7 @@ class ScenarioTeethTest {
         told("slow-disk-of-a-follower", ofMutant(48), "the logs of nodes 2 and 3 differ"),
         told("slow-disk-of-the-leader", WAITS_FOR_ITS_OWN_DISK, "has committed up to"),
         told("hanging-disk-of-the-leader", ofMutant(49), "node 1 leads"),
+        told("disk-hangs-before-a-segment", TIMES_ONLY_WRITES, "node 1 leads"),
         checked("torn-write-is-cut", ofMutant(103), "kernel-halt"),
         told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "node 3 is not down"),
         checked("refusal-is-for-one-process", TAKES_ANY_REFUSAL_FOR_ITS_OWN, "kernel-halt"),
