@@ -47,13 +47,24 @@ const (
 	retryLater
 )
 
-// do tries a call until it has a definite answer, no further try would help, or its time is over.
+// do waits for room among the pending requests, and then pursues a call.
 func (c *cluster) do(ctx context.Context, k *call) error {
 	if bytes := sessionBytes + len(k.payload); bytes > maxPayloadBytes {
 		return invalid("a request has at most 2 MiB, not %d bytes", bytes)
 	}
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
+	if !c.pending.enter(ctx, len(k.payload)) {
+		return interrupted(ctx, "too many requests of this client are pending")
+	}
+	defer c.pending.leave(len(k.payload))
+	return c.pursue(ctx, k)
+}
+
+// pursue tries a call until it has a definite answer, no further try would help, or its time is over.
+//
+// Descriptions and sessions need no room, because the requests that have the room may wait for them.
+func (c *cluster) pursue(ctx context.Context, k *call) error {
 	defer c.settle(k)
 	k.turn, k.trouble = random(1<<16), "no node has answered"
 	for {
@@ -94,6 +105,11 @@ func (c *cluster) pause(ctx context.Context, k *call) {
 }
 
 func (c *cluster) try(ctx context.Context, k *call) (step, error) {
+	if k.address != "" && c.needsSeed(k.address) {
+		if _, _, err := c.placed(ctx); err != nil {
+			return finish, err
+		}
+	}
 	if k.key != "" && k.session == nil {
 		if err := c.prepare(ctx, k); hasMoved(err) {
 			return retryLater, nil

@@ -52,6 +52,7 @@ func TestInvalidArgumentsAreRefusedWithAReason(t *testing.T) {
 		"a limit is 1 or more":             errorOf(c.ScanPage(background, 1, Scan{Limit: -1})),
 		"a prefix or bound has at most":    errorOf(c.Groups(background, Scan{To: mebibyte})),
 		"needs a position":                 errorOf(c.Watch(background, WatchPrefix("p").After(7))),
+		"the position is empty":            errorOf(c.Watch(background, WatchKey("k").AfterPosition(WatchPosition{}))),
 		"a window is 64 bytes":             errorOf(c.Watch(background, WatchKey("k").WithWindow(63))),
 		"100 ms to a day, not 1ms":         errorOf(c.Lease(background, "k", time.Millisecond)),
 		"100 ms to a day, not 25h":         errorOf(c.Lock(background, "k", 25*time.Hour)),
@@ -116,10 +117,11 @@ func expectNoGoroutines(t *testing.T) {
 }
 
 func TestAPositionKeepsItsTextInJSON(t *testing.T) {
-	const text = `"1:57,2:13+2,10:0@0f3c2a1b"`
 	var position WatchPosition
-	if err := json.Unmarshal([]byte(text), &position); err != nil || string(must(json.Marshal(position))) != text {
-		t.Errorf("%s became %v, %v", text, position, err)
+	for _, text := range []string{`"1:57,2:13+2,10:0@0f3c2a1b"`, string(must(json.Marshal(WatchPosition{})))} {
+		if err := json.Unmarshal([]byte(text), &position); err != nil || string(must(json.Marshal(position))) != text {
+			t.Errorf("%s became %v, %v", text, position, err)
+		}
 	}
 }
 

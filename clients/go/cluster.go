@@ -22,6 +22,7 @@ type cluster struct {
 	life       context.Context // ends with Close
 	end        context.CancelFunc
 	describing gate
+	pending    *pending
 
 	mu             sync.Mutex // guards what follows, and all nodes, groups and sessions
 	nodes          []*node    // the seeds come first
@@ -58,7 +59,7 @@ type group struct {
 }
 
 func newCluster(seeds []string, s settings) *cluster {
-	c := &cluster{settings: s, describing: newGate(), lagChecks: map[uint64]*lagCheck{}}
+	c := &cluster{settings: s, describing: newGate(), pending: newPending(), lagChecks: map[uint64]*lagCheck{}}
 	c.life, c.end = context.WithCancel(context.Background())
 	for _, address := range seeds {
 		c.nodeAt(address, true).isSeed = true
@@ -84,17 +85,32 @@ func (c *cluster) refresh(ctx context.Context) {
 
 // describe asks the node at an address, or any node, and learns from the answer.
 func (c *cluster) describe(ctx context.Context, address string) (Description, error) {
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
 	var d Description
 	k := &call{command: cmdDescribe, address: address, decode: d.decode}
-	if err := c.do(ctx, k); err != nil {
+	if err := c.pursue(ctx, k); err != nil {
 		return Description{}, err
 	}
+	c.described(k.node, &d)
+	return d, nil
+}
+
+func (c *cluster) described(from *node, d *Description) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if d.Cluster == c.id {
-		c.learn(&d, k.node)
+		c.learnMembers(d, from)
+		c.learnGroups(d)
 	}
-	return d, nil
+}
+
+// needsSeed says whether a seed must answer before an address is used. Only a seed may tell which cluster this is.
+func (c *cluster) needsSeed(address string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n := c.find(address)
+	return c.members == nil && (n == nil || !n.isSeed)
 }
 
 // placed tells which group has which keys. If that is not known, one caller asks for all.
@@ -171,7 +187,10 @@ func (c *cluster) greeted(from *node, n *connection, d *Description) {
 		c.beginAnew(from, d.Cluster)
 	}
 	from.isTrusted, from.hasAnswered, from.failures = true, true, 0
-	c.learn(d, from)
+	if d.newestMember() >= c.newestMember { // else the node may be behind; the next refresh tells
+		c.learnMembers(d, from)
+	}
+	c.learnGroups(d)
 	n.cluster = d.Cluster
 	close(n.ready)
 }
@@ -191,12 +210,8 @@ func (c *cluster) beginAnew(seed *node, id clusterID) {
 	c.id, c.newestMember, c.groups = id, 0, map[uint64]*group{}
 }
 
-// learn takes over what a node has described; leaders only where none is known.
-func (c *cluster) learn(d *Description, from *node) {
-	if newest := d.Members[len(d.Members)-1].Node; newest >= c.newestMember {
-		c.newestMember = newest
-		c.learnMembers(d, from)
-	}
+// learnGroups takes over the groups that a node has described; leaders only where none is known.
+func (c *cluster) learnGroups(d *Description) {
 	c.placement = append(placement(nil), d.Placement...)
 	for _, number := range d.Placement {
 		if c.groups[number] == nil {
@@ -211,7 +226,7 @@ func (c *cluster) learn(d *Description, from *node) {
 }
 
 func (c *cluster) learnMembers(d *Description, from *node) {
-	c.tellsAddresses = false
+	c.newestMember, c.tellsAddresses = d.newestMember(), false
 	for _, member := range d.Members {
 		c.tellsAddresses = c.tellsAddresses || member == Member{d.Node, from.address}
 	}

@@ -78,6 +78,8 @@ func (d *Description) decode(a *answer) bool {
 	return a.code == ansDescription && version == 2 && !a.short && len(d.Placement) > 0 && len(d.Members) > 0
 }
 
+func (d *Description) newestMember() uint32 { return d.Members[len(d.Members)-1].Node }
+
 func (d *Description) readNode(row *reader) {
 	copy(d.Cluster[:], row.take(16))
 	d.Node = row.u32()

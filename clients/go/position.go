@@ -12,6 +12,8 @@ import (
 //
 // "1:57,2:13+2" means: in group 1 all up to version 57; in group 2 all up to version 13, and the first two changes of
 // version 14. A suffix such as "@9f3c2a1b" names the cluster, because a restored one gives the same versions again.
+//
+// The zero value means "no position yet". Its text is empty, and a watch cannot begin there.
 type WatchPosition struct {
 	places  map[uint64]place // by group
 	cluster uint32           // a digest; 0 if any cluster will do
@@ -38,6 +40,9 @@ var (
 
 // ParseWatchPosition reads what String wrote.
 func ParseWatchPosition(text string) (WatchPosition, error) {
+	if text == "" {
+		return WatchPosition{}, nil
+	}
 	number := func(digits string, base int) uint64 {
 		value, _ := strconv.ParseUint(digits, base, 64) // the patterns let only numbers through; none counts as 0
 		return value
@@ -55,6 +60,9 @@ func ParseWatchPosition(text string) (WatchPosition, error) {
 	}
 	return position, nil
 }
+
+// IsZero says whether this is the zero value, and not the position of a watch.
+func (p WatchPosition) IsZero() bool { return len(p.places) == 0 }
 
 func (p WatchPosition) String() string {
 	var parts []string

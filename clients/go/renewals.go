@@ -106,8 +106,10 @@ func (r *renewals) release() (err error) {
 	return err
 }
 
+// sendEnding leaves the client's fences out. The thing must also end if an outer lock has ended before it.
 func (r *renewals) sendEnding() error {
-	if _, err := r.client.Transact(context.Background(), r.ending); !errors.Is(err, ErrFenced) {
+	unfenced := &Client{cluster: r.client.cluster}
+	if _, err := unfenced.Transact(context.Background(), r.ending); !errors.Is(err, ErrFenced) {
 		return err
 	}
 	return nil // it had ended already

@@ -71,7 +71,7 @@ func (c *cluster) sessionOf(ctx context.Context, g *group) (*session, error) {
 func (c *cluster) openSession(ctx context.Context, g *group) (*session, error) {
 	s := &session{lowest: 1, next: 1, settled: map[uint64]bool{}, room: newSignal(), usedAt: time.Now()}
 	payload := fields{}.u64(g.number).u32(sessionWindow).u32(0)
-	if err := c.do(ctx, &call{command: cmdOpenSession, payload: payload, group: g, decode: s.decode}); err != nil {
+	if err := c.pursue(ctx, &call{command: cmdOpenSession, payload: payload, group: g, decode: s.decode}); err != nil {
 		return nil, err
 	}
 	c.mu.Lock()

@@ -70,6 +70,8 @@ func (r WatchRequest) check() error {
 		return invalid("a window is 64 bytes to 16 MiB, not %d bytes", r.windowBytes)
 	case r.isPrefix() && !hasTag && r.version != nil:
 		return invalid("each group counts its own versions, so a prefix without a part in braces needs a position")
+	case r.position != nil && r.position.IsZero():
+		return invalid("the position is empty; take it from a watch, or leave AfterPosition out to watch from now")
 	}
 	return checkBound(r.key)
 }

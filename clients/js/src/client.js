@@ -8,6 +8,7 @@ const { Flag } = require('./core/wire');
 const { closeOnDispose } = require('./dispose');
 const { beginLease } = require('./lease');
 const { acquireLock } = require('./lock');
+const { UNFENCED } = require('./renewals');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
 const { Transaction, transactionRequest } = require('./transaction');
 const { LagChecks } = require('./watch/lag-checks');
@@ -49,6 +50,10 @@ class ApexClient {
   fenced(lock, token) {
     const fence = { lock: check.key(lock), token: check.whole(token, 'a token') };
     return this.#view(this.#replicaFlag, [...this.#fences, fence]);
+  }
+
+  [UNFENCED]() {
+    return this.#view(this.#replicaFlag, []);
   }
 
   #view(replicaFlag, fences) {

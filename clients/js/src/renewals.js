@@ -9,6 +9,9 @@ const LEAST_MILLIS = 100; // a shorter time to live would not outlast an electio
 const MOST_MILLIS = 86_400_000;
 const RELEASE_PAUSE_MILLIS = 1000;
 
+/** Names the method that gives a client without its fencing tokens. Users do not have it. */
+const UNFENCED = Symbol('unfenced');
+
 /**
  * Keeps a lease, or the ticket of a lock, alive: it renews it after each third of its time to live.
  *
@@ -98,7 +101,7 @@ class Renewals {
 
   async #send(ending, retries) {
     try {
-      await this.#client.transact(ending);
+      await this.#client[UNFENCED]().transact(ending); // it must also end if an outer lock has ended before it
     } catch (error) {
       if (error instanceof FencedError || this.#closed.aborted || retries === 0) return;
       sleep(RELEASE_PAUSE_MILLIS, this.#closed).then(() => this.#send(ending, retries - 1));
@@ -160,4 +163,4 @@ class Renewed {
 
 closeOnDispose(Renewed);
 
-module.exports = { Renewals, Renewed };
+module.exports = { Renewals, Renewed, UNFENCED };

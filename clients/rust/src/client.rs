@@ -11,6 +11,7 @@ use crate::handle::Handle;
 use crate::monitor::after;
 use crate::pending::pending;
 use crate::request::{check_address, Request, Target};
+use crate::wakers::Wakers;
 use crate::wire::{self, Answer, Command, Payload};
 use crate::{ClusterDescription, NodeMetrics, Pending, ReadFrom, Result};
 use std::sync::Arc;
@@ -28,6 +29,7 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone, Debug)]
 pub struct ApexClient {
     pub(crate) core: Arc<Handle>,
+    wakers: Arc<Wakers>,
     pub(crate) timeout: Duration,
     read_from: ReadFrom,
     /// Each is the name of a lock, and a token that must hold it.
@@ -39,8 +41,8 @@ impl ApexClient {
     pub fn connect(addresses: &str) -> Result<ApexClient> {
         let seeds: Vec<String> = addresses.split(',').map(|seed| seed.trim().to_owned()).collect();
         seeds.iter().try_for_each(|seed| check_address(seed))?;
-        let core = Arc::new(Handle::start(seeds));
-        Ok(ApexClient { core, timeout: DEFAULT_TIMEOUT, read_from: ReadFrom::Leader, fences: Vec::new() })
+        let (core, wakers) = (Arc::new(Handle::start(seeds)), Arc::default());
+        Ok(ApexClient { core, wakers, timeout: DEFAULT_TIMEOUT, read_from: ReadFrom::Leader, fences: Vec::new() })
     }
 
     /// A clone whose requests may take this long, with all their tries. Default: 5 seconds.
@@ -63,6 +65,10 @@ impl ApexClient {
         let mut fenced = self.clone();
         fenced.fences.push((lock.as_ref().to_vec(), token));
         fenced
+    }
+
+    pub(crate) fn unfenced(&self) -> ApexClient {
+        ApexClient { fences: Vec::new(), ..self.clone() }
     }
 
     /// Ends all pending requests and watches, also those of clones, and closes the connections. Later requests fail.
@@ -117,7 +123,7 @@ impl ApexClient {
         request: Request,
         decode: impl Fn(&Answer) -> Option<Result<T>> + Send + 'static,
     ) -> Pending<T> {
-        let (reply, pending) = pending(decode);
+        let (reply, pending) = pending(Arc::clone(&self.wakers), decode);
         self.core.send(Event::Submit(request, reply, after(self.timeout)));
         pending
     }

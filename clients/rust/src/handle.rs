@@ -26,10 +26,7 @@ impl Handle {
         let running = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some((events, core)) = running {
             let _ = events.send(Event::Close);
-            // The core wakes async tasks, and a waker may drop a task with the last client in it.
-            if core.thread().id() != thread::current().id() {
-                let _ = core.join();
-            }
+            let _ = core.join();
         }
     }
 }

@@ -17,6 +17,7 @@ mod renewals;
 mod request;
 mod scan;
 mod transaction;
+mod wakers;
 mod watch;
 mod wire;
 

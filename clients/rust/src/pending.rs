@@ -2,6 +2,7 @@
 
 use crate::error::CLOSED;
 use crate::monitor::{after, Monitor, HUNDRED_YEARS};
+use crate::wakers::Wakers;
 use crate::wire::Answer;
 use crate::{Error, Result};
 use std::fmt;
@@ -37,8 +38,12 @@ impl<T> Future for Pending<T> {
 
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Result<T>> {
         let mut slot = self.0.lock();
-        slot.waker = Some(context.waker().clone());
-        slot.result.take().map_or(Poll::Pending, Poll::Ready)
+        if let Some(result) = slot.result.take() {
+            return Poll::Ready(result);
+        }
+        let _earlier = slot.waker.replace(context.waker().clone());
+        drop(slot); // dropping the earlier waker may block, and the core must not wait for that
+        Poll::Pending
     }
 }
 
@@ -58,14 +63,16 @@ pub trait Reply: Send {
 
 /// Both ends for one request. `decode` returns None for an answer that does not fit.
 pub fn pending<T: Send + 'static>(
+    wakers: Arc<Wakers>,
     decode: impl Fn(&Answer) -> Option<Result<T>> + Send + 'static,
 ) -> (Box<dyn Reply>, Pending<T>) {
     let slot = Arc::new(Monitor::new(Slot { result: None, waker: None }));
-    (Box::new(Promise { slot: Some(Arc::clone(&slot)), decode }), Pending(slot))
+    (Box::new(Promise { slot: Some(Arc::clone(&slot)), wakers, decode }), Pending(slot))
 }
 
 struct Promise<T, D> {
     slot: Option<Arc<Monitor<Slot<T>>>>,
+    wakers: Arc<Wakers>,
     decode: D,
 }
 
@@ -76,7 +83,7 @@ impl<T, D> Promise<T, D> {
             slot.waker.take()
         };
         if let Some(waker) = self.slot.take().and_then(|slot| slot.change(fill)) {
-            waker.wake();
+            self.wakers.wake(waker);
         }
     }
 }

@@ -142,9 +142,10 @@ impl Shared {
         });
     }
 
-    /// A thing that has ended already counts as released.
+    /// A thing that has ended already counts as released. The client's fences are left out: the thing must also end if
+    /// an outer lock has ended before it.
     fn release(&self) -> Result<()> {
-        match self.client.transact(&self.terms.release) {
+        match self.client.unfenced().transact(&self.terms.release) {
             Ok(_) | Err(Error::Fenced(_)) => Ok(()),
             Err(error) => Err(error),
         }

@@ -150,16 +150,7 @@ impl ApexClient {
     /// for the whole time.
     pub fn scan(&self, scan: impl Into<Scan>) -> Result<MergedScan> {
         let scan = scan.into();
-        let groups = self.groups(&scan)?;
-        let page_keys = LEAST_PAGE_KEYS.max(MOST_PAGE_KEYS / groups.len());
-        let cursor = |group| Cursor { group, items: VecDeque::new(), rest: Some(scan.clone()), page_keys };
-        Ok(MergedScan {
-            client: self.clone(),
-            ready: BTreeMap::new(),
-            empty: groups.into_iter().map(cursor).collect(),
-            is_backwards: scan.is_backwards(),
-            keys_left: scan.limit,
-        })
+        Ok(MergedScan::new(self, &scan, self.groups(&scan)?))
     }
 
     /// As [`scan`](ApexClient::scan), but only the keys.
@@ -193,7 +184,8 @@ impl ApexClient {
 
 /// The keys of a [`Scan`] in several groups, merged into one order. It holds at most one page of each group.
 ///
-/// If a page cannot be read, `next` returns the error. The following call tries again from the same place.
+/// If a page cannot be read, `next` returns the error. After `TIMEOUT` or `BUSY`, the following call tries again from
+/// the same place. Any other error, such as `CLOSED` or `WRONG_GROUP`, is the last item.
 #[derive(Debug)]
 pub struct MergedScan {
     client: ApexClient,
@@ -216,6 +208,18 @@ struct Cursor {
 }
 
 impl MergedScan {
+    fn new(client: &ApexClient, scan: &Scan, groups: Vec<u64>) -> MergedScan {
+        let page_keys = LEAST_PAGE_KEYS.max(MOST_PAGE_KEYS / groups.len());
+        let cursor = |group| Cursor { group, items: VecDeque::new(), rest: Some(scan.clone()), page_keys };
+        MergedScan {
+            client: client.clone(),
+            ready: BTreeMap::new(),
+            empty: groups.into_iter().map(cursor).collect(),
+            is_backwards: scan.is_backwards(),
+            keys_left: scan.limit,
+        }
+    }
+
     /// The next key may be in any group, so each needs a page.
     fn read_pages(&mut self) -> Result<()> {
         while !self.empty.is_empty() {
@@ -254,6 +258,9 @@ impl Iterator for MergedScan {
             return None;
         }
         if let Err(error) = self.read_pages() {
+            if !matches!(error.word(), "TIMEOUT" | "BUSY") {
+                self.keys_left = 0;
+            }
             return Some(Err(error));
         }
         let first = if self.is_backwards { self.ready.keys().next_back() } else { self.ready.keys().next() };
@@ -263,5 +270,21 @@ impl Iterator for MergedScan {
         self.put_back(cursor);
         self.keys_left -= 1;
         item.map(Ok)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_scan_goes_on_after_a_timeout_and_ends_after_a_final_error() {
+        let client = ApexClient::connect("127.0.0.1:1").unwrap().with_timeout(Duration::from_millis(1));
+        let scan = MergedScan::new(&client, &Scan::all(), vec![1]);
+        let mut words = scan.map(|item| item.unwrap_err().word().to_owned());
+        assert_eq!(Vec::from_iter(words.by_ref().take(2)), ["TIMEOUT", "TIMEOUT"]);
+        client.close();
+        assert_eq!(Vec::from_iter(words.take(2)), ["CLOSED"]);
     }
 }

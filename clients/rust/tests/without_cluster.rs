@@ -6,8 +6,10 @@ use apexkv::{
     ApexClient, Error, Lease, Lock, MergedScan, Pending, Scan, Transaction, Watch, WatchPosition, WatchRequest,
 };
 use std::future::Future;
+use std::net::TcpListener;
 use std::pin::Pin;
 use std::process::Command;
+use std::sync::mpsc::{sync_channel, SyncSender};
 use std::sync::Arc;
 use std::task::{Context, Poll, Wake};
 use std::thread::{self, Thread};
@@ -88,6 +90,39 @@ fn a_pending_request_wakes_the_task_that_awaits_it() {
             Poll::Ready(result) => return assert_eq!(result.unwrap_err().word(), "TIMEOUT"),
         }
     }
+}
+
+/// A waker that drops a task with a lock does this: the release is a request.
+#[test]
+fn a_waker_may_wait_for_a_request_also_after_another_one_has_panicked() {
+    struct Panics;
+    impl Wake for Panics {
+        fn wake(self: Arc<Self>) {
+            panic!("as this test wants");
+        }
+    }
+    struct Asks(ApexClient, SyncSender<Error>);
+    impl Wake for Asks {
+        fn wake(self: Arc<Self>) {
+            self.1.send(self.0.get("k").unwrap_err()).unwrap();
+        }
+    }
+    let (client, (report, reported)) = (without_a_cluster(), sync_channel(1));
+    for waker in [Arc::new(Panics).into(), Arc::new(Asks(client.clone(), report)).into()] {
+        let is_woken_later = |mut pending| Pin::new(&mut pending).poll(&mut Context::from_waker(&waker)).is_pending();
+        while !is_woken_later(client.begin_get("k").unwrap()) {}
+    }
+    assert_eq!(reported.recv_timeout(Duration::from_secs(10)).unwrap().word(), "TIMEOUT");
+}
+
+/// Otherwise the client would take that node's cluster for its own, and write there.
+#[test]
+fn a_node_that_is_no_seed_is_not_asked_before_a_seed_has_answered() {
+    let stranger = TcpListener::bind("127.0.0.1:0").unwrap();
+    let error = without_a_cluster().ping_at(&stranger.local_addr().unwrap().to_string()).unwrap_err();
+    assert_eq!(error.word(), "TIMEOUT");
+    stranger.set_nonblocking(true).unwrap();
+    assert!(stranger.accept().is_err(), "the client has connected");
 }
 
 #[test]

@@ -103,6 +103,11 @@ class ApexClient:
         view._fences = self._fences + [Transaction().while_holding(lock, token)]
         return view
 
+    def _unfenced(self) -> ApexClient:
+        view = copy.copy(self)
+        view._fences = []
+        return view
+
     # Reads.
 
     def get(self, key: Text) -> Optional[str]:

@@ -85,7 +85,7 @@ class Renewals:
     def _ends(self, ending: Transaction) -> bool:
         """False if another try may help."""
         try:
-            self._client.transact(ending)
+            self._client._unfenced().transact(ending)  # it must also end if an outer lock has ended before it
             return True
         except ApexError as error:
             return _is_final(error)

@@ -97,10 +97,11 @@ impl Core {
     /// Finds the group of a call, and sends it on its way.
     pub(super) fn route(&mut self, id: u64) {
         let group = match (&self.calls[&id].request.target, &self.topology.placement) {
-            (Target::AnyNode | Target::Node(_), _) => 0,
+            (Target::AnyNode, _) => 0,
+            (Target::Node(address), _) if !self.topology.needs_seed(address) => 0,
             (Target::Key(hash), Some(placement)) => placement.group_of_hash(*hash),
             (Target::Group(group), Some(_)) => *group,
-            (_, None) => {
+            _ => {
                 self.unrouted.insert(id);
                 return self.describe();
             }

@@ -24,7 +24,7 @@ struct Route {
 pub struct Topology {
     /// All addresses that were heard of, the seeds first.
     pub links: Vec<Link>,
-    /// The id of the cluster that the first node described.
+    /// The id of the cluster that the first seed described.
     pub cluster: Option<u128>,
     /// None while requests have to wait for a description.
     pub placement: Option<Placement>,
@@ -138,6 +138,11 @@ impl Topology {
     }
 
     // What is known.
+
+    /// Whether a seed must answer before an address is used. Only a seed may tell which cluster this is.
+    pub fn needs_seed(&self, address: &str) -> bool {
+        self.cluster.is_none() && !self.links.iter().any(|link| link.is_seed && link.address == address)
+    }
 
     pub fn member(&self, node: u32) -> Option<usize> {
         self.members.get(&node).copied()

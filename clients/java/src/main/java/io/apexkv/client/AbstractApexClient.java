@@ -243,6 +243,11 @@ public abstract class AbstractApexClient implements ApexClient {
     return new FencedClient(this, new Fence(lock, token), readFrom);
   }
 
+  /** This client without its fencing tokens. */
+  AbstractApexClient unfenced() {
+    return this;
+  }
+
   /** Waits for a request if this thread may, however it ends. */
   final void awaitEnd(CompletableFuture<?> request) {
     try {

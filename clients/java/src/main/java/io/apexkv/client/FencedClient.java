@@ -27,6 +27,11 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  AbstractApexClient unfenced() {
+    return client.unfenced();
+  }
+
+  @Override
   public void submit(ClientRequest request, Completion completion) {
     if (request.isTransaction()) {
       client.submit(fence.guard(request), completion);

@@ -90,6 +90,7 @@ final class Renewals {
 
   private CompletableFuture<?> release(Transaction ending, int retries) {
     return client
+        .unfenced() // the thing must also end if an outer lock has ended before it
         .transactAsync(ending)
         .whenComplete(
             (@Nullable TransactionResult result, @Nullable Throwable error) -> {
