@@ -109,7 +109,8 @@ fn a_waker_may_wait_for_a_request_also_after_another_one_has_panicked() {
     }
     let (client, (report, reported)) = (without_a_cluster(), sync_channel(1));
     for waker in [Arc::new(Panics).into(), Arc::new(Asks(client.clone(), report)).into()] {
-        let is_woken_later = |mut pending| Pin::new(&mut pending).poll(&mut Context::from_waker(&waker)).is_pending();
+        let is_woken_later =
+            |mut pending: Pending<_>| Pin::new(&mut pending).poll(&mut Context::from_waker(&waker)).is_pending();
         while !is_woken_later(client.begin_get("k").unwrap()) {}
     }
     assert_eq!(reported.recv_timeout(Duration::from_secs(10)).unwrap().word(), "TIMEOUT");

@@ -35,17 +35,19 @@ func main() {
 	d := &driver{client: client}
 	var together []chan string
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
-		line := lines.Text()
-		if !strings.HasPrefix(line, "+") {
+		switch line := lines.Text(); {
+		case line == "WAIT":
+			for _, said := range together {
+				fmt.Println(<-said)
+			}
+			together = nil
+		case strings.HasPrefix(line, "+"):
+			said := make(chan string, 1)
+			together = append(together, said)
+			go func() { said <- outcome(d.call(line[1:])) }()
+		default:
 			fmt.Println(outcome(d.call(line)))
-			continue
 		}
-		said := make(chan string, 1)
-		together = append(together, said)
-		go func() { said <- outcome(d.call(line[1:])) }()
-	}
-	for _, said := range together {
-		fmt.Println(<-said)
 	}
 }
 
@@ -116,6 +118,8 @@ func (d *driver) call(text string) (string, error) {
 	case "METRICS":
 		m, err := c.Metrics()
 		return line("METRICS", m.Gets, m.Puts, m.P99Get.Microseconds(), m.P99Put.Microseconds()), err
+	case "PING":
+		return "OK", c.PingAt(ctx, w[1])
 	case "READING":
 		d.client = c.Reading(map[string]apexkv.ReadFrom{"ANY_REPLICA": apexkv.AnyReplica, "STALE": apexkv.Stale}[w[1]])
 		return "OK", nil

@@ -20,11 +20,12 @@ fn main() -> Result<()> {
         let words: Vec<&str> = line.trim_start_matches('+').split(' ').collect();
         if line.starts_with('+') {
             together.push(driver.begin(&words)?);
+        } else if line == "WAIT" {
+            together.drain(..).for_each(|outcome| println!("{}", said(outcome())));
         } else {
             println!("{}", said(driver.call(&words)));
         }
     }
-    together.into_iter().for_each(|outcome| println!("{}", said(outcome())));
     driver.client.close();
     Ok(())
 }
@@ -94,6 +95,7 @@ impl Driver {
                 let apexkv::NodeMetrics { gets, puts, p99_get, p99_put } = client.metrics()?;
                 format!("METRICS {gets} {puts} {} {}", p99_get.as_micros(), p99_put.as_micros())
             }
+            ["PING", address] => client.ping_at(address).map(ok)?,
             ["READING", "LEADER"] => self.go_on_with(client.reading(ReadFrom::Leader)),
             ["READING", "ANY_REPLICA"] => self.go_on_with(client.reading(ReadFrom::AnyReplica)),
             ["READING", "STALE"] => self.go_on_with(client.reading(ReadFrom::Stale)),
