@@ -111,7 +111,7 @@ fn a_waker_may_wait_for_a_request_also_after_another_one_has_panicked() {
     for waker in [Arc::new(Panics).into(), Arc::new(Asks(client.clone(), report)).into()] {
         let is_woken_later =
             |mut pending: Pending<_>| Pin::new(&mut pending).poll(&mut Context::from_waker(&waker)).is_pending();
-        while !is_woken_later(client.begin_get("k").unwrap()) {}
+        assert!((0..100).any(|_| is_woken_later(client.begin_get("k").unwrap())), "requests end at once");
     }
     assert_eq!(reported.recv_timeout(Duration::from_secs(10)).unwrap().word(), "TIMEOUT");
 }
