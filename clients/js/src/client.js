@@ -9,6 +9,7 @@ const { closeOnDispose } = require('./dispose');
 const { UnknownOutcomeError } = require('./errors');
 const { beginLease } = require('./lease');
 const { acquireLock } = require('./lock');
+const { UNFENCED } = require('./renewals');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
 const { Transaction, transactionRequest } = require('./transaction');
 const { LagChecks } = require('./watch/lag-checks');
@@ -50,6 +51,10 @@ class ApexClient {
   fenced(lock, token) {
     const fence = { lock: check.key(lock), token: check.whole(token, 'a token') };
     return this.#view(this.#replicaFlag, [...this.#fences, fence]);
+  }
+
+  [UNFENCED]() {
+    return this.#view(this.#replicaFlag, []);
   }
 
   #view(replicaFlag, fences) {
