@@ -40,7 +40,9 @@ final class DiskWatch implements DiskRoom {
   /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
   private boolean staysOverBudget;
 
-  /** The last moment at which the log did not wait; a write begins in a flush, behind {@link #time}. */
+  /**
+   * The last moment at which the log did not wait; a write begins in a flush, behind {@link #time}.
+   */
   private long idleNanos;
 
   DiskWatch(Kernel kernel, Wal wal) {

@@ -4,7 +4,6 @@ import static io.apexkv.sim.mutants.PlantedBugs.*;
 import static io.apexkv.sim.mutants.PlantedBugs.GIVES_UP_WITHOUT_A_SUCCESSOR;
 import static io.apexkv.sim.mutants.PlantedBugs.HAND_OVER_HOLDS_NOTHING;
 import static io.apexkv.sim.mutants.PlantedBugs.TAKES_OVER_WITHOUT_CONSENT;
-import static io.apexkv.sim.mutants.PlantedBugs.TIMES_ONLY_WRITES;
 import static io.apexkv.sim.mutants.PlantedBugs.WAITS_FOR_A_DEAD_LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
