@@ -134,6 +134,7 @@ async def count(servers, clients):
         print("%-7s %d reads; additions: %d acknowledged, %d failed, %d unknown; %d met a kill" % numbers)
         if not client.additions["OK"]:
             raise Broken("%s added nothing, so it was not tested" % client.name)
+    print("kills that were noticed: %d" % len(kills))
     if kills and not any(client.met_kill for client in clients):
         raise Broken("no addition met one of the %d kills, so retries were not tested" % len(kills))
 

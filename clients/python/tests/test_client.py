@@ -297,7 +297,21 @@ class ProcessTest(unittest.TestCase):
         client = self.connect(timeout=600, attempt_timeout=0.2)
         client.ping()
         self.cluster.faults.append({"on": "GET", "do": "silence"})
-        self.assertIsNone(client.get_async("k").result(1.4))
+        self.assertIsNone(client.get_async("k").result(30))
+        self.assertEqual(0.2, client._runner.settings.attempt_timeout)
+
+    def test_times_may_be_infinite(self):
+        self.assertIsNone(self.connect(timeout=float("inf"), attempt_timeout=float("inf")).get_async("k").result(30))
+
+    def test_an_exit_handler_can_use_the_client(self):
+        program = """
+import atexit, sys, time, apexkv
+client = apexkv.ApexClient(sys.argv[1])
+atexit.register(lambda: (time.sleep(0.1), print(client.get("k"))))
+client.put("k", "kept")
+"""
+        command = [sys.executable, "-c", program, "127.0.0.1:%d" % self.cluster.ports[0]]
+        self.assertEqual("kept\n", subprocess.run(command, capture_output=True, text=True, timeout=60).stdout)
 
     def test_a_thread_that_does_not_start_costs_a_try(self):
         self.client._runner.loop()

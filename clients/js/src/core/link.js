@@ -124,6 +124,7 @@ class Link {
     const host = this.address.slice(0, colon).replace(/^\[|\]$/g, '');
     const socket = net.connect({ host, port: Number(this.address.slice(colon + 1)), noDelay: true });
     socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
+    socket.once('connect', () => socket.unref()); // each further address of a name gets a new handle
     const received = new ByteQueue();
     socket.on('data', (piece) => this.#read(socket, received, piece));
     socket.on('error', (error) => this.#socket === socket && this.fail(error.message || error.code));

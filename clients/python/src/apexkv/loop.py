@@ -23,7 +23,7 @@ CLOSE_SECONDS = 2.0
 class Loop:
     def __init__(self, seeds: List[str], settings: Settings) -> None:
         self._core = Core(seeds, settings, self)
-        self._connect_timeout = settings.attempt_timeout
+        self._connect_timeout = min(settings.attempt_timeout, 3600)  # a socket takes no infinite one
         self._selector = selectors.DefaultSelector()
         self._tasks: Deque[Callable[[], None]] = deque()
         self._wakes, self._woken = socket.socketpair()

@@ -23,12 +23,13 @@ class Runner:
         loop = self._loop
         if loop is None:
             with self._making:
-                loop = self._loop = self._loop or self._start()
+                started = self._loop or self._start()
+                loop = self._loop = self._loop or started  # such a handler may have made one, and closed it
         return loop
 
     def _start(self) -> Loop:
         loop = Loop(self._seeds, self.settings)
-        weakref.finalize(self, loop.drop)
+        weakref.finalize(self, loop.drop).atexit = False  # exit handlers may still use the client
         return loop
 
     def after_fork(self) -> None:
