@@ -45,7 +45,7 @@ public enum Trace {
   DISK_FULL,
   /** The next log segment exists after all, and writes go on: log bytes, its bytes. */
   DISK_HAS_ROOM,
-  /** A write of the log has been under way for too long: log bytes, milliseconds so far. */
+  /** The log has waited for the disk for too long: log bytes, milliseconds so far. */
   DISK_HANGS,
   /** That write has ended: log bytes, milliseconds that it took. */
   DISK_GOES_ON,

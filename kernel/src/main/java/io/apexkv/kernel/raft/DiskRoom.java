@@ -41,6 +41,6 @@ public interface DiskRoom {
     return true;
   }
 
-  /** Whether a write of the log has been under way for so long that another node should lead. */
+  /** Whether the log has waited for the disk for so long that another node should lead. */
   boolean hangs();
 }

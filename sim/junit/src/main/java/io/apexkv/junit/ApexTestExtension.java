@@ -108,7 +108,9 @@ final class ApexTestExtension implements TestTemplateInvocationContextProvider {
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure)
         throws Throwable {
-      throw failure instanceof TestAbortedException ? failure : told(failure, context);
+      throw failure instanceof TestAbortedException
+          ? failure
+          : told(cluster.time().reasonFor(failure), context);
     }
 
     @Override

@@ -116,6 +116,13 @@ final class SimulatedTime {
     }
   }
 
+  /** Why a test has thrown: after a failure here, it may have seen only that its client ended. */
+  Throwable reasonFor(Throwable thrown) {
+    synchronized (lock) {
+      return failure == null || thrown instanceof AssertionError ? thrown : failure;
+    }
+  }
+
   private boolean step(long untilNanos) {
     requireMayWait();
     requireNoFailure();

@@ -49,11 +49,11 @@ final class StandIn {
     while (true) {
       LockSupport.parkNanos(LOOK_NANOS);
       synchronized (cluster) {
-        if (underWay == 0 || !asker.isAlive()) {
+        if (underWay == 0) {
           isLooking = false;
           return;
         }
-        if (LockSupport.getBlocker(asker) != null) {
+        if (!asker.isAlive() || LockSupport.getBlocker(asker) != null) {
           takeTurn();
         }
       }
@@ -64,7 +64,9 @@ final class StandIn {
     try {
       time.waitFor(() -> underWay == 0, TURN_NANOS);
     } catch (AssertionError _) {
-      cluster.close(); // ends the requests, so the thread wakes up; verify() tells the failure
+      cluster
+          .close(); // ends the requests, so the thread wakes up, and the extension tells the
+                    // failure
     }
   }
 }

@@ -106,8 +106,22 @@ class SimulatedTimeTest {
   @Test
   void aViolationEndsTheWaitForAForeignFuture() {
     breakSoon();
-    assertThrows(CompletionException.class, CompletableFuture.allOf(client.getAsync("k"))::join);
+    Throwable closed =
+        assertThrows(
+            CompletionException.class, CompletableFuture.allOf(client.getAsync("k"))::join);
     assertFails("two leaders", cluster::verify);
+    assertTrue(cluster.time().reasonFor(closed).toString().contains("two leaders"));
+  }
+
+  @Test
+  void timePassesForTheRequestsOfAThreadThatHasEnded() throws Exception {
+    CountDownLatch written = new CountDownLatch(1);
+    Runnable write =
+        () -> {
+          var _ = client.putAsync("k", "v").thenRun(written::countDown);
+        };
+    Thread.ofPlatform().start(write).join();
+    assertTrue(written.await(30, TimeUnit.SECONDS));
   }
 
   private void breakSoon() {

@@ -29,7 +29,7 @@ final class FounderPort implements AutoCloseable {
   /** How long a connection may stay silent before it gets the line. */
   private static final int SILENCE_MILLIS = 500;
 
-  /** A server tries to reach a missing peer again after at most a second. */
+  /** A server dials a peer that refused it again within a second; a silent one takes longer. */
   private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
 
   private final ServerSocketChannel listener;

@@ -56,7 +56,7 @@ public enum RarePath implements Mark {
       "a full disk has room again, and its node continues by itself",
       Needs.any(FaultKind.DISK_FULL)),
   DISK_HANGS(
-      "a disk has not ended a write of the log for a second: its node hands over what it leads",
+      "the log has waited for its disk for a second: its node hands over what it leads",
       Needs.any(FaultKind.SLOW_DISK)),
   DISK_GOES_ON("a disk that hung works again", Needs.any(FaultKind.SLOW_DISK)),
   SESSION_REFUSED(
