@@ -64,9 +64,8 @@ final class StandIn {
     try {
       time.waitFor(() -> underWay == 0, TURN_NANOS);
     } catch (AssertionError _) {
-      cluster
-          .close(); // ends the requests, so the thread wakes up, and the extension tells the
-                    // failure
+      cluster.close(); // ends the requests, so the thread wakes up, and the extension tells the
+      // failure
     }
   }
 }
