@@ -2,8 +2,6 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.wire.Clauses;
-import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -29,27 +27,13 @@ final class Ahead {
     hashes[count++] = hash;
   }
 
-  /** The keys of a log entry. */
+  /** The key of a log entry, if it has one. */
   void add(EntryRef entry) {
     ByteBuffer buffer = entry.buffer();
-    if (EntryCodec.kind(buffer, entry.offset()) != EntryCodec.COMMAND) {
-      return;
+    if (EntryCodec.kind(buffer, entry.offset()) == EntryCodec.COMMAND) {
+      int key = entry.offset() + EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
+      add(engine.hash(buffer, key + 4, buffer.getInt(key)));
     }
-    int payload = entry.offset() + EntryCodec.HEADER_BYTES;
-    int first = payload + LogEntry.OPERATION_PARTS;
-    if (LogEntry.operation(buffer, payload) != ClientCommand.TXN) {
-      addKey(buffer, first);
-      return;
-    }
-    int entryEnd = payload + EntryCodec.payloadBytes(buffer, entry.offset());
-    int end = first + TransactionEntry.clausesBytes(buffer, entryEnd);
-    for (int clause = first; clause < end; clause = Clauses.end(buffer, clause)) {
-      addKey(buffer, clause);
-    }
-  }
-
-  private void addKey(ByteBuffer buffer, int key) {
-    add(engine.hash(buffer, key + Integer.BYTES, buffer.getInt(key)));
   }
 
   /** Touches what was added since. */

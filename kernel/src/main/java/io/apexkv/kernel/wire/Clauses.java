@@ -67,12 +67,6 @@ public final class Clauses {
     return count > 0 ? null : "MALFORMED: a transaction has at least one comparison or operation";
   }
 
-  /** Where a well-formed clause ends that begins at an offset. */
-  public static int end(ByteBuffer source, int clause) {
-    int afterKey = clause + Integer.BYTES + source.getInt(clause);
-    return afterKey + VALUE + source.getInt(afterKey + VALUE_LENGTH);
-  }
-
   private boolean fits(int leftBytes) {
     int most = leftBytes - FIXED_BYTES;
     return most >= 0
