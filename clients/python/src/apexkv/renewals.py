@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import concurrent.futures
-import os
 import threading
 import time
-import weakref
 from typing import TYPE_CHECKING
 
+from . import forks
 from .errors import ApexError, FencedError, word_of
 from .transaction import Transaction
 
@@ -37,7 +36,7 @@ class Renewals:
         self._time_to_live = time_to_live
         self._confirmed_at = time.monotonic()  # when that request was sent
         self._stopped = threading.Event()
-        _all.add(self)
+        forks.register(self)
 
     def begin(self, renewal: Transaction) -> None:
         """The first request was answered. The first result of a renewal tells whether the thing was found."""
@@ -103,15 +102,3 @@ class Renewals:
 
 def _is_final(error: Exception) -> bool:
     return isinstance(error, FencedError) or word_of(error) == "CLOSED"
-
-
-_all: weakref.WeakSet[Renewals] = weakref.WeakSet()
-
-
-def _after_fork() -> None:
-    for renewals in list(_all):
-        renewals.after_fork()
-
-
-if hasattr(os, "register_at_fork"):  # not on Windows, which has no fork
-    os.register_at_fork(after_in_child=_after_fork)

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import threading
 import weakref
 from typing import List, Optional
 
+from . import forks
 from .loop import Loop
 from .state import Settings
 
@@ -17,7 +17,7 @@ class Runner:
         self._seeds = seeds
         self._loop: Optional[Loop] = None
         self._making = threading.RLock()  # a signal handler may interrupt its holder
-        _runners.add(self)
+        forks.register(self)
 
     def loop(self) -> Loop:
         loop = self._loop
@@ -39,15 +39,3 @@ class Runner:
         if loop is not None and loop.is_running:
             self._loop = None
             loop.forget()
-
-
-_runners: weakref.WeakSet[Runner] = weakref.WeakSet()
-
-
-def _after_fork() -> None:
-    for runner in list(_runners):
-        runner.after_fork()
-
-
-if hasattr(os, "register_at_fork"):  # not on Windows, which has no fork
-    os.register_at_fork(after_in_child=_after_fork)
