@@ -36,6 +36,12 @@ public record Config(
   /** Most groups of a cluster, a bound on tables that have a row for each. */
   public static final int MAX_GROUPS = 1024;
 
+  /**
+   * The group in which a server keeps its copies and hints of all quorum keyspaces. Each server has
+   * its own, and is its only voter. It begins with the cluster's first keyspace.
+   */
+  public static final long LOCAL_GROUP = MAX_GROUPS + 1;
+
   /** Most founders of a cluster. */
   public static final int MAX_FOUNDERS = 9;
 
@@ -142,20 +148,28 @@ public record Config(
     return Math.max(limits.appendWindowBytes(), memory.chunkBytes());
   }
 
-  /** The configuration that each group begins with, as far as this server knows it. */
-  public Configuration firstConfiguration() {
+  /** The configuration that a group begins with, as far as this server knows it. */
+  public Configuration firstConfiguration(long group) {
+    if (group == LOCAL_GROUP) {
+      return new Configuration(0, List.of(Configuration.Row.voter(node, node)));
+    }
     return joined ? Configuration.FIRST : Configuration.ofFounders(members);
   }
 
   /** The id of the replica of a group that this server begins with; 0 if it has none. */
   public long firstReplica(long group) {
-    return joined && group != ClusterMap.GROUP ? 0 : node;
+    return joined && isPartition(group) ? 0 : node;
   }
 
-  /** When an entry of a group counts as stored. The cluster's map is never unsafe. */
+  /** Whether a group holds linearizable keys: it is neither the map's nor the local one. */
+  public static boolean isPartition(long group) {
+    return group != ClusterMap.GROUP && group != LOCAL_GROUP;
+  }
+
+  /** When an entry of a group counts as stored. Only partitions can be unsafe. */
   public DurabilityMode durability(long group) {
-    boolean isUnsafeMap = group == ClusterMap.GROUP && durability == DurabilityMode.UNSAFE;
-    return isUnsafeMap ? DurabilityMode.DURABLE : durability;
+    boolean isSpared = !isPartition(group) && durability == DurabilityMode.UNSAFE;
+    return isSpared ? DurabilityMode.DURABLE : durability;
   }
 
   /** Which group has which key. */

@@ -1,8 +1,8 @@
 package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerGate;
 import io.apexkv.kernel.peer.PeerRouter;
@@ -15,7 +15,6 @@ import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.service.Service;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -44,8 +43,6 @@ import java.util.List;
  */
 public final class Kernel implements Inputs, RaftListener {
 
-  private static final int PURPOSE_TABLES = 0x7AB1E;
-
   private final Host host;
   private final Config config;
   private final long seed;
@@ -58,6 +55,7 @@ public final class Kernel implements Inputs, RaftListener {
   private final Groups groups;
   private final Slabs slabs;
   private final EngineFactory engines;
+  private final EmptyContents contents;
   private final Service service;
   private final LogAccess log;
   private final RollbackGuard rollbackGuard;
@@ -105,6 +103,7 @@ public final class Kernel implements Inputs, RaftListener {
     this.host = host;
     this.engines = engines;
     slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
+    contents = new EmptyContents(config, seed, slabs, engines);
     outbox = new Outbox(config);
     wal = new Wal(config, disk, new LogNews(this, outbox), this::halt);
     diskWatch = new DiskWatch(this, wal);
@@ -146,16 +145,8 @@ public final class Kernel implements Inputs, RaftListener {
     hasMore = true;
   }
 
-  /** Gives a group empty contents. The map is read at any moment, so it is always in memory. */
   private Group serve(Group group) {
-    long id = group.view().group();
-    long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
-    int maxValueBytes = config.limits().maxValueBytes();
-    service.create(
-        group,
-        id == ClusterMap.GROUP
-            ? new MemoryEngine(slabs, maxValueBytes, hashSeed)
-            : engines.create(id, slabs, maxValueBytes, hashSeed));
+    contents.give(group, service);
     return group;
   }
 
@@ -397,6 +388,11 @@ public final class Kernel implements Inputs, RaftListener {
     return gossip.opinions(nowNanos);
   }
 
+  /** What this node has of the quorum keyspaces. */
+  public KeyspaceReport keyspaceReport() {
+    return service.keyspaces().report();
+  }
+
   /** What the node is doing. */
   public NodeState state() {
     return service.state();
@@ -426,7 +422,9 @@ public final class Kernel implements Inputs, RaftListener {
 
   @Override
   public void trace(Trace event, long group, long first, long second) {
-    traces.add(event, group, first, second);
+    if (group != Config.LOCAL_GROUP) { // its elections are a formality
+      traces.add(event, group, first, second);
+    }
   }
 
   /** Whether this node has enough memory and disk space. */

@@ -1,5 +1,7 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogStart;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -94,10 +96,11 @@ final class LogRecovery implements RecoverySink {
     for (SnapshotHeader newest : kernel.snapshots().found()) {
       recovered(newest);
     }
-    for (int group = kernel.hasMapGroup() ? 0 : 1; group <= kernel.config().groups(); group++) {
-      long firstIndex = groups.group(group).view().firstIndex();
-      if (firstIndex > 1 && kernel.snapshots().newest(group) == null) {
-        lostBeginning(group, firstIndex);
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      GroupView view = groups.at(place).view();
+      if (view.firstIndex() > 1 && kernel.snapshots().newest(view.group()) == null) {
+        lostBeginning(view.group(), view.firstIndex());
       }
     }
     kernel.recovered(bootCounter, entries);

@@ -6,6 +6,7 @@ import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -21,7 +22,7 @@ import java.nio.ByteBuffer;
  * What the leader of group 0 does for the map by itself: it takes in what the leaders of all groups
  * report, and lets the {@link Rebalancer} mend what is wrong.
  */
-final class MapKeeper implements PeerReceiver {
+final class MapKeeper implements PeerReceiver, Liveness.Seen {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -94,14 +95,15 @@ final class MapKeeper implements PeerReceiver {
       }
     }
     reports.clear();
-    next = Rebalancer.next(next, this::liveness);
+    next = kernel.service().keyspaces().plan(Rebalancer.next(next, this), this);
     if (!next.equals(maps.map())) {
       maps.write(next);
     }
   }
 
   /** How a server seems to this leader. All servers answer the heartbeats of group 0. */
-  Liveness liveness(int server) {
+  @Override
+  public Liveness of(int server) {
     if (server == kernel.config().node()) {
       return kernel.hasRoom() ? Liveness.READY : Liveness.FULL;
     }
@@ -112,6 +114,16 @@ final class MapKeeper implements PeerReceiver {
     long silentMillis = leader.silentNanos(kernel.nowNanos(), server) / NANOS_PER_MILLI;
     boolean isOverdue = silentMillis >= kernel.map().policy().deadAfterMillis();
     return isOverdue && !kernel.gossip().mayBeAlive(server) ? Liveness.DEAD : Liveness.SILENT;
+  }
+
+  /** A server that leaves is waited for, unless it is dead or lost. */
+  @Override
+  public boolean mayHaveHints(int server) {
+    ServerRow row = kernel.map().server(server);
+    return row != null
+        && row.state() == ServerRow.State.LEAVING
+        && of(server) != Liveness.DEAD
+        && kernel.service().keyspaces().mayHaveHints(server);
   }
 
   private Group mapGroup() {

@@ -63,13 +63,13 @@ final class Membership implements MapService.Owner {
   }
 
   @Override
-  public void beginMapGroup() {
-    kernel.group(ClusterMap.GROUP);
+  public void beginGroup(long group) {
+    kernel.group(group);
   }
 
   @Override
   public Liveness.Seen seen() {
-    return keeper::liveness;
+    return keeper;
   }
 
   @Override

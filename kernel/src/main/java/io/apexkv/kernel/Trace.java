@@ -110,5 +110,11 @@ public enum Trace {
   /** This node heard that it is suspect, and denies it: its new incarnation, 0. */
   SUSPICION_REFUTED,
   /** A server is heard on its connection, but does not answer datagrams: that server, probes. */
-  DATAGRAMS_UNANSWERED
+  DATAGRAMS_UNANSWERED,
+  /** Copies have got hints that this node kept for them: keyspace, hints. */
+  HINTS_DELIVERED,
+  /** A comparison has brought writes that this node's copies lacked: keyspace, writes. */
+  COPIES_REPAIRED,
+  /** Tombstones that all copies have had were removed here: keyspace, tombstones. */
+  TOMBSTONES_FORGOTTEN
 }

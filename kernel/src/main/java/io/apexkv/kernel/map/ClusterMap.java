@@ -15,6 +15,7 @@ import java.util.List;
  * @param level of the oldest program that may run in the cluster; 0 until it is upgraded
  * @param servers ascending by id
  * @param assignments by group, from group 0 on
+ * @param keyspaces the quorum keyspaces; the groups hold the linearizable one
  */
 public record ClusterMap(
     int highestServer,
@@ -22,7 +23,8 @@ public record ClusterMap(
     Policy policy,
     int level,
     List<ServerRow> servers,
-    List<Assignment> assignments) {
+    List<Assignment> assignments,
+    KeyspaceTable keyspaces) {
 
   /**
    * What the cluster does by itself.
@@ -52,7 +54,7 @@ public record ClusterMap(
 
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =
-      new ClusterMap(0, 0, new Policy(0, 0), 0, List.of(), List.of());
+      new ClusterMap(0, 0, new Policy(0, 0), 0, List.of(), List.of(), KeyspaceTable.NONE);
 
   public ClusterMap {
     servers = List.copyOf(servers);
@@ -89,7 +91,8 @@ public record ClusterMap(
         new Policy(copies, Policy.DEFAULT_DEAD_AFTER_MILLIS),
         0,
         servers,
-        assignments);
+        assignments,
+        KeyspaceTable.NONE);
   }
 
   /** The row of a server, or null if it has none. */
@@ -155,14 +158,15 @@ public record ClusterMap(
       rows.set(place, server);
     }
     int highest = Math.max(highestServer, server.id());
-    return new ClusterMap(highest, highestReplica, policy, level, rows, assignments);
+    return new ClusterMap(highest, highestReplica, policy, level, rows, assignments, keyspaces);
   }
 
   /** The same without a server, which is gone from now on. */
   public ClusterMap without(int server) {
     List<ServerRow> rows = new ArrayList<>(servers);
     rows.remove(server(server));
-    return new ClusterMap(highestServer, highestReplica, policy, level, rows, assignments);
+    return new ClusterMap(
+        highestServer, highestReplica, policy, level, rows, assignments, keyspaces);
   }
 
   /** The same with another assignment of one group. The ids of its replicas are used up. */
@@ -173,14 +177,21 @@ public record ClusterMap(
     for (Row row : assignment.target()) {
       highest = Math.max(highest, row.replica());
     }
-    return new ClusterMap(highestServer, highest, policy, level, servers, rows);
+    return new ClusterMap(highestServer, highest, policy, level, servers, rows, keyspaces);
   }
 
   public ClusterMap with(Policy newPolicy) {
-    return new ClusterMap(highestServer, highestReplica, newPolicy, level, servers, assignments);
+    return new ClusterMap(
+        highestServer, highestReplica, newPolicy, level, servers, assignments, keyspaces);
+  }
+
+  public ClusterMap with(KeyspaceTable table) {
+    return new ClusterMap(
+        highestServer, highestReplica, policy, level, servers, assignments, table);
   }
 
   public ClusterMap withLevel(int newLevel) {
-    return new ClusterMap(highestServer, highestReplica, policy, newLevel, servers, assignments);
+    return new ClusterMap(
+        highestServer, highestReplica, policy, newLevel, servers, assignments, keyspaces);
   }
 }

@@ -20,6 +20,11 @@ public enum Liveness {
   /** Tells how each server seems. */
   public interface Seen {
     Liveness of(int server);
+
+    /** Whether a server that leaves may still keep hints of a quorum keyspace. Then it stays. */
+    default boolean mayHaveHints(int server) {
+      return false;
+    }
   }
 
   public boolean answers() {

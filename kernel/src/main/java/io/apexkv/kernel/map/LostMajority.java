@@ -60,7 +60,8 @@ public final class LostMajority {
             before.policy(),
             before.level(),
             servers,
-            before.assignments());
+            before.assignments(),
+            before.keyspaces());
     for (Assignment assignment : before.assignments()) {
       boolean survives =
           assignment.group() == ClusterMap.GROUP

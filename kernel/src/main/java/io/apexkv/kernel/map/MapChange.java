@@ -43,4 +43,10 @@ public sealed interface MapChange {
 
   /** Sets what the cluster does by itself. */
   record SetPolicy(ClusterMap.Policy policy) implements MapChange {}
+
+  /** Adds a quorum keyspace. It gets the next id, and its copies a moment later. */
+  record CreateKeyspace(KeyspaceSettings settings) implements MapChange {}
+
+  /** Removes a quorum keyspace. All servers delete its keys. */
+  record DropKeyspace(int id) implements MapChange {}
 }

@@ -31,6 +31,8 @@ public final class MapCodec {
   private static final int SET_POLICY = 5;
   private static final int STAY = 6;
   private static final int GIVE_UP = 7;
+  private static final int CREATE_KEYSPACE = 8;
+  private static final int DROP_KEYSPACE = 9;
 
   /** By their codes, which MapCodecTest holds fixed. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
@@ -66,6 +68,9 @@ public final class MapCodec {
                   .text(relabel.zone())
                   .number(relabel.virtualNodes());
           case MapChange.SetPolicy set -> out.number(SET_POLICY).row(fieldsOf(set.policy()));
+          case MapChange.CreateKeyspace create ->
+              out.number(CREATE_KEYSPACE).row(KeyspaceCodec.fieldsOf(create.settings()));
+          case MapChange.DropKeyspace drop -> out.number(DROP_KEYSPACE).number(drop.id());
         };
     return fields.toBuffer();
   }
@@ -132,14 +137,17 @@ public final class MapCodec {
     for (Assignment assignment : map.assignments()) {
       assignments.row(fieldsOf(assignment));
     }
-    return new FieldWriter()
-        .number(FORMAT)
-        .number(map.highestServer())
-        .number(map.highestReplica())
-        .row(fieldsOf(map.policy()))
-        .row(servers)
-        .row(assignments)
-        .lastNumber(map.level());
+    FieldWriter out =
+        new FieldWriter()
+            .number(FORMAT)
+            .number(map.highestServer())
+            .number(map.highestReplica())
+            .row(fieldsOf(map.policy()))
+            .row(servers)
+            .row(assignments);
+    return map.keyspaces().highest() == 0
+        ? out.lastNumber(map.level())
+        : out.number(map.level()).row(KeyspaceCodec.fieldsOf(map.keyspaces()));
   }
 
   private static FieldWriter fieldsOf(Policy policy) {
@@ -216,6 +224,8 @@ public final class MapCodec {
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));
       case SET_POLICY -> new MapChange.SetPolicy(policy(in.row()));
+      case CREATE_KEYSPACE -> new MapChange.CreateKeyspace(KeyspaceCodec.settings(in.row()));
+      case DROP_KEYSPACE -> new MapChange.DropKeyspace(in.intUpTo(any));
       default -> throw new FieldReader.Malformed();
     };
   }
@@ -240,7 +250,9 @@ public final class MapCodec {
       assignments.add(assignment(assignments.size(), table.row()));
     }
     int level = in.optionalInt();
-    return new ClusterMap(highestServer, highestReplica, policy, level, servers, assignments);
+    KeyspaceTable keyspaces = in.hasMore() ? KeyspaceCodec.table(in.row()) : KeyspaceTable.NONE;
+    return new ClusterMap(
+        highestServer, highestReplica, policy, level, servers, assignments, keyspaces);
   }
 
   private static Policy policy(FieldReader in) {

@@ -48,6 +48,8 @@ public final class MapRules {
       case MapChange.GiveUp giveUp -> giveUp(map, giveUp, seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy());
+      case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings());
+      case MapChange.DropKeyspace drop -> KeyspaceRules.drop(map, drop.id());
     };
   }
 
@@ -135,7 +137,8 @@ public final class MapRules {
               + others
               + (others < 3 ? "', which survives no loss of a server" : "'"));
     }
-    return granted(map.with(server.with(State.LEAVING)));
+    String problem = KeyspaceRules.problemOfLeave(map, id, others);
+    return new Verdict(problem.isEmpty() ? map.with(server.with(State.LEAVING)) : map, problem);
   }
 
   private static Verdict stay(ClusterMap map, int id) {
@@ -280,7 +283,7 @@ public final class MapRules {
   }
 
   /** Whether a text has only ASCII letters, digits, and some other characters. */
-  private static boolean consistsOf(String text, String others) {
+  static boolean consistsOf(String text, String others) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c > '~' || (!Character.isLetterOrDigit(c) && others.indexOf(c) < 0)) {

@@ -73,12 +73,12 @@ public final class Group {
     Config config = node.config();
     this.group = group;
     activity = new Activity(place, node);
-    replicas = new Replicas(config, replica);
+    replicas = new Replicas(config, group, replica);
     electionTimeoutNanos = config.timing().electionTimeoutNanos();
     uncommittedLimitBytes = config.limits().tailBytes() / 2;
     listener = node.listener();
     log = new RaftLog(group, node.tail(), config.durability(group));
-    log.configurations().begin(config.firstConfiguration(), this::reconfigured);
+    log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
     view = new LiveGroupView(group, replicas, hardState, standing, log);
     room = node.room();
@@ -476,7 +476,7 @@ public final class Group {
       transfer.end();
     }
     if (from != to) {
-      activity.leads(to == Role.LEADER);
+      activity.leads(to == Role.LEADER && group != Config.LOCAL_GROUP);
       listener.roleChanged(this, from, to);
     }
   }

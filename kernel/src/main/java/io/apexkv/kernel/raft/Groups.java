@@ -5,7 +5,6 @@ import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.wire.Configuration;
@@ -113,7 +112,7 @@ public final class Groups implements PeerReceiver {
     return group;
   }
 
-  /** The groups that this node leads; not to be changed. */
+  /** The groups that this node leads, without its local one; not to be changed. */
   public GroupSet led() {
     return node.led();
   }
@@ -194,7 +193,7 @@ public final class Groups implements PeerReceiver {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
-      if (!group.replicas().isVacant() && group.view().group() != ClusterMap.GROUP) {
+      if (!group.replicas().isVacant() && Config.isPartition(group.view().group())) {
         group.recovery().inDoubt();
       }
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Append;
@@ -37,7 +38,7 @@ final class RaftMessages {
     if (id == ClusterMap.GROUP && groups.find(id) == null) {
       node.listener().mapGroupBegan();
     }
-    return groups.find(id);
+    return id == Config.LOCAL_GROUP ? null : groups.find(id);
   }
 
   /** Takes a frame that {@code PeerRouter} has checked; null if it was taken. */

@@ -30,10 +30,10 @@ final class Replicas {
   private boolean isAlone;
 
   /** The replicas of the first configuration, as the one with this id sees them. */
-  Replicas(Config config, long id) {
+  Replicas(Config config, long group, long id) {
     this.config = config;
     self = new Replica(id, config.node(), config);
-    configure(config.firstConfiguration(), null);
+    configure(config.firstConfiguration(group), null);
   }
 
   /** This node's replica has another id; {@link #configure} has to follow. */

@@ -39,7 +39,7 @@ final class Survey {
   /** The servers that shall lose their replicas: they leave, or are lost or dead. */
   long going;
 
-  /** The servers that some partition has or shall have. */
+  /** The servers that some partition has or shall have, also of a quorum keyspace. */
   long used;
 
   /** The servers to which a replica is on its way. */
@@ -66,6 +66,8 @@ final class Survey {
       members |= server.isMember() ? only(place) : 0;
       answering |= liveness.answers() ? only(place) : 0;
       ready |= server.isMember() && liveness == Liveness.READY ? only(place) : 0;
+      boolean keeps = map.keyspaces().hasCopyOn(server.id()) || seen.mayHaveHints(server.id());
+      used |= keeps ? only(place) : 0;
       going |= !server.isMember() || liveness == Liveness.DEAD ? only(place) : 0;
     }
     for (Assignment partition : map.partitions()) {

@@ -135,6 +135,12 @@ final class Answers {
     }
   }
 
+  /** Any answer whose payload fills a buffer. */
+  void whole(Request to, int answer, ByteBuffer payload) {
+    int bytes = payload.capacity();
+    encoded(to, answer, bytes, (buffer, at) -> Bytes.copy(payload, 0, buffer, at, bytes));
+  }
+
   /** An INDEX. */
   void index(Request to, long index) {
     if (begin(to, PAYLOAD + 8)) {
@@ -145,16 +151,16 @@ final class Answers {
   }
 
   /** A METRICS_RESPONSE. */
-  void metrics(Request to, long gets, long puts, long p99GetMicros, long p99PutMicros) {
+  void metrics(Request to, Metrics metrics) {
     int bytes = PAYLOAD + 32;
     if (begin(to, bytes)) {
       int at = offset() + PAYLOAD;
       ClientFrame.header(
           buffer(), offset(), ClientAnswer.METRICS_RESPONSE, 0, node, 32, to.sequence);
-      buffer().putLong(at, gets);
-      buffer().putLong(at + 8, puts);
-      buffer().putLong(at + 16, p99GetMicros);
-      buffer().putLong(at + 24, p99PutMicros);
+      buffer().putLong(at, metrics.gets());
+      buffer().putLong(at + 8, metrics.puts());
+      buffer().putLong(at + 16, metrics.p99GetMicros());
+      buffer().putLong(at + 24, metrics.p99PutMicros());
       end(to, bytes);
     }
   }

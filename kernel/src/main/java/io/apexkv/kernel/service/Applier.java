@@ -33,9 +33,6 @@ final class Applier {
 
     /** Whether the state may change now: a snapshot may have to save a part of it first. */
     boolean mayChange();
-
-    /** Entries from this index on are needed and are not in memory. */
-    void readBack(long index);
   }
 
   private final Group group;
@@ -155,20 +152,7 @@ final class Applier {
 
   /** Points {@link #entry} at the next one to apply, or asks for it. */
   private boolean findEntry() {
-    long index = applied + 1;
-    if (entryRun.entry(index, entry)) {
-      return true;
-    }
-    if (group.entryInTail(index, entry)) {
-      entryRun.release();
-      return true;
-    }
-    if (!entryRun.asked()) {
-      entryRun.release(); // it is of before a snapshot
-      entryRun.asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));
-      results.readBack(index);
-    }
-    return false;
+    return entryRun.find(group, applied + 1, entry);
   }
 
   /** Lets this entry and the next ones wait for memory together, each once. */

@@ -2,6 +2,7 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.EntryRef;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -34,6 +35,25 @@ final class EntryRun {
 
   EntryRun(Service.LogView log) {
     this.log = log;
+  }
+
+  /**
+   * Points {@code out} at a group's entry, in this run or in memory; or else asks the log for it.
+   */
+  boolean find(Group group, long index, EntryRef out) {
+    if (entry(index, out)) {
+      return true;
+    }
+    if (group.entryInTail(index, out)) {
+      release();
+      return true;
+    }
+    if (!asked) {
+      release(); // it is of before a snapshot
+      asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));
+      log.readForApply(group.view().group(), index);
+    }
+    return false;
   }
 
   /** Whether a read is under way. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;

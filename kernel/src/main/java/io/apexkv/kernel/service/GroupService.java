@@ -476,11 +476,6 @@ final class GroupService implements Applier.Results {
     return context.snapshots.mayChange(number);
   }
 
-  @Override
-  public void readBack(long index) {
-    context.log.readForApply(number, index);
-  }
-
   private void finish(Request request) {
     context.admission.finish(request);
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
@@ -7,7 +8,10 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.Groups;
 import java.util.Arrays;
 
-/** The services of all groups of a node, at the same places as the groups themselves. */
+/**
+ * The services of all groups of a node but the local one, at the same places as the groups
+ * themselves.
+ */
 final class GroupServices {
 
   private final Groups groups;
@@ -42,7 +46,7 @@ final class GroupServices {
   /** The service of a group, or null if there is none. */
   @Nullable
   GroupService find(long group) {
-    Group raft = groups.find(group);
+    Group raft = group == Config.LOCAL_GROUP ? null : groups.find(group);
     return raft == null ? null : at(raft.place());
   }
 

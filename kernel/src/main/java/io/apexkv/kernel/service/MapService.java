@@ -3,7 +3,6 @@ package io.apexkv.kernel.service;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;
@@ -36,8 +35,8 @@ public final class MapService {
   /** What the service needs of the node around it. */
   public interface Owner {
 
-    /** Makes group 0 on this node, unless it exists. */
-    void beginMapGroup();
+    /** Makes group 0 or the local group on this node, unless it exists. */
+    void beginGroup(long group);
 
     /** How the servers seem, while this node leads group 0. */
     Liveness.Seen seen();
@@ -132,8 +131,13 @@ public final class MapService {
     group = ofMap;
   }
 
-  void beginGroup() {
-    owner.beginMapGroup();
+  void beginGroup(long number) {
+    owner.beginGroup(number);
+  }
+
+  /** Whether this node has a newer map on its disk, and has not read it yet. */
+  boolean isBehind() {
+    return group != null && version == 0 && group.raft().view().lastIndex() > group.applied();
   }
 
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
@@ -167,9 +171,7 @@ public final class MapService {
         MapCodec.encode(
             new MapReport(
                 version, leader, outbox.connected(), map, owner.opinions(), owner.programLevel()));
-    int bytes = report.capacity();
-    context.answers.encoded(
-        request, ClientAnswer.MAP, bytes, (buffer, at) -> Bytes.copy(report, 0, buffer, at, bytes));
+    context.answers.whole(request, ClientAnswer.MAP, report);
   }
 
   // On the leader of group 0.

@@ -49,6 +49,7 @@ final class Requests {
   private final MapService maps;
   private final RescueRequests rescue;
   private final WatchService watches;
+  private final KeyspaceService keyspaces;
   private final Operation operation = new Operation();
   private final Request request = new Request();
 
@@ -68,7 +69,8 @@ final class Requests {
       BackupRequests backups,
       MapService maps,
       RescueRequests rescue,
-      WatchService watches) {
+      WatchService watches,
+      KeyspaceService keyspaces) {
     this.context = context;
     this.routes = routes;
     this.replicaReads = replicaReads;
@@ -77,6 +79,7 @@ final class Requests {
     this.maps = maps;
     this.rescue = rescue;
     this.watches = watches;
+    this.keyspaces = keyspaces;
   }
 
   /** A frame from a client's own connection. */
@@ -150,42 +153,29 @@ final class Requests {
           rescue.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
       case ClientCommand.WATCH, ClientCommand.WATCH_MORE, ClientCommand.UNWATCH ->
           watches.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
-      case ClientCommand.GET_MAP -> {
-        if (isEmpty(length)) {
-          maps.answer(request);
-        }
-      }
-      case ClientCommand.PING -> {
-        if (isEmpty(length)) {
-          context.answers.empty(request, ClientAnswer.PONG);
-        }
-      }
-      case ClientCommand.METRICS -> {
-        if (isEmpty(length)) {
-          Metrics metrics = context.metrics;
-          context.answers.metrics(
-              request,
-              metrics.gets(),
-              metrics.puts(),
-              metrics.p99GetMicros(),
-              metrics.p99PutMicros());
-        }
-      }
-      case ClientCommand.DESCRIBE -> {
-        if (isEmpty(length)) {
-          descriptions.answer(request);
-        }
-      }
+      case ClientCommand.IN_KEYSPACE, ClientCommand.GET_KEYSPACES ->
+          keyspaces.handle(request, frame, offset + PAYLOAD, length - PAYLOAD);
+      case ClientCommand.GET_MAP,
+          ClientCommand.PING,
+          ClientCommand.METRICS,
+          ClientCommand.DESCRIBE ->
+          aboutNode(command, length);
       default -> refuse("UNSUPPORTED: no command has code 0x" + Integer.toHexString(command));
     }
   }
 
-  private boolean isEmpty(int length) {
-    if (length == PAYLOAD) {
-      return true;
+  /** The commands that have no payload. */
+  private void aboutNode(int command, int length) {
+    if (length != PAYLOAD) {
+      refuse("MALFORMED: this command has no payload, but " + (length - PAYLOAD) + " bytes came");
+      return;
     }
-    refuse("MALFORMED: this command has no payload, but " + (length - PAYLOAD) + " bytes came");
-    return false;
+    switch (command) {
+      case ClientCommand.GET_MAP -> maps.answer(request);
+      case ClientCommand.PING -> context.answers.empty(request, ClientAnswer.PONG);
+      case ClientCommand.METRICS -> context.answers.metrics(request, context.metrics);
+      default -> descriptions.answer(request);
+    }
   }
 
   /** Reads, and writes that have no session. */
@@ -414,7 +404,7 @@ final class Requests {
     } else if (context.state != NodeState.SERVING) {
       refuse(context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering());
     } else {
-      maps.beginGroup();
+      maps.beginGroup(ClusterMap.GROUP);
       GroupService leader = lead(ClusterMap.GROUP, false, frame, offset, length);
       if (leader != null) {
         maps.change(request, leader, change);

@@ -73,7 +73,7 @@ final class RescueRequests {
   private void refound(Request request, long id, long term, List<Integer> lost) {
     String refusal = id == ClusterMap.GROUP ? problemOfMapGroup(lost) : problemOfPartition(id);
     if (refusal == null) {
-      maps.beginGroup();
+      maps.beginGroup(ClusterMap.GROUP);
       refusal = groups.get(id).raft().rescue().refound(context.nowNanos, term);
     }
     if (refusal == null) {
@@ -93,7 +93,9 @@ final class RescueRequests {
     }
     GroupService group = groups.find(ClusterMap.GROUP);
     Configuration now =
-        group == null ? context.config.firstConfiguration() : group.raft().view().configuration();
+        group == null
+            ? context.config.firstConfiguration(ClusterMap.GROUP)
+            : group.raft().view().configuration();
     return LostMajority.survives(now.rows(), lost)
         ? "group 0 has a majority without the lost servers"
         : null;

@@ -2,6 +2,7 @@ package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.TraceQueue;
@@ -51,6 +52,7 @@ public final class Service implements PeerReceiver {
   private final MapService maps;
   private final Histories histories;
   private final WatchService watches;
+  private final KeyspaceService keyspaces;
 
   /** The contents of dropped groups, which are cleared bit by bit. */
   private final ArrayDeque<Engine> leaving = new ArrayDeque<>();
@@ -117,8 +119,10 @@ public final class Service implements PeerReceiver {
     histories = new Histories(context, groups, pools.memory(), forwards, link, outbox);
     context.onScan = histories::scanned;
     watches = new WatchService(context, replies, routes, histories);
+    keyspaces = new KeyspaceService(context, maps, outbox, kept, scratch);
     requests =
-        new Requests(context, routes, replicaReads, descriptions, backups, maps, rescue, watches);
+        new Requests(
+            context, routes, replicaReads, descriptions, backups, maps, rescue, watches, keyspaces);
   }
 
   /** The node has a group, whose contents are in an engine. */
@@ -133,6 +137,14 @@ public final class Service implements PeerReceiver {
       replayOrder.add(raft.place(), raft.view());
     }
     context.snapshots.add(group.contents(replayOrder));
+  }
+
+  /** The node has its local group, whose contents are in an engine. */
+  public void createLocal(Group raft, Engine contents) {
+    if (context.bootCounter == 0) {
+      replayOrder.add(raft.place(), raft.view());
+    }
+    context.snapshots.add(keyspaces.began(raft, contents, slabs, replayOrder));
   }
 
   /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */
@@ -155,6 +167,7 @@ public final class Service implements PeerReceiver {
     context.nowNanos = nowNanos;
     context.wallMillis = wallMillis;
     order.time(nowNanos);
+    keyspaces.time();
   }
 
   /** To be told what the log holds while it is read, before {@link #recovered}. */
@@ -167,12 +180,18 @@ public final class Service implements PeerReceiver {
     return maps;
   }
 
+  /** The quorum keyspaces. */
+  public KeyspaceService keyspaces() {
+    return keyspaces;
+  }
+
   /** The log is read: requests are admitted from now on, or when a new server has the map. */
   public void recovered(long bootCounter) {
     context.bootCounter = bootCounter;
     serveIfReady();
     forwards.startAt(bootCounter << 40);
     replayOrder.recovered();
+    keyspaces.recovered();
   }
 
   private void serveIfReady() {
@@ -205,10 +224,17 @@ public final class Service implements PeerReceiver {
     requests.fromClient(connection, frame, offset, length);
   }
 
-  /** A client's frame that a peer forwarded to this node, or the answer to one of this node's. */
   @Override
   public @Nullable FrameError accept(
       long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    int kind = PeerFrame.kind(buffer, offset);
+    return kind == PeerFrame.FORWARD || kind == PeerFrame.FORWARD_ANSWER
+        ? acceptForward(peer, buffer, offset, length)
+        : keyspaces.accept(peer, buffer, offset, length);
+  }
+
+  /** A client's frame that a peer forwarded to this node, or the answer to one of this node's. */
+  private @Nullable FrameError acceptForward(int peer, ByteBuffer buffer, int offset, int length) {
     int body = offset + PeerFrame.HEADER_BYTES;
     int frame = body + Forward.FIXED_BYTES;
     int frameBytes = offset + length - frame;
@@ -247,11 +273,14 @@ public final class Service implements PeerReceiver {
     link.peerDown(peer);
     forwardAnswers.peerDown(peer);
     forwards.peerDown(peer);
+    keyspaces.peerDown(peer);
   }
 
   /** This node led a group and does no more. */
   public void leadershipLost(long group) {
-    groups.get(group).leadershipLost();
+    if (group != Config.LOCAL_GROUP) {
+      groups.get(group).leadershipLost();
+    }
   }
 
   /**
@@ -259,7 +288,11 @@ public final class Service implements PeerReceiver {
    * LogView#endRead}.
    */
   public void onReadBack(long group, long firstIndex, int count, ByteBuffer entries, int offset) {
-    groups.get(group).onReadBack(firstIndex, count, entries, offset);
+    if (group == Config.LOCAL_GROUP) {
+      keyspaces.onReadBack(firstIndex, count, entries, offset);
+    } else {
+      groups.get(group).onReadBack(firstIndex, count, entries, offset);
+    }
   }
 
   /** A group's sessions. */
@@ -279,7 +312,9 @@ public final class Service implements PeerReceiver {
       groups.at(context.expiryTimers.pollDue(context.nowNanos)).raft().visitAgain();
     }
     for (int place = active.first(); place >= 0; place = active.next(place)) {
-      groups.at(place).settleDeposed();
+      if (keyspaces.at(place) == null) {
+        groups.at(place).settleDeposed();
+      }
     }
     held.flush(requests);
     replicaReads.flush(requests);
@@ -296,6 +331,7 @@ public final class Service implements PeerReceiver {
     watches.flush();
     maps.refresh();
     serveIfReady();
+    keyspaces.flush();
     flushFrom = groups.all().firstFrom(flushFrom + 1);
     if (!leaving.isEmpty() && leaving.getFirst().clear()) {
       leaving.removeFirst();
@@ -308,7 +344,10 @@ public final class Service implements PeerReceiver {
     int begin = flushFrom;
     for (int place = active.firstFrom(begin); place >= 0; place = active.nextFrom(begin, place)) {
       int leftBytes = budgetBytes - usedBytes;
-      if (leftBytes > 0) {
+      LocalGroup local = keyspaces.at(place);
+      if (local != null) {
+        usedBytes += local.flush(leftBytes, replayOrder.lastIndex(place));
+      } else if (leftBytes > 0) {
         usedBytes += groups.at(place).flush(leftBytes, replayOrder.lastIndex(place));
       } else {
         groups.at(place).raft().visitAgain();
@@ -334,10 +373,10 @@ public final class Service implements PeerReceiver {
 
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
-    return Math.min(
-        Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos()),
-        Math.min(
-            forwardAnswers.nextDeadlineNanos(context.nowNanos),
-            Math.min(context.expiryTimers.nextDeadlineNanos(), watches.nextDeadlineNanos())));
+    long deadline =
+        Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos());
+    deadline = Math.min(deadline, forwardAnswers.nextDeadlineNanos(context.nowNanos));
+    deadline = Math.min(deadline, context.expiryTimers.nextDeadlineNanos());
+    return Math.min(deadline, Math.min(watches.nextDeadlineNanos(), keyspaces.nextDeadlineNanos()));
   }
 }

@@ -29,6 +29,9 @@ public final class ClientAnswer {
   /** This replica lacks changes that a watch needs. */
   public static final int HISTORY_GONE = 0x1C;
 
+  /** The answer of a quorum keyspace: see {@link KeyspaceFrames}. */
+  public static final int STAMPED = 0x1D;
+
   public static final int DESCRIPTION = 0x30;
   public static final int SESSION = 0x31;
   public static final int INDEX = 0x32;
@@ -44,6 +47,9 @@ public final class ClientAnswer {
 
   /** A {@link GroupReport}. */
   public static final int GROUP = 0x36;
+
+  /** What a node has of the quorum keyspaces. */
+  public static final int KEYSPACES = 0x37;
 
   private ClientAnswer() {}
 }

@@ -46,6 +46,9 @@ public final class ClientCommand {
   /** Makes a node's replica the only voter of a group that has lost its majority. */
   public static final int REFOUND = 0x2D;
 
+  /** Asks a node what it has of the quorum keyspaces. */
+  public static final int GET_KEYSPACES = 0x2E;
+
   /** A transaction: see {@link Clauses}. */
   public static final int TXN = 0x40;
 
@@ -60,6 +63,9 @@ public final class ClientCommand {
 
   /** Ends a watch. */
   public static final int UNWATCH = 0x44;
+
+  /** A GET, PUT or DEL in a quorum keyspace: see {@link KeyspaceFrames}. */
+  public static final int IN_KEYSPACE = 0x45;
 
   private ClientCommand() {}
 }

@@ -30,6 +30,9 @@ public final class EntryCodec {
   /** The rows of a {@link Configuration}. */
   public static final int CONFIGURATION = 4;
 
+  /** A change of what a server has of the quorum keyspaces. It never travels in an append. */
+  public static final int REGISTER_OP = 5;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */

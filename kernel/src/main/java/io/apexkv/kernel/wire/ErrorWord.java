@@ -17,6 +17,8 @@ public enum ErrorWord {
   UNSUPPORTED(true),
   /** This node knows no leader of the group. */
   NO_LEADER(true),
+  /** Too few copies of a quorum keyspace answer this node. Another node may reach more. */
+  NO_QUORUM(true),
   /** A bound was reached. */
   BUSY(true),
   /** The log reached its budget, or the disk under it is full. */
@@ -27,7 +29,7 @@ public enum ErrorWord {
   STOPPING(true),
   /** The key is not in the group that the request names. */
   WRONG_GROUP(true),
-  /** A rule forbids this change of the cluster's map, or this transaction. */
+  /** A rule forbids this change of the map or this transaction, or there is no such keyspace. */
   REFUSED(true),
   /** The group knows no such session: what was in flight under it is UNKNOWN. */
   SESSION_EXPIRED(false),

@@ -41,6 +41,11 @@ public final class PeerFrame {
   public static final int FETCH = 50;
   public static final int PIECE = 51;
   public static final int REPORT = 60;
+  public static final int HOLDINGS = 70;
+  public static final int ASK = 71;
+  public static final int ASK_ANSWER = 72;
+  public static final int COMPARE = 73;
+  public static final int COMPARE_ANSWER = 74;
 
   /** What {@link #lengthOf} answers while the length field itself is incomplete. */
   public static final int INCOMPLETE = 0;

@@ -2,6 +2,7 @@ package io.apexkv.kernel.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.wire.ClientAnswer;

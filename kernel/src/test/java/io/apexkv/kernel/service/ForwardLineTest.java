@@ -3,6 +3,7 @@ package io.apexkv.kernel.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.base.LongMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

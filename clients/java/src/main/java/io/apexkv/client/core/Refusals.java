@@ -62,7 +62,7 @@ final class Refusals {
         core.pause(call, message);
         topology.lookElsewhere(nowNanos);
       }
-      case BUSY -> core.pause(call, message);
+      case BUSY, NO_QUORUM -> core.pause(call, message);
       case LOG_FULL -> {
         if (call.doubt) {
           core.pause(call, message);

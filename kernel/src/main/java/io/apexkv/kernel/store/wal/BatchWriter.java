@@ -57,7 +57,7 @@ final class BatchWriter {
   BatchWriter(ByteBuffer batch, int maxBatchBytes, int groups) {
     this.batch = batch;
     this.groups = groups;
-    this.prefix = ByteBuffer.allocate(mostPrefixBytes(groups + 1));
+    this.prefix = ByteBuffer.allocate(mostPrefixBytes(groups + 2));
     this.payloadBytes = Sectors.payloadCapacity(maxBatchBytes);
     this.room = capacity();
   }

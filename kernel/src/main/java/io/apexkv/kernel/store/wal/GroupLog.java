@@ -1,6 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.Config;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,9 +37,34 @@ final class GroupLog {
     this.group = group;
   }
 
-  /** Whether segments begin with a head of this group. Group 0 has none before its first term. */
+  /** The logs of a node, ascending: of group 0, of so many partitions, and of the local group. */
+  static GroupLog[] all(int partitions) {
+    GroupLog[] groups = new GroupLog[partitions + 2];
+    for (int place = 0; place < groups.length; place++) {
+      groups[place] = new GroupLog(place > partitions ? Config.LOCAL_GROUP : place);
+    }
+    return groups;
+  }
+
+  /** Where a group stands among {@link #all}; -1 if the node can have no such group. */
+  static int place(GroupLog[] groups, long group) {
+    if (group == Config.LOCAL_GROUP) {
+      return groups.length - 1;
+    }
+    return group >= 0 && group < groups.length - 1 ? (int) group : -1;
+  }
+
+  /** How many of {@link #all} have a head. */
+  static int heads(GroupLog[] groups) {
+    int partitions = groups.length - 2;
+    return partitions + (groups[0].hasHead() ? 1 : 0) + (groups[partitions + 1].hasHead() ? 1 : 0);
+  }
+
+  /**
+   * Whether segments begin with a head of this group: of all but partitions after their first term.
+   */
   boolean hasHead() {
-    return group != ClusterMap.GROUP || term > 0;
+    return Config.isPartition(group) || term > 0;
   }
 
   /** Stages a later {@link Life}, in which the log is empty. */

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
@@ -23,10 +24,7 @@ final class LogReplay {
   private final long[] lives;
 
   LogReplay(int groupCount, RecoverySink sink) {
-    this.groups = new GroupLog[groupCount + 1];
-    for (int i = 0; i < groups.length; i++) {
-      groups[i] = new GroupLog(i);
-    }
+    this.groups = GroupLog.all(groupCount);
     this.sink = sink;
     this.directory = new Directory();
     this.headSeen = new boolean[groups.length];
@@ -64,7 +62,7 @@ final class LogReplay {
   /** Shows the heads of a log without a batch, then the hard states, and ends the replay. */
   void end() {
     for (GroupLog group : groups) {
-      int place = (int) group.group;
+      int place = place(group);
       // The superblock may have a life that did not reach the log.
       if (group.hasHead() && (!headSeen[place] || group.life > lives[place])) {
         begin(group, 1, 0);
@@ -96,24 +94,25 @@ final class LogReplay {
     int heads = 0;
     batch.rewind();
     while (batch.next()) {
-      int partitions = groups.length - 1;
-      if (batch.group() > partitions) {
+      int partitions = groups.length - 2;
+      int place = GroupLog.place(groups, batch.group());
+      if (place < 0) {
         return "a record of group " + batch.group() + " of " + partitions;
       }
-      GroupLog group = groups[(int) batch.group()];
+      GroupLog group = groups[place];
       boolean isHead = batch.type() == GROUP_HEAD;
       boolean isOfMap = group.group == ClusterMap.GROUP;
-      if (isHead && (!batch.startsSegment() || group.group != (isOfMap ? heads : ++heads))) {
+      if (isHead && (!batch.startsSegment() || place != (isOfMap ? heads : ++heads))) {
         return "the head of group " + group.group + " where none belongs";
       }
       if (!isHead && batch.startsSegment() && heads < partitions) {
         return "a segment's first batch without the heads of all groups";
       }
-      if (!isHead && isOfMap && !headSeen[0]) {
+      if (!isHead && !Config.isPartition(group.group) && !headSeen[place]) {
         if (batch.type() != HARD_STATE) {
-          return "a record of group 0 before its first term";
+          return "a record of group " + group.group + " before its first term";
         }
-        headSeen[0] = true; // it began within this segment
+        headSeen[place] = true; // it began within this segment
         begin(group, 1, 0);
       }
       String problem =
@@ -135,7 +134,7 @@ final class LogReplay {
   private @Nullable String head(GroupLog group, BatchReader batch) {
     long lastIndex = batch.number(2);
     long lastTerm = batch.number(3);
-    int place = (int) group.group;
+    int place = place(group);
     if (!headSeen[place] || batch.life() > lives[place]) {
       headSeen[place] = true;
       lives[place] = batch.life();
@@ -155,8 +154,8 @@ final class LogReplay {
   }
 
   private @Nullable String hardState(GroupLog group, BatchReader batch) {
-    if (batch.life() > lives[(int) group.group]) {
-      lives[(int) group.group] = batch.life();
+    if (batch.life() > lives[place(group)]) {
+      lives[place(group)] = batch.life();
       begin(group, 1, 0);
     }
     group.life = Math.max(group.life, batch.life());
@@ -191,6 +190,10 @@ final class LogReplay {
     }
     begin(group, batch.number(0), batch.number(1));
     return null;
+  }
+
+  private int place(GroupLog group) {
+    return GroupLog.place(groups, group.group);
   }
 
   private void begin(GroupLog group, long firstIndex, long termBefore) {

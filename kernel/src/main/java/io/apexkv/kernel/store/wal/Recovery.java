@@ -145,11 +145,12 @@ final class Recovery {
       return;
     }
     for (Superblock.HardState row : found.hardStates()) {
-      if (row.group() > config.groups()) {
+      int place = GroupLog.place(replay.groups(), row.group());
+      if (place < 0) {
         damage("the superblock has a row of group " + row.group() + " of " + config.groups());
         return;
       }
-      GroupLog group = replay.groups()[(int) row.group()];
+      GroupLog group = replay.groups()[place];
       group.mergeHardState(row.term(), row.votedFor());
       group.life = row.life();
     }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * Gets what recovery finds, after it has told what snapshots there are: for each group a {@link
  * #start} before anything else of the group, then truncations and entries in the order of the log,
- * at the end one {@link #hardState} each, and then {@link #recovered}. Group 0 is among them only
- * if it has had a term.
+ * at the end one {@link #hardState} each, and then {@link #recovered}. Group 0 and the local group
+ * are among them only if they have had a term.
  */
 public interface RecoverySink {
 

@@ -69,8 +69,8 @@ final class StartScan {
     }
     reader.rewind();
     while (reader.next() && reader.type() == BatchFormat.GROUP_HEAD) {
-      boolean isKnown = reader.group() < groups.length;
-      if (!isKnown || !groups[(int) reader.group()].covers(reader.number(2))) {
+      int place = GroupLog.place(groups, reader.group());
+      if (place < 0 || !groups[place].covers(reader.number(2))) {
         return false;
       }
     }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
@@ -91,8 +92,11 @@ public record Superblock(
   /** The version of the disk format in a cluster that was never changed. */
   public static final int VERSION = 2;
 
-  /** The version from the first change of the cluster on. This program reads both. */
+  /** The version from the first change of the cluster on. */
   public static final int VERSION_WITH_MAP = 3;
+
+  /** The version from the first quorum keyspace on. This program reads all three. */
+  public static final int VERSION_WITH_LOCAL_GROUP = 4;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -125,6 +129,9 @@ public record Superblock(
 
   /** The lowest version of the format that has all of this content. */
   public int version() {
+    if (!hardStates.isEmpty() && hardStates.getLast().group() == Config.LOCAL_GROUP) {
+      return VERSION_WITH_LOCAL_GROUP;
+    }
     boolean hasMap = has(JOINED);
     for (HardState row : hardStates) {
       hasMap |= row.group() == ClusterMap.GROUP || row.life() != Life.FIRST;

@@ -8,7 +8,6 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 
 /**
@@ -111,7 +110,7 @@ public final class Wal implements LogGauge {
 
   /** How large the next batch may be; to be asked when the log has moved or has got a segment. */
   private void boundNextBatch() {
-    writer.heads(heads());
+    writer.heads(GroupLog.heads(groups()));
     if (holdsAnyBatch()) {
       writer.unbound();
     } else {
@@ -376,7 +375,7 @@ public final class Wal implements LogGauge {
    * one has no room for that.
    */
   private void restoreHardStates() {
-    if (serving || !isIdle() || !writer.holdsHardStates(heads())) {
+    if (serving || !isIdle() || !writer.holdsHardStates(GroupLog.heads(groups()))) {
       return;
     }
     for (GroupLog log : groups()) {
@@ -460,19 +459,15 @@ public final class Wal implements LogGauge {
     segments().logReached(last.segment, last.end());
   }
 
-  private int heads() {
-    return config.groups() + (group(ClusterMap.GROUP).hasHead() ? 1 : 0);
-  }
-
   private GroupLog staging(long group) {
     Check.that(serving && !underWay, "batches are staged one after the other", group);
     return group(group);
   }
 
   private GroupLog group(long group) {
-    GroupLog[] known = groups();
-    Check.that(group >= 0 && group < known.length, "the group exists", group);
-    return known[(int) group];
+    int place = GroupLog.place(groups(), group);
+    Check.that(place >= 0, "the group exists", group);
+    return groups()[place];
   }
 
   private GroupLog[] groups() {

@@ -260,8 +260,8 @@ public final class DataDirectory implements Closeable {
                   + found.otherVersion()
                   + ", but this program reads versions "
                   + Superblock.VERSION
-                  + " and "
-                  + Superblock.VERSION_WITH_MAP
+                  + " to "
+                  + Superblock.VERSION_WITH_LOCAL_GROUP
                   + ".",
               "Run the version of ApexKV that wrote it.")
           : new StartRefused(

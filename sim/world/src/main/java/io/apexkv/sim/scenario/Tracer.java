@@ -162,6 +162,9 @@ final class Tracer implements WorldObserver {
       case SERVER_ALIVE -> "finds node " + first + " alive";
       case SUSPICION_REFUTED -> "refutes a suspicion";
       case DATAGRAMS_UNANSWERED -> "hears node " + first + ", but gets no datagrams from it";
+      case HINTS_DELIVERED -> "has delivered " + second + " hints";
+      case COPIES_REPAIRED -> "has taken " + second + " writes from another copy";
+      case TOMBSTONES_FORGOTTEN -> "forgets " + second + " tombstones";
       case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
       case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";

@@ -1,6 +1,5 @@
-package io.apexkv.kernel.service;
+package io.apexkv.kernel;
 
-import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
@@ -9,20 +8,20 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Copies of client frames that have to wait: requests that may have to be sent again, and answers
- * that came before their turn. Each lies in linked blocks of a few chunks of memory, which are held
+ * Copies of frames that have to wait: requests that may have to be sent again, and answers that
+ * came before their turn. Each lies in linked blocks of a few chunks of memory, which are held
  * while there is any frame.
  *
  * <p>A quarter of the blocks is left to frames of one block, which every refusal is: so there is
  * nearly always room to say that there is no room.
  */
-final class KeptFrames {
+public final class KeptFrames {
 
   /** In place of a frame's number: there was no room. */
-  static final int NONE = -1;
+  public static final int NONE = -1;
 
   /** Longest frame that needs one block. */
-  static final int BLOCK_BYTES = 256;
+  public static final int BLOCK_BYTES = 256;
 
   private final Memory memory;
   private final int blocksOfChunk;
@@ -45,14 +44,14 @@ final class KeptFrames {
   /**
    * @param mostChunks of memory, taken when they are needed
    */
-  KeptFrames(Memory memory, int mostChunks) {
+  public KeptFrames(Memory memory, int mostChunks) {
     this.memory = memory;
     blocksOfChunk = memory.chunkBytes() / BLOCK_BYTES;
     chunks = new @Nullable ByteBuffer[mostChunks];
   }
 
   /** Keeps a copy; answers the frame's number, or {@link #NONE} if there is no room. */
-  int add(ByteBuffer source, int offset, int length) {
+  public int add(ByteBuffer source, int offset, int length) {
     int blocks = Math.ceilDiv(length, BLOCK_BYTES);
     if (!hasRoom(blocks)) {
       return NONE;
@@ -79,23 +78,27 @@ final class KeptFrames {
   }
 
   /** Whether only the blocks for refusals are left. */
-  boolean isNearlyFull() {
+  public boolean isNearlyFull() {
     return used >= chunks.length * blocksOfChunk / 4 * 3;
   }
 
   /** Bytes of a frame. */
-  int length(int frame) {
+  public int length(int frame) {
     return lengths[frame];
   }
 
   /** Bytes of memory that a frame takes: whole blocks, also for a small one. */
-  int memoryBytes(int frame) {
+  public int memoryBytes(int frame) {
     return Math.ceilDiv(lengths[frame], BLOCK_BYTES) * BLOCK_BYTES;
   }
 
   /** Copies a frame out; it stays. */
-  void copy(int frame, ByteBuffer target, int offset) {
-    int length = lengths[frame];
+  public void copy(int frame, ByteBuffer target, int offset) {
+    copy(frame, target, offset, lengths[frame]);
+  }
+
+  /** The same with only its first bytes. */
+  public void copy(int frame, ByteBuffer target, int offset, int length) {
     int block = frame;
     for (int copied = 0; copied < length; copied += BLOCK_BYTES) {
       int bytes = Math.min(BLOCK_BYTES, length - copied);
@@ -105,7 +108,7 @@ final class KeptFrames {
   }
 
   /** Forgets a frame; its number may be used again. */
-  void remove(int frame) {
+  public void remove(int frame) {
     int block = frame;
     while (block != NONE) {
       int following = next[block];

@@ -1,7 +1,8 @@
-package io.apexkv.kernel.service;
+package io.apexkv.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.kit.HeapMemory;

@@ -1,0 +1,70 @@
+package io.apexkv.kernel.map;
+
+import io.apexkv.kernel.map.MapRules.Verdict;
+
+/** The part of the {@link MapRules} that is about quorum keyspaces. */
+final class KeyspaceRules {
+  private KeyspaceRules() {}
+
+  static Verdict create(ClusterMap map, KeyspaceSettings settings) {
+    KeyspaceTable table = map.keyspaces();
+    Keyspace same = table.named(settings.name());
+    if (same != null && same.settings().equals(settings)) {
+      return new Verdict(map, "");
+    }
+    String problem = settings.problem().isEmpty() ? problemOf(map, settings) : settings.problem();
+    return problem.isEmpty()
+        ? new Verdict(map.with(table.with(Keyspace.unplaced(table.highest() + 1, settings))), "")
+        : new Verdict(map, problem);
+  }
+
+  private static String problemOf(ClusterMap map, KeyspaceSettings settings) {
+    KeyspaceTable table = map.keyspaces();
+    if (table.named(settings.name()) != null) {
+      return "keyspace '"
+          + settings.name()
+          + "' exists with other settings; choose another name, or drop it first";
+    }
+    if (table.rows().size() >= KeyspaceTable.MAX_ROWS) {
+      return "the cluster has " + KeyspaceTable.MAX_ROWS + " keyspaces, the most; drop one first";
+    }
+    if (table.highest() >= KeyspaceTable.MAX_ID) {
+      return "the keyspace ids up to 65535 are used up; make a new cluster";
+    }
+    int members = 0;
+    for (ServerRow server : map.servers()) {
+      members += server.isMember() ? 1 : 0;
+    }
+    return members >= settings.copies()
+        ? ""
+        : settings.copies()
+            + " copies need as many servers, but the cluster has "
+            + members
+            + "; add servers, or lower --copies";
+  }
+
+  static Verdict drop(ClusterMap map, int id) {
+    KeyspaceTable table = map.keyspaces();
+    if (id == 0 || id > table.highest()) {
+      return new Verdict(map, "the cluster has no keyspace " + id + "; see 'apex keyspace list'");
+    }
+    return new Verdict(table.isDropped(id) ? map : map.with(table.without(id)), "");
+  }
+
+  /** Why a server can't leave if so many other members stay; empty if it can. */
+  static String problemOfLeave(ClusterMap map, int server, int others) {
+    for (Keyspace keyspace : map.keyspaces().rows()) {
+      if (others < keyspace.settings().copies() && keyspace.partitionsOn(server) != 0) {
+        return "keyspace '"
+            + keyspace.name()
+            + "' needs "
+            + keyspace.settings().copies()
+            + " servers, but without server "
+            + server
+            + (others == 1 ? " there is 1 live member" : " there are " + others + " live members")
+            + "; add a server first, or drop the keyspace";
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,179 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ServerRow;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Keeps this server's copies up to date: it decides from whom to {@link Pull}, and when. A
+ * <i>source</i> is a server that has an old copy of a partition which this one holds or gets.
+ *
+ * <p>It pulls from a source when that is back, when a move or {@link Forgetting} waits for it, and
+ * else every 64 election timeouts. A pull that finds writes missing is soon followed by another.
+ */
+final class AntiEntropy {
+  private static final int PERIOD_TIMEOUTS = 64;
+
+  /** What this server has taken from another one, in one epoch of a keyspace. */
+  private static final class Source {
+    final PreferenceLists lists;
+    final int server;
+    final long partitions;
+    long dueNanos;
+
+    /** The time that it had closed when the last complete pull began; -1 if there was none. */
+    long closed = -1;
+
+    /** The partitions that may lack some of its writes. */
+    long stale;
+
+    /** The earliest next pull, if a step waits for one. */
+    long pausedUntilNanos;
+
+    Source(PreferenceLists lists, int server, long partitions, long nowNanos) {
+      this.lists = lists;
+      this.server = server;
+      this.partitions = partitions;
+      stale = partitions;
+      dueNanos = nowNanos;
+      pausedUntilNanos = nowNanos;
+    }
+
+    boolean isReachable() {
+      return (lists.reachable & lists.setOf(server)) != 0;
+    }
+  }
+
+  private final QuorumContext context;
+  private final Pull pull;
+  private final List<Source> sources = new ArrayList<>();
+  private @Nullable Source current;
+
+  AntiEntropy(QuorumContext context) {
+    this.context = context;
+    pull = new Pull(context);
+  }
+
+  /** A keyspace has other lists; null if it is gone. */
+  void replace(int keyspace, @Nullable PreferenceLists lists) {
+    sources.removeIf(source -> source.lists.keyspace.id() == keyspace);
+    if (current != null && current.lists.keyspace.id() == keyspace) {
+      current = null;
+    }
+    if (lists == null) {
+      return;
+    }
+    Set<Integer> servers = new TreeSet<>();
+    lists.keyspace.copies().forEach(servers::addAll);
+    for (int server : servers) {
+      long shared = lists.held & lists.keyspace.partitionsHeldBy(server);
+      if (shared != 0 && server != context.config.node()) {
+        sources.add(new Source(lists, server, shared, context.nowNanos));
+      }
+    }
+  }
+
+  /** Notes who is away, and begins the pull that has been due longest. */
+  void tick() {
+    Source first = null;
+    for (Source source : sources) {
+      Shelf shelf = context.served(source.lists);
+      if (shelf == null || !source.isReachable()) {
+        source.stale = source.partitions;
+        source.dueNanos = Math.min(source.dueNanos, context.nowNanos);
+        continue;
+      }
+      if (source.closed < shelf.note.horizons().closed()) {
+        source.dueNanos = Math.min(source.dueNanos, source.pausedUntilNanos);
+      }
+      first = first == null || source.dueNanos < first.dueNanos ? source : first;
+    }
+    if (current == null && first != null && first.dueNanos <= context.nowNanos) {
+      current = first;
+      pull.begin(first.lists, first.server, first.partitions);
+    }
+  }
+
+  /** Takes COMPARE_ANSWER; false if it is malformed. */
+  boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+    Source source = current;
+    Shelf shelf = source == null ? null : context.served(source.lists);
+    return source == null
+        || shelf == null
+        || pull.accept(source.lists, shelf, peer, buffer, body, end);
+  }
+
+  void flush() {
+    Source source = current;
+    if (source == null) {
+      return;
+    }
+    Shelf shelf = context.served(source.lists);
+    Pull.State state = shelf == null ? Pull.State.FAILED : pull.goOn(source.lists, shelf);
+    if (state == Pull.State.ASKED || state == Pull.State.STORING) {
+      return;
+    }
+    current = null;
+    boolean isDone = state == Pull.State.DONE;
+    source.closed = isDone ? pull.closed() : source.closed;
+    source.stale = pull.stalePartitions() | (isDone ? 0 : source.stale);
+    source.pausedUntilNanos = context.nowNanos + context.timeoutNanos;
+    int timeouts = isDone && source.stale == 0 ? PERIOD_TIMEOUTS : 1;
+    source.dueNanos = context.nowNanos + timeouts * context.timeoutNanos;
+    if (isDone && pull.taken() > 0) {
+      context.traces.add(Trace.COPIES_REPAIRED, 0, source.lists.keyspace.id(), pull.taken());
+    }
+    tick();
+  }
+
+  /** How many of this server's copies of a keyspace may lack writes. */
+  int differing(PreferenceLists lists) {
+    long stale = 0;
+    for (Source source : sources) {
+      stale |= source.lists == lists ? source.stale : 0;
+    }
+    return Long.bitCount(stale);
+  }
+
+  /** Whether this server has pulled from all sources after they had closed a time. */
+  boolean isCaughtUp(PreferenceLists lists, long closed) {
+    for (Source source : sources) {
+      if (source.lists == lists && source.closed < closed) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Whether it has pulled each partition that comes to it from enough sources. It does not wait for
+   * servers that were declared lost.
+   */
+  boolean isFilled(PreferenceLists lists) {
+    int needed = QuorumRule.sourcesOfFill(lists.keyspace.settings());
+    for (long left = lists.coming; left != 0; left &= left - 1) {
+      int pulled = 0;
+      int awaited = 0;
+      for (Source source : sources) {
+        if (source.lists == lists && (source.partitions & Long.lowestOneBit(left)) != 0) {
+          pulled += source.closed >= 0 ? 1 : 0;
+          awaited += source.closed < 0 && !isLost(source.server) ? 1 : 0;
+        }
+      }
+      if (pulled < needed && awaited > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isLost(int server) {
+    ServerRow row = context.map.server(server);
+    return row == null || row.state() == ServerRow.State.LOST;
+  }
+}

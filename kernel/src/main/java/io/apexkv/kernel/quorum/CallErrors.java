@@ -1,0 +1,49 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.map.KeyspaceSettings;
+
+/** The errors with which calls end. A write has failed only if it was never sent. */
+final class CallErrors {
+  static final String WRONG_CLOCK =
+      "NO_QUORUM: this node's clock differs from most others by more than a minute, so it stamps no"
+          + " writes; set its clock, or ask another node";
+
+  static final String NO_ROOM = "BUSY: too many requests wait for their copies; try again";
+
+  private CallErrors() {}
+
+  static String dropped(QuorumCall call) {
+    return (mayBeStored(call) ? "UNKNOWN" : "REFUSED") + ": the keyspace was dropped";
+  }
+
+  /** A call has waited in its lane until its time was over. */
+  static String neverRan() {
+    return "BUSY: the request waited too long behind others for the same key; pipeline fewer";
+  }
+
+  static String noQuorum(QuorumCall call, PreferenceLists lists) {
+    KeyspaceSettings settings = lists.keyspace.settings();
+    long old = lists.old(call.partition);
+    String sentence =
+        (call.isRead() ? "a read in '" : "a write in '")
+            + settings.name()
+            + "' needs "
+            + call.needed(settings)
+            + " of "
+            + settings.copies()
+            + (lists.keyspace.isMoving() ? " old copies and as many new ones" : " copies")
+            + "; this node reaches "
+            + Long.bitCount(old & lists.reachable)
+            + (call.copies.asked == 0
+                ? ""
+                : ", and " + Long.bitCount(old & call.copies.answered) + " answered in time")
+            + (call.refuser == 0 ? "" : "; server " + call.refuser + " " + call.refusal.refusal());
+    return mayBeStored(call)
+        ? "UNKNOWN: " + sentence + ". The write may still take effect"
+        : "NO_QUORUM: " + sentence + ". Try again, or ask another node";
+  }
+
+  private static boolean mayBeStored(QuorumCall call) {
+    return call.isSent && !call.isRead();
+  }
+}

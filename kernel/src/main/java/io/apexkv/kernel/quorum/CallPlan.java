@@ -1,0 +1,68 @@
+package io.apexkv.kernel.quorum;
+
+/**
+ * Whom a call asks, as time passes:
+ *
+ * <pre>
+ *   at first       a write: all reachable copies. A read: R of them, this server first
+ *   a heartbeat    a read: all reachable copies
+ *   after refusals those again that have refused, after pauses that grow
+ *   overdue        those again that have not answered
+ * </pre>
+ *
+ * In a sloppy keyspace, stand-ins make up for the copies that are not reachable or overdue. They
+ * are asked only if the call would fail without them.
+ */
+final class CallPlan {
+  private final QuorumContext context;
+
+  CallPlan(QuorumContext context) {
+    this.context = context;
+  }
+
+  /**
+   * Adds to those that a call asks; false, and nobody is added, if too few servers are reachable.
+   */
+  boolean ask(QuorumCall call, PreferenceLists lists) {
+    long ageNanos = context.nowNanos - call.beganNanos;
+    askAgain(call, lists, ageNanos);
+    int partition = call.partition;
+    int needed = call.needed(lists.keyspace.settings());
+    long copies = lists.copies(partition) & lists.reachable;
+    long standIns = call.standIns.answered;
+    if (mayStandIn(call, lists)) {
+      boolean isOverdue = ageNanos >= context.overdueNanos;
+      long trusted = call.copies.answered | (isOverdue ? 0 : copies);
+      // A stand-in can be overdue too.
+      int spare = ageNanos >= 2 * context.overdueNanos ? 1 : 0;
+      standIns |= lists.standIns(partition, trusted, needed + spare);
+    }
+    if (!lists.isMet(partition, copies | call.copies.answered, standIns, needed)) {
+      return false;
+    }
+    boolean isYoung = ageNanos < context.config.timing().heartbeatNanos();
+    boolean needsFew = call.kind == RegisterOp.Kind.READ && isYoung && call.refuser == 0;
+    call.copies.ask(needsFew ? lists.nearest(partition, needed) : copies);
+    call.standIns.ask(standIns);
+    return true;
+  }
+
+  private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {
+    return lists.keyspace.settings().isSloppy()
+        && (call.kind == RegisterOp.Kind.WRITE || call.kind == RegisterOp.Kind.READ);
+  }
+
+  private void askAgain(QuorumCall call, PreferenceLists lists, long ageNanos) {
+    long again = ~lists.reachable; // what was sent to them may be lost
+    if (context.nowNanos >= call.retryAtNanos) {
+      call.retryAtNanos = context.nowNanos + Math.min(ageNanos, context.overdueNanos) + 1;
+      again |= call.copies.refused | call.standIns.refused;
+    }
+    if (context.nowNanos >= call.resendAtNanos) {
+      call.resendAtNanos = context.nowNanos + context.overdueNanos;
+      again |= ~lists.self; // its own log loses nothing
+    }
+    call.copies.forget(again);
+    call.standIns.forget(again);
+  }
+}

@@ -1,0 +1,143 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+
+/**
+ * Removes what a server needs no more: forgotten tombstones, partitions that have moved away, and
+ * dropped keyspaces. It walks through one keyspace at a time, in small steps.
+ *
+ * <p>Each removal is an entry of the log. So a restart frees memory in the same order, and finds
+ * room for every write.
+ */
+final class Cleaner {
+  /** Items that one step looks at. */
+  private static final int STEP_ITEMS = 512;
+
+  private static final long PAUSE_NANOS = 1_000_000;
+
+  private final QuorumContext context;
+  private final KeyCursor cursor = new KeyCursor();
+  private final ValueRef item = new ValueRef();
+
+  /** That of the present walk; 0 if there is none. */
+  private int keyspace;
+
+  // What the walk goes by, as of its beginning.
+  private Note note = Note.NONE;
+  private long keptPartitions;
+  private boolean isDropped;
+
+  private boolean isAtEnd;
+  private long forgotten;
+  private long lastIndex;
+  private long stepAtNanos = TimerQueue.NONE;
+
+  Cleaner(QuorumContext context) {
+    this.context = context;
+  }
+
+  /** Begins a walk, if there is none and a keyspace needs one. */
+  void tick() {
+    if (keyspace != 0 || !context.log.isReady()) {
+      return;
+    }
+    for (long id : context.registers.keyspaces()) {
+      PreferenceLists lists = context.keyspaces.get(id);
+      Shelf shelf = context.registers.shelf((int) id);
+      isDropped = context.map.keyspaces().isDropped((int) id);
+      if (shelf != null && (isDropped || (lists != null && hasGarbage(lists)))) {
+        keyspace = (int) id;
+        note = shelf.note;
+        keptPartitions = lists == null ? 0 : lists.held;
+        isAtEnd = false;
+        stepAtNanos = context.nowNanos;
+        cursor.moveTo(keyspace, StoredKey.COPY, 0);
+        shelf.beginWalk();
+        return;
+      }
+    }
+  }
+
+  private boolean hasGarbage(PreferenceLists lists) {
+    Shelf shelf = context.served(lists);
+    return shelf != null
+        && ((shelf.copiedPartitions() & ~lists.held) != 0
+            || shelf.oldestTombstone() <= shelf.note.horizons().forgotten());
+  }
+
+  long nextDeadlineNanos() {
+    return stepAtNanos;
+  }
+
+  /** Does the next step, if the last one is applied. */
+  void flush() {
+    if (context.nowNanos < stepAtNanos) {
+      return;
+    }
+    stepAtNanos = context.nowNanos + PAUSE_NANOS;
+    Shelf shelf = context.registers.shelf(keyspace);
+    if (shelf == null || shelf.note.epoch() != note.epoch() || !context.log.isReady()) {
+      end();
+    } else if (context.log.appliedIndex() < lastIndex) {
+      stepAtNanos = context.nowNanos + context.config.timing().heartbeatNanos() / 8;
+    } else if (isAtEnd) {
+      shelf.endWalk();
+      end();
+    } else {
+      step(shelf);
+    }
+  }
+
+  private void step(Shelf shelf) {
+    Engine engine = context.registers.engine();
+    boolean hasItem = cursor.first(engine, item);
+    for (int i = 0; i < STEP_ITEMS && hasItem && isOfWalk(); i++) {
+      boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(item));
+      boolean isForgotten = isTombstone && item.changed() <= note.horizons().forgotten();
+      long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());
+      if (isForgotten || (keptPartitions & partition) == 0) {
+        if (!remove()) {
+          stepAtNanos = context.nowNanos + context.timeoutNanos;
+          return;
+        }
+        forgotten += isForgotten ? 1 : 0;
+      } else if (isTombstone) {
+        shelf.sawTombstone(item.changed());
+      }
+      cursor.moveBehind(item);
+      hasItem = engine.step(false, item);
+    }
+    isAtEnd = !hasItem || !isOfWalk();
+  }
+
+  /** The note of a dropped keyspace comes last, because removals need it. */
+  private boolean isOfWalk() {
+    return isDropped
+        ? StoredKey.keyspace(item.buffer(), item.keyOffset()) == keyspace
+        : KeyCursor.isIn(item, keyspace, StoredKey.COPY);
+  }
+
+  private boolean remove() {
+    boolean isNote = KeyCursor.isIn(item, keyspace, StoredKey.NOTE);
+    Shelf shelf = context.registers.shelf(keyspace);
+    if (isNote && shelf != null && shelf.keys() + shelf.tombstones() + shelf.hints() > 0) {
+      return true; // a later walk finds it alone
+    }
+    RegisterOp.putItem(context.scratch, 0, RegisterOp.Kind.REMOVE, note.epoch(), item, false);
+    long index = context.log.append(context.scratch, 0);
+    lastIndex = Math.max(lastIndex, index);
+    return index != LocalLog.NO_ROOM;
+  }
+
+  private void end() {
+    if (forgotten > 0) {
+      context.traces.add(Trace.TOMBSTONES_FORGOTTEN, 0, keyspace, forgotten);
+    }
+    forgotten = 0;
+    keyspace = 0;
+    stepAtNanos = TimerQueue.NONE;
+  }
+}

@@ -1,0 +1,313 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.map.KeyspaceReport;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Objects;
+
+/**
+ * Takes calls to their quorum. Any node coordinates the requests that it gets.
+ *
+ * <ul>
+ *   <li>A <b>write</b> has got its stamp here. It goes to all copies, and is done after W of them.
+ *   <li>A <b>read</b> takes the highest stamp of R copies. If fewer than R have it, the read first
+ *       writes it back.
+ * </ul>
+ *
+ * An operation may arrive any number of times, so a call just asks again when in doubt ({@link
+ * CallPlan}). Inputs only change a call; it acts in {@link #flush}.
+ */
+final class Coordinator implements Copies.AnswerSink {
+  /** A call may take so many election timeouts, and at most 4 s: like a forwarded request. */
+  private static final int TIMEOUTS = 16;
+
+  private static final long MOST_NANOS = 4_000_000_000L;
+
+  /** A call for which too few servers are reachable waits for so many election timeouts. */
+  private static final int TIMEOUTS_WITHOUT_QUORUM = 2;
+
+  private final QuorumContext context;
+  private final KeptFrames kept;
+  private final Copies local;
+  private final CallPlan plan;
+  private final CallSender sender;
+  private final KeyLanes lanes = new KeyLanes(this::touch);
+  private final long patienceNanos;
+
+  /** By id: those that run. */
+  private final LongMap<QuorumCall> calls = new LongMap<>();
+
+  /** Those to which something happened. */
+  private final ArrayDeque<QuorumCall> due = new ArrayDeque<>();
+
+  private final ArrayDeque<QuorumCall> free = new ArrayDeque<>();
+  private long reads;
+  private long writes;
+  private long sloppy;
+  private long repairs;
+  private long failed;
+
+  Coordinator(QuorumContext context, KeptFrames kept) {
+    this.context = context;
+    this.kept = kept;
+    local = new Copies(context, this);
+    plan = new CallPlan(context);
+    sender = new CallSender(context, kept, this::recycle);
+    patienceNanos = Math.min(TIMEOUTS * context.timeoutNanos, MOST_NANOS);
+  }
+
+  /** This server's side as a copy. */
+  Copies local() {
+    return local;
+  }
+
+  KeyspaceReport.Counts counts() {
+    return new KeyspaceReport.Counts(reads, writes, sloppy, repairs, failed);
+  }
+
+  /**
+   * Begins a call with the operation at the beginning of the scratch.
+   *
+   * @param lane see {@link KeyLanes#enter}; 0 for none
+   * @return false, and the listener hears nothing, if there is no room
+   */
+  boolean begin(CallListener listener, int cookie, long lane) {
+    ByteBuffer op = context.scratch;
+    int frame = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(op, 0, RegisterOp.bytes(op, 0));
+    if (frame == KeptFrames.NONE) {
+      return false;
+    }
+    QuorumCall call = free.isEmpty() ? new QuorumCall() : free.removeLast();
+    call.listener = listener;
+    call.cookie = cookie;
+    call.kind = RegisterOp.kind(op, 0);
+    call.keyspace = StoredKey.keyspace(op, RegisterOp.key(0));
+    call.partition = StoredKey.partition(op, RegisterOp.key(0));
+    call.frame = frame;
+    call.headBytes = RegisterOp.headBytes(op, 0);
+    call.time = RegisterOp.time(op, 0);
+    call.origin = RegisterOp.origin(op, 0);
+    call.isSent = false;
+    call.refuser = 0;
+    call.beganNanos = context.nowNanos;
+    call.retryAtNanos = context.nowNanos + 1;
+    call.resendAtNanos = context.nowNanos + context.overdueNanos;
+    if (lane == 0) {
+      touch(call);
+    } else {
+      lanes.enter(call, lane);
+    }
+    return true;
+  }
+
+  // Answers.
+
+  /** Takes ASK_ANSWER; false if it is malformed. */
+  boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+    for (int row = body; row < end; ) {
+      int op = row + Copies.ANSWER_HEAD_BYTES;
+      if (!context.isWhole(buffer, op, end)
+          || (buffer.get(op - 1) & 0xFF) >= CopyAnswer.ALL.length) {
+        return false;
+      }
+      answered(peer, buffer.getLong(row), CopyAnswer.ALL[buffer.get(op - 1)], buffer, op);
+      row = op + RegisterOp.bytes(buffer, op);
+    }
+    return true;
+  }
+
+  @Override
+  public void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op) {
+    QuorumCall call = calls.get(id);
+    PreferenceLists lists = call == null ? null : call.lists;
+    if (call == null || lists == null) {
+      return;
+    }
+    long from = lists.setOf(server);
+    Canvass role = RegisterOp.kind(buffer, op).isForStandIn() ? call.standIns : call.copies;
+    boolean isRead = call.kind == RegisterOp.Kind.READ;
+    CopyAnswer result = isRead ? read(call, lists, from, answer, buffer, op) : answer;
+    if (result.isRefusal()) {
+      role.refused |= from;
+      call.refusal = result;
+      call.refuser = server;
+    } else {
+      role.asked |= from;
+      role.answered |= from;
+    }
+    touch(call);
+  }
+
+  /** Keeps the higher of a read's result and an answer. Returns what that answer counts as. */
+  private CopyAnswer read(
+      QuorumCall call,
+      PreferenceLists lists,
+      long from,
+      CopyAnswer answer,
+      ByteBuffer buffer,
+      int op) {
+    boolean isCopy = !RegisterOp.kind(buffer, op).isForStandIn();
+    long time = RegisterOp.time(buffer, op);
+    int origin = RegisterOp.origin(buffer, op);
+    if (answer == CopyAnswer.LACKS && isCopy && (lists.old(call.partition) & from) != 0) {
+      call.absentUpTo = Math.max(call.absentUpTo, time);
+    }
+    int order = Stamp.compare(time, origin, call.time, call.origin);
+    if (answer != CopyAnswer.HAS || order < 0) {
+      return answer;
+    }
+    if (order > 0) {
+      boolean hasKey = RegisterOp.headBytes(buffer, op) == call.headBytes;
+      int frame = hasKey ? kept.add(buffer, op, RegisterOp.bytes(buffer, op)) : KeptFrames.NONE;
+      if (frame == KeptFrames.NONE) {
+        return CopyAnswer.NO_ROOM;
+      }
+      kept.remove(call.frame);
+      call.frame = frame;
+      call.time = time;
+      call.origin = origin;
+      call.holders = 0;
+      call.sawHint = !isCopy;
+      context.see(time);
+    }
+    call.holders |= isCopy ? from : 0;
+    return answer;
+  }
+
+  // The flush.
+
+  /** Time has passed, or the map has changed: the next flush looks at every call. */
+  void touchAll() {
+    for (int i = calls.first(); i >= 0; i = calls.next(i)) {
+      touch(calls.valueAt(i));
+    }
+  }
+
+  private void touch(QuorumCall call) {
+    if (!call.isDue) {
+      call.isDue = true;
+      due.addLast(call);
+    }
+  }
+
+  void flush() {
+    while (!due.isEmpty()) {
+      QuorumCall call = due.removeFirst();
+      call.isDue = false;
+      advance(call);
+    }
+    sender.flush();
+    local.flush();
+  }
+
+  private void advance(QuorumCall call) {
+    PreferenceLists lists = context.keyspaces.get(call.keyspace);
+    long ageNanos = context.nowNanos - call.beganNanos;
+    if (lists == null || (call.id == 0 && ageNanos >= patienceNanos)) {
+      fail(call, lists == null ? CallErrors.dropped(call) : CallErrors.neverRan());
+      return;
+    }
+    if (lists != call.lists) {
+      call.restart(lists);
+      rename(call);
+    }
+    if (concludes(call, lists)) {
+      return;
+    }
+    boolean isHopeless =
+        !plan.ask(call, lists)
+            && (call.isRead() || !call.isSent)
+            && ageNanos >= TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos;
+    boolean isLate = isHopeless || ageNanos >= context.overdueNanos;
+    if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
+      succeed(call, true);
+    } else if (isHopeless || ageNanos >= patienceNanos) {
+      fail(call, CallErrors.noQuorum(call, lists));
+    } else {
+      askLocal(call, call.copies, lists);
+      askLocal(call, call.standIns, lists);
+      sender.add(call);
+    }
+  }
+
+  /** Ends a call if it has the answers that it needs. */
+  private boolean concludes(QuorumCall call, PreferenceLists lists) {
+    int needed = call.needed(lists.keyspace.settings());
+    long answered = call.copies.answered;
+    if (!lists.isMet(call.partition, answered, call.standIns.answered, needed)) {
+      return false;
+    }
+    boolean isSloppy = !lists.isMet(call.partition, answered, 0, needed);
+    if (call.kind != RegisterOp.Kind.READ) {
+      succeed(call, isSloppy);
+    } else if (call.time == 0 && (answered & lists.old(call.partition)) == 0) {
+      fail(call, CallErrors.noQuorum(call, lists)); // stand-ins can't know that a key is absent
+    } else if (call.time <= call.absentUpTo) {
+      call.time = call.absentUpTo; // it was deleted, and the tombstone is forgotten
+      call.origin = Stamp.ABSENT;
+      succeed(call, isSloppy);
+    } else if (isSloppy || call.sawHint) {
+      succeed(call, true);
+    } else if (lists.isMet(call.partition, call.holders, 0, needed)) {
+      succeed(call, false);
+    } else {
+      repairs++;
+      call.beginRepair();
+      rename(call);
+    }
+    return call.listener == null;
+  }
+
+  /** Gives a call a new id: answers to its earlier questions are ignored. */
+  private void rename(QuorumCall call) {
+    calls.remove(call.id);
+    call.id = context.nextId();
+    calls.put(call.id, call);
+  }
+
+  private void askLocal(QuorumCall call, Canvass role, PreferenceLists lists) {
+    if ((role.unsent & lists.self) != 0) {
+      role.unsent &= ~lists.self;
+      call.putOp(kept, context.scratch, 0, lists.keyspace.epoch(), role == call.standIns);
+      call.isSent = true;
+      local.ask(context.config.node(), call.id, context.scratch, 0);
+    }
+  }
+
+  private void succeed(QuorumCall call, boolean isSloppy) {
+    boolean hasValue = call.isRead() && !Stamp.isTombstone(call.origin);
+    call.copy(kept, context.scratch, 0, hasValue ? kept.length(call.frame) : call.headBytes);
+    reads += call.isRead() ? 1 : 0;
+    writes += call.kind == RegisterOp.Kind.WRITE ? 1 : 0;
+    sloppy += isSloppy ? 1 : 0;
+    end(call).succeeded(call.cookie, context.scratch, isSloppy);
+  }
+
+  private void fail(QuorumCall call, String error) {
+    failed += call.kind == RegisterOp.Kind.DELIVERY ? 0 : 1;
+    end(call).failed(call.cookie, error);
+  }
+
+  /** Copies that have not got a write yet will find it when they compare. */
+  private CallListener end(QuorumCall call) {
+    CallListener listener = Objects.requireNonNull(call.listener);
+    calls.remove(call.id);
+    kept.remove(call.frame);
+    lanes.leave(call);
+    call.listener = null;
+    call.id = 0;
+    call.lists = null;
+    call.copies.clear();
+    call.standIns.clear();
+    recycle(call);
+    return listener;
+  }
+
+  private void recycle(QuorumCall call) {
+    if (call.listener == null && !call.isSending) {
+      free.addLast(call);
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * This server as a copy and as a stand-in: it answers the coordinators' operations. A read is
+ * answered at once, and a write when it is on disk and applied.
+ *
+ * <pre>
+ *   a row of ASK          id u64 · operation
+ *   a row of ASK_ANSWER   id u64 · answer u8 · operation
+ * </pre>
+ *
+ * The operation of an answer has the kind that was asked. It has a key only if it has a value that
+ * the coordinator lacks.
+ */
+final class Copies {
+  static final int ASK_HEAD_BYTES = Long.BYTES;
+  static final int ANSWER_HEAD_BYTES = Long.BYTES + 1;
+
+  /** Most answers that wait for room on the way to a peer. It asks again for further ones. */
+  private static final int MOST_OWED = 1 << 17;
+
+  private static final RegisterOp.Kind[] KINDS = RegisterOp.Kind.values();
+
+  /** Takes the answers for this server's own coordinator. */
+  interface AnswerSink {
+    void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op);
+  }
+
+  private final QuorumContext context;
+  private final AnswerSink own;
+  private final ValueRef item = new ValueRef();
+  private final ByteBuffer stamp = ByteBuffer.allocate(RegisterOp.STAMP_BYTES);
+
+  /** The writes in the log that somebody waits for: index, server and id of each. */
+  private final LongQueue waiting = new LongQueue();
+
+  /** By peer: the answers that are not sent yet; id, and then kind and answer. */
+  private final LongMap<LongQueue> owed = new LongMap<>();
+
+  Copies(QuorumContext context, AnswerSink own) {
+    this.context = context;
+    this.own = own;
+  }
+
+  /** Takes ASK; false if it is malformed. */
+  boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+    context.out.begin(peer, PeerFrame.ASK_ANSWER);
+    int row = body;
+    while (row < end && isAsk(buffer, row + ASK_HEAD_BYTES, end)) {
+      ask(peer, buffer.getLong(row), buffer, row + ASK_HEAD_BYTES);
+      row += ASK_HEAD_BYTES + RegisterOp.bytes(buffer, row + ASK_HEAD_BYTES);
+    }
+    context.out.end();
+    return row == end;
+  }
+
+  private boolean isAsk(ByteBuffer buffer, int op, int end) {
+    return context.isWhole(buffer, op, end)
+        && RegisterOp.hasKey(buffer, op)
+        && switch (RegisterOp.kind(buffer, op)) {
+          case FILL, REMOVE, NOTE -> false;
+          default -> true;
+        };
+  }
+
+  /**
+   * An operation of a coordinator. This server's own must stand at the beginning of the scratch.
+   */
+  void ask(int server, long id, ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    int keyspace = StoredKey.keyspace(buffer, RegisterOp.key(op));
+    Note note = context.registers.note(keyspace);
+    CopyAnswer refusal;
+    if (!context.log.isReady() || !context.keyspaces.containsKey(keyspace)) {
+      refusal = CopyAnswer.NOT_READY;
+    } else if (kind.isRead()) {
+      refusal = read(server, id, note, buffer, op);
+    } else {
+      refusal = write(server, id, buffer, op);
+    }
+    if (refusal != null) {
+      answer(server, id, kind, refusal);
+    }
+  }
+
+  /** The note decides later, when the write is applied. Clocks can't wait until then. */
+  private @Nullable CopyAnswer write(int server, long id, ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    boolean isNew = kind == RegisterOp.Kind.WRITE || kind == RegisterOp.Kind.HINT;
+    if (isNew && Stamp.isAhead(RegisterOp.time(buffer, op), context.wallMillis)) {
+      return CopyAnswer.AHEAD;
+    }
+    long index = context.log.append(buffer, op);
+    if (index == LocalLog.NO_ROOM) {
+      return CopyAnswer.NO_ROOM;
+    }
+    context.see(RegisterOp.time(buffer, op));
+    waiting.addLast(index);
+    waiting.addLast(server);
+    waiting.addLast(id);
+    return null;
+  }
+
+  /** An entry of the log was applied. */
+  void applied(long index, RegisterOp.Kind kind, CopyAnswer answer) {
+    if (!waiting.isEmpty() && waiting.first() == index) {
+      waiting.removeFirst();
+      answer((int) waiting.removeFirst(), waiting.removeFirst(), kind, answer);
+    }
+  }
+
+  private @Nullable CopyAnswer read(int server, long id, Note note, ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    CopyAnswer refusal = note.refusal(kind, RegisterOp.epoch(buffer, op), 0);
+    if (refusal != null) {
+      return refusal;
+    }
+    boolean has = context.registers.find(buffer, op, item);
+    boolean isNewer = has && RegisterOp.compare(buffer, op, item) < 0;
+    boolean isOwn = server == context.config.node();
+    int bytes = isNewer ? RegisterOp.bytes(item, true) : RegisterOp.STAMP_BYTES;
+    CopyAnswer answer = has ? CopyAnswer.HAS : CopyAnswer.LACKS;
+    int at = isOwn ? 0 : addRow(id, answer, bytes);
+    if (at < 0) {
+      return CopyAnswer.NO_ROOM;
+    }
+    ByteBuffer target = isOwn ? context.scratch : context.out.buffer();
+    if (isNewer) {
+      RegisterOp.putItem(target, at, kind, 0, item, true);
+    } else if (has) {
+      putStamp(target, at, kind, item.changed(), RegisterOp.origin(item));
+    } else {
+      putStamp(target, at, kind, note.horizons().forgotten(), Stamp.ABSENT);
+    }
+    if (isOwn) {
+      own.answered(server, id, answer, target, at);
+    }
+    return null;
+  }
+
+  /** An answer that has no stamp. */
+  private void answer(int server, long id, RegisterOp.Kind kind, CopyAnswer answer) {
+    if (server == context.config.node()) {
+      putStamp(stamp, 0, kind, 0, 0);
+      own.answered(server, id, answer, stamp, 0);
+      return;
+    }
+    LongQueue queue = owed.get(server);
+    if (queue == null) {
+      queue = new LongQueue();
+      owed.put(server, queue);
+    }
+    if (queue.size() < 2 * MOST_OWED) {
+      queue.addLast(id);
+      queue.addLast(kind.ordinal() << 8 | answer.ordinal());
+    }
+  }
+
+  /** Sends the answers that are owed, as far as there is room. */
+  void flush() {
+    for (int i = owed.first(); i >= 0; i = owed.next(i)) {
+      int peer = (int) owed.keyAt(i);
+      if (!context.out.isConnected(peer)) {
+        owed.remove(peer);
+      } else if (!owed.valueAt(i).isEmpty()) {
+        send(peer, owed.valueAt(i));
+      }
+    }
+  }
+
+  private void send(int peer, LongQueue queue) {
+    context.out.begin(peer, PeerFrame.ASK_ANSWER);
+    while (!queue.isEmpty()) {
+      int codes = (int) queue.get(1);
+      int op = addRow(queue.first(), CopyAnswer.ALL[codes & 0xFF], RegisterOp.STAMP_BYTES);
+      if (op < 0) {
+        break;
+      }
+      putStamp(context.out.buffer(), op, KINDS[codes >> 8], 0, 0);
+      queue.removeFirst();
+      queue.removeFirst();
+    }
+    context.out.end();
+  }
+
+  /** Begins a row of ASK_ANSWER; returns where its operation begins, or less than 0. */
+  private int addRow(long id, CopyAnswer answer, int opBytes) {
+    int row = context.out.add(ANSWER_HEAD_BYTES + opBytes);
+    if (row < 0) {
+      return row;
+    }
+    context.out.buffer().putLong(row, id).put(row + Long.BYTES, (byte) answer.ordinal());
+    return row + ANSWER_HEAD_BYTES;
+  }
+
+  private static void putStamp(
+      ByteBuffer buffer, int op, RegisterOp.Kind kind, long time, int origin) {
+    RegisterOp.putKind(buffer, op, kind, 0);
+    RegisterOp.putLengths(buffer, op, 0, 0);
+    RegisterOp.putStamp(buffer, op, time, origin);
+  }
+}

@@ -1,0 +1,94 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps this server's {@link Note}s in step with the map, and tells what it has done about them.
+ */
+final class Inventory {
+  private final QuorumContext context;
+  private final AntiEntropy antiEntropy;
+
+  /** By keyspace: the last sealed time at which this server was found without hints. */
+  private final LongLongMap drained = new LongLongMap(0);
+
+  /** The last note in the log. */
+  private long lastIndex;
+
+  Inventory(QuorumContext context, AntiEntropy antiEntropy) {
+    this.context = context;
+    this.antiEntropy = antiEntropy;
+  }
+
+  /** Logs the notes that differ from a newer map. */
+  void note(long mapVersion) {
+    if (!context.log.isReady() || context.log.appliedIndex() < lastIndex) {
+      return;
+    }
+    ServerRow self = context.map.server(context.config.node());
+    for (Keyspace keyspace : context.map.keyspaces().rows()) {
+      Note note = new Note(keyspace.epoch(), keyspace.horizons(), self == null || !self.isMember());
+      Shelf shelf = context.registers.shelf(keyspace.id());
+      boolean isNews =
+          shelf == null || (shelf.noteVersion < mapVersion && !shelf.note.equals(note));
+      if (keyspace.isPlaced() && isNews) {
+        note.putOp(context.scratch, keyspace.id(), mapVersion);
+        lastIndex = Math.max(lastIndex, context.log.append(context.scratch, 0));
+      }
+    }
+  }
+
+  /** What this server has of each keyspace that it serves. */
+  List<Holding> holdings(boolean withDigests) {
+    List<Holding> holdings = new ArrayList<>();
+    for (Keyspace keyspace : context.map.keyspaces().rows()) {
+      PreferenceLists lists = context.keyspaces.get(keyspace.id());
+      Shelf shelf = context.registers.shelf(keyspace.id());
+      if (lists != null && shelf != null && context.log.isReady()) {
+        holdings.add(holding(lists, shelf, withDigests));
+      }
+    }
+    return holdings;
+  }
+
+  private Holding holding(PreferenceLists lists, Shelf shelf, boolean withDigests) {
+    List<Long> digests = new ArrayList<>();
+    for (int partition = 0; withDigests && partition < Keyspace.PARTITIONS; partition++) {
+      digests.add(shelf.digest(partition));
+    }
+    return new Holding(
+        lists.keyspace.id(),
+        shelf.note.epoch(),
+        steps(lists, shelf),
+        shelf.keys(),
+        shelf.tombstones(),
+        shelf.tombstones() == 0 ? 0 : shelf.oldestTombstone(),
+        shelf.hints(),
+        antiEntropy.differing(lists),
+        digests);
+  }
+
+  private Holding.Steps steps(PreferenceLists lists, Shelf shelf) {
+    Note note = shelf.note;
+    int keyspace = lists.keyspace.id();
+    if (shelf.hints() == 0 && note.horizons().sealed() > 0) {
+      drained.put(keyspace, note.horizons().sealed());
+    }
+    boolean isCurrent = note.epoch() == lists.keyspace.epoch();
+    // What is left of a partition that has moved away must not outlive the tombstones.
+    boolean isCaughtUp =
+        isCurrent
+            && (shelf.copiedPartitions() & ~lists.held) == 0
+            && antiEntropy.isCaughtUp(lists, note.horizons().closed());
+    return new Holding.Steps(
+        isCurrent && antiEntropy.isFilled(lists),
+        note.isLeaving() && shelf.hints() == 0,
+        drained.get(keyspace),
+        isCaughtUp ? note.horizons().closed() : 0);
+  }
+}

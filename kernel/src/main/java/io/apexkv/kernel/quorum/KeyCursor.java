@@ -1,0 +1,62 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+
+/** A place in the order of the stored keys. It stays valid while they change. */
+final class KeyCursor {
+  private final ByteBuffer key = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
+  private int length;
+
+  /** Whether the item with this very key is behind the place, too. */
+  private boolean isInclusive;
+
+  /** Moves before the first key of a leaf. */
+  void moveTo(int keyspace, int area, int leaf) {
+    StoredKey.putPrefix(key, 0, keyspace, area, leaf);
+    length = StoredKey.PREFIX_BYTES;
+    isInclusive = true;
+  }
+
+  /** Moves behind a key. */
+  void moveBehind(ByteBuffer buffer, int offset, int keyLength) {
+    Bytes.copy(buffer, offset, key, 0, keyLength);
+    length = keyLength;
+    isInclusive = false;
+  }
+
+  void moveBehind(ValueRef item) {
+    moveBehind(item.buffer(), item.keyOffset(), item.keyLength());
+  }
+
+  /**
+   * Points {@code item} at the first one behind the place; false if there is none. {@link
+   * Engine#step} goes on from there.
+   */
+  boolean first(Engine engine, ValueRef item) {
+    if (!engine.firstFrom(key, 0, length, item)) {
+      return false;
+    }
+    boolean isSame =
+        item.keyLength() == length && Bytes.equal(item.buffer(), item.keyOffset(), key, 0, length);
+    return isInclusive || !isSame || engine.step(false, item);
+  }
+
+  /** The key, from the beginning of this buffer. */
+  ByteBuffer key() {
+    return key;
+  }
+
+  int length() {
+    return length;
+  }
+
+  /** Whether an item is in an area of a keyspace. */
+  static boolean isIn(ValueRef item, int keyspace, int area) {
+    return StoredKey.keyspace(item.buffer(), item.keyOffset()) == keyspace
+        && StoredKey.area(item.buffer(), item.keyOffset()) == area;
+  }
+}

@@ -1,0 +1,118 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceCodec;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the other servers have said lately. Each sends its {@link KeyspaceReport} to all others, a
+ * few times in an election timeout. A server that stays silent for two timeouts is <i>away</i>.
+ */
+final class Neighbours {
+  private static final int AWAY_TIMEOUTS = 2;
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** A server's last report, and when it came. */
+  private record Heard(KeyspaceReport report, long atNanos) {}
+
+  private final QuorumContext context;
+
+  /** By server, including this one. */
+  private final LongMap<Heard> heard = new LongMap<>();
+
+  Neighbours(QuorumContext context) {
+    this.context = context;
+  }
+
+  /** Takes HOLDINGS; false if it is malformed. */
+  boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+    KeyspaceReport report = KeyspaceCodec.decodeReport(buffer, body, end - body);
+    if (report != null) {
+      heard.put(peer, new Heard(report, context.nowNanos));
+      context.see(report.lastStamp());
+    }
+    return report != null;
+  }
+
+  /** Tells all others what this server has. */
+  void tell(KeyspaceReport own) {
+    heard.put(context.config.node(), new Heard(own, context.nowNanos));
+    ByteBuffer bytes = KeyspaceCodec.encode(own);
+    RowWriter out = context.out;
+    for (ServerRow server : context.map.servers()) {
+      out.begin(server.id(), PeerFrame.HOLDINGS);
+      int body = out.add(bytes.capacity());
+      if (body >= 0) {
+        Bytes.copy(bytes, 0, out.buffer(), body, bytes.capacity());
+      }
+      out.end();
+    }
+  }
+
+  void peerDown(int peer) {
+    heard.remove(peer);
+  }
+
+  /** A server's last report; null if it is away. */
+  @Nullable
+  KeyspaceReport reportOf(int server) {
+    Heard last = heard.get(server);
+    return last != null && isRecent(last) ? last.report() : null;
+  }
+
+  private boolean isRecent(Heard last) {
+    return context.nowNanos - last.atNanos() < AWAY_TIMEOUTS * context.timeoutNanos;
+  }
+
+  /** The servers that serve a keyspace, and are not away. */
+  long reachable(PreferenceLists lists) {
+    long reachable = 0;
+    for (int place = 0; place < lists.servers().size(); place++) {
+      KeyspaceReport report = reportOf(lists.servers().get(place).id());
+      reachable |= report != null && report.holding(lists.keyspace.id()) != null ? 1L << place : 0;
+    }
+    return reachable;
+  }
+
+  /** The clocks of the other servers that are not away, in the order of the map. */
+  List<KeyspaceReport.Clock> clocks() {
+    List<KeyspaceReport.Clock> clocks = new ArrayList<>();
+    for (ServerRow server : context.map.servers()) {
+      Heard last = heard.get(server.id());
+      if (last != null && isOther(server.id(), last)) {
+        clocks.add(new KeyspaceReport.Clock(server.id(), aheadMillis(last)));
+      }
+    }
+    return clocks;
+  }
+
+  /**
+   * Whether this server's clock is more than a minute from those of most servers. Its stamps would
+   * then win against all later writes, or lose against all earlier ones.
+   */
+  boolean isOwnClockWrong() {
+    int votes = -1;
+    for (int i = heard.first(); i >= 0; i = heard.next(i)) {
+      if (isOther(heard.keyAt(i), heard.valueAt(i))) {
+        votes += Math.abs(aheadMillis(heard.valueAt(i))) > Stamp.MAX_AHEAD_MILLIS ? 1 : -1;
+      }
+    }
+    return votes > 0;
+  }
+
+  private boolean isOther(long server, Heard last) {
+    return server != context.config.node() && isRecent(last);
+  }
+
+  private long aheadMillis(Heard last) {
+    long sinceMillis = (context.nowNanos - last.atNanos()) / NANOS_PER_MILLI;
+    return last.report().wallMillis() + sinceMillis - context.wallMillis;
+  }
+}

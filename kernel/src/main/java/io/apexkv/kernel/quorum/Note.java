@@ -1,0 +1,57 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Horizons;
+import java.nio.ByteBuffer;
+
+/**
+ * What a server has taken over from a keyspace's row in the map. The note is in the local group's
+ * log, between the writes. So it holds from an exact moment on, and also after a restart, when the
+ * server's map may be older for a while.
+ *
+ * @param epoch the server refuses operations of all others
+ * @param isLeaving it takes no hints
+ */
+record Note(int epoch, Horizons horizons, boolean isLeaving) {
+  /** Of a server that does not serve the keyspace. */
+  static final Note NONE = new Note(0, Horizons.NONE, false);
+
+  private static final int BYTES = 29;
+
+  /** Why a server with this note refuses an operation on a key; null if it does not. */
+  @Nullable
+  CopyAnswer refusal(RegisterOp.Kind kind, int opEpoch, long time) {
+    if (epoch == 0 || (kind == RegisterOp.Kind.HINT && isLeaving)) {
+      return CopyAnswer.NOT_READY;
+    }
+    if (opEpoch != epoch && !kind.isForStandIn()) {
+      return CopyAnswer.OTHER_EPOCH;
+    }
+    boolean isTooOld =
+        switch (kind) {
+          case WRITE, HINT -> time <= horizons.sealed();
+          case DELIVERY -> time <= horizons.closed();
+          default -> false;
+        };
+    return isTooOld ? CopyAnswer.TOO_OLD : null;
+  }
+
+  /** Writes the operation that sets this note, at the beginning of a buffer. */
+  void putOp(ByteBuffer buffer, int keyspace, long mapVersion) {
+    RegisterOp.putKind(buffer, 0, RegisterOp.Kind.NOTE, epoch);
+    RegisterOp.putLengths(buffer, 0, StoredKey.PREFIX_BYTES, BYTES);
+    RegisterOp.putStamp(buffer, 0, mapVersion, 0);
+    StoredKey.putPrefix(buffer, RegisterOp.key(0), keyspace, StoredKey.NOTE, 0);
+    int at = RegisterOp.headBytes(buffer, 0);
+    buffer.putInt(at, epoch).putLong(at + 4, horizons.sealed()).putLong(at + 12, horizons.closed());
+    buffer.putLong(at + 20, horizons.forgotten()).put(at + 28, (byte) (isLeaving ? 1 : 0));
+  }
+
+  /** Reads a stored value, which begins with an origin. */
+  static Note of(ByteBuffer buffer, int value) {
+    int at = value + RegisterOp.ORIGIN_BYTES;
+    Horizons horizons =
+        new Horizons(buffer.getLong(at + 4), buffer.getLong(at + 12), buffer.getLong(at + 20));
+    return new Note(buffer.getInt(at), horizons, buffer.get(at + 28) != 0);
+  }
+}

@@ -1,0 +1,240 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * Takes from one other copy all writes that are missing here, with the steps of a {@link
+ * Comparison}: partitions that differ, their leaves that differ, the keys in these, and then the
+ * values that are newer. One question is under way at a time.
+ *
+ * <p>When it is done, this server's disk has everything that the other one had at the beginning.
+ */
+final class Pull {
+  enum State {
+    /** A question is under way. */
+    ASKED,
+    /** What was fetched is on its way to the disk. */
+    STORING,
+    DONE,
+    FAILED
+  }
+
+  private final QuorumContext context;
+  private final KeyCursor cursor = new KeyCursor();
+  private final ValueRef item = new ValueRef();
+
+  /** The heads of the items that are to be fetched, up to {@link #wantedEnd}. */
+  private final ByteBuffer wanted =
+      ByteBuffer.allocate(Comparison.LIST_BYTES + RegisterOp.MAX_HEAD_BYTES);
+
+  private int wantedFrom;
+  private int wantedEnd;
+
+  private State state = State.DONE;
+  private int peer;
+  private long id;
+  private int step;
+  private long askedNanos;
+  private long lastIndex;
+
+  /** The partitions that are left. The cursor is in the first one. */
+  private long partitions;
+
+  private long closed;
+  private long stale;
+  private long taken;
+
+  Pull(QuorumContext context) {
+    this.context = context;
+  }
+
+  void begin(PreferenceLists lists, int fromPeer, long sharedPartitions) {
+    peer = fromPeer;
+    partitions = sharedPartitions;
+    wantedFrom = 0;
+    wantedEnd = 0;
+    stale = 0;
+    taken = 0;
+    ask(lists, Comparison.DIGESTS, 0);
+    context.out.end();
+  }
+
+  /** The time that the other copy had closed at the beginning. */
+  long closed() {
+    return closed;
+  }
+
+  /** The partitions that lacked a write which was too old to be still on its way. */
+  long stalePartitions() {
+    return stale;
+  }
+
+  /** How many such writes it has taken. */
+  long taken() {
+    return taken;
+  }
+
+  /** Takes COMPARE_ANSWER; false if it is malformed. */
+  boolean accept(
+      PreferenceLists lists, Shelf shelf, int from, ByteBuffer buffer, int body, int end) {
+    int rest = body + Comparison.REST_AT;
+    if (rest > end || state != State.ASKED || from != peer || buffer.getLong(body) != id) {
+      return rest <= end;
+    }
+    state = State.FAILED;
+    long number = buffer.getLong(body + Comparison.NUMBER_AT);
+    if (buffer.get(body + 8) == 0) {
+      return true;
+    }
+    if (step == Comparison.DIGESTS) {
+      return end - rest == Comparison.DIGESTS_BYTES && compare(lists, shelf, number, buffer, rest);
+    }
+    return Comparison.areItems(context, buffer, rest, end, lists.keyspace.id())
+        && (step == Comparison.LIST
+            ? choose(lists, shelf, number != 0, buffer, rest, end)
+            : store(lists, number, buffer, rest, end));
+  }
+
+  private boolean compare(
+      PreferenceLists lists, Shelf shelf, long time, ByteBuffer buffer, int digests) {
+    closed = time;
+    for (int partition = 0; partition < Keyspace.PARTITIONS; partition++) {
+      if (buffer.getLong(digests + partition * Long.BYTES) == shelf.digest(partition)) {
+        partitions &= ~(1L << partition);
+      }
+    }
+    beginPartition(lists);
+    state = State.STORING;
+    return true;
+  }
+
+  private void beginPartition(PreferenceLists lists) {
+    int leaf = Long.numberOfTrailingZeros(partitions) * StoredKey.LEAVES_OF_PARTITION;
+    cursor.moveTo(lists.keyspace.id(), StoredKey.COPY, leaf);
+  }
+
+  /** Notes which of the listed items are newer than this server's. */
+  private boolean choose(
+      PreferenceLists lists, Shelf shelf, boolean hasMore, ByteBuffer buffer, int heads, int end) {
+    if (end - heads > wanted.capacity() || (hasMore && heads == end)) {
+      return false;
+    }
+    wantedFrom = 0;
+    wantedEnd = 0;
+    for (int op = heads; op < end; op += RegisterOp.bytes(buffer, op)) {
+      if (!context.registers.find(buffer, op, item) || RegisterOp.compare(buffer, op, item) > 0) {
+        want(lists, shelf, buffer, op);
+      }
+      cursor.moveBehind(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
+    }
+    if (!hasMore) {
+      partitions &= partitions - 1;
+      beginPartition(lists);
+    }
+    state = State.STORING;
+    return true;
+  }
+
+  private void want(PreferenceLists lists, Shelf shelf, ByteBuffer buffer, int op) {
+    int bytes = RegisterOp.bytes(buffer, op);
+    Bytes.copy(buffer, op, wanted, wantedEnd, bytes);
+    setKind(lists, wanted, wantedEnd);
+    if (Registers.isForgotten(shelf.note, wanted, wantedEnd)) {
+      return;
+    }
+    wantedEnd += bytes;
+    long ageMillis = context.wallMillis - Stamp.millis(RegisterOp.time(buffer, op));
+    if (ageMillis > context.overdueNanos / 1_000_000) {
+      stale |= 1L << StoredKey.partition(buffer, RegisterOp.key(op));
+      taken++;
+    }
+  }
+
+  private boolean store(
+      PreferenceLists lists, long answeredBytes, ByteBuffer buffer, int items, int end) {
+    if (answeredBytes <= 0 || answeredBytes > wantedEnd - wantedFrom) {
+      return false;
+    }
+    for (int op = items; op < end; op += RegisterOp.bytes(buffer, op)) {
+      Bytes.copy(buffer, op, context.scratch, 0, RegisterOp.bytes(buffer, op));
+      setKind(lists, context.scratch, 0);
+      long index = context.log.append(context.scratch, 0);
+      if (index == LocalLog.NO_ROOM) {
+        return true;
+      }
+      lastIndex = index;
+    }
+    wantedFrom += (int) answeredBytes;
+    state = State.STORING;
+    return true;
+  }
+
+  private static void setKind(PreferenceLists lists, ByteBuffer buffer, int op) {
+    boolean isNew = (lists.coming & 1L << StoredKey.partition(buffer, RegisterOp.key(op))) != 0;
+    RegisterOp.Kind kind = isNew ? RegisterOp.Kind.FILL : RegisterOp.Kind.REPAIR;
+    RegisterOp.putKind(buffer, op, kind, lists.keyspace.epoch());
+  }
+
+  /** Asks the next question when its time has come. */
+  State goOn(PreferenceLists lists, Shelf shelf) {
+    if (state == State.ASKED && context.nowNanos - askedNanos >= context.overdueNanos) {
+      state = State.FAILED;
+    }
+    if (state != State.STORING || context.log.appliedIndex() < lastIndex) {
+      return state;
+    }
+    if (wantedFrom < wantedEnd) {
+      askToFetch(lists);
+    } else if (partitions != 0) {
+      askToList(lists, shelf);
+    } else {
+      state = State.DONE;
+    }
+    return state;
+  }
+
+  private void askToList(PreferenceLists lists, Shelf shelf) {
+    int at = ask(lists, Comparison.LIST, Comparison.LEAVES_BYTES + cursor.length());
+    if (at >= 0) {
+      ByteBuffer buffer = context.out.buffer();
+      int first = Long.numberOfTrailingZeros(partitions) * StoredKey.LEAVES_OF_PARTITION;
+      for (int i = 0; i < StoredKey.LEAVES_OF_PARTITION; i++) {
+        buffer.putLong(at + i * Long.BYTES, shelf.leafDigest(first + i));
+      }
+      Bytes.copy(cursor.key(), 0, buffer, at + Comparison.LEAVES_BYTES, cursor.length());
+    }
+    context.out.end();
+  }
+
+  /** Asks for as many items as there is room for on the way. */
+  private void askToFetch(PreferenceLists lists) {
+    int bytes = RegisterOp.bytes(wanted, wantedFrom);
+    int at = ask(lists, Comparison.FETCH, bytes);
+    for (int op = wantedFrom; at >= 0; ) {
+      Bytes.copy(wanted, op, context.out.buffer(), at, bytes);
+      op += bytes;
+      bytes = op < wantedEnd ? RegisterOp.bytes(wanted, op) : 0;
+      at = bytes > 0 ? context.out.add(bytes) : RowWriter.NO_ROOM;
+    }
+    context.out.end();
+  }
+
+  /** Begins a COMPARE; returns where its question begins, or less than 0 if there is no room. */
+  private int ask(PreferenceLists lists, int nextStep, int questionBytes) {
+    id = context.nextId();
+    step = nextStep;
+    askedNanos = context.nowNanos;
+    context.out.begin(peer, PeerFrame.COMPARE);
+    int body = context.out.add(Comparison.QUESTION_AT + questionBytes);
+    state = body < 0 ? State.FAILED : State.ASKED;
+    if (body < 0) {
+      return body;
+    }
+    Comparison.putQuestionHead(context.out.buffer(), body, id, step, lists.keyspace);
+    return body + Comparison.QUESTION_AT;
+  }
+}

@@ -1,0 +1,183 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+
+/**
+ * The state machine of the local group: for each stored key, the write with the highest stamp. It
+ * follows from the log alone, so a restart gives every operation the answer that it had.
+ */
+final class Registers {
+  private final Engine engine;
+  private final ValueRef item = new ValueRef();
+
+  /** By keyspace. */
+  private final LongMap<Shelf> shelves = new LongMap<>();
+
+  /** Hears the time of each write that is stored. */
+  private final LongConsumer times;
+
+  Registers(Engine empty, LongConsumer times) {
+    this.times = times;
+    engine =
+        new ForwardingEngine(empty) {
+          @Override
+          public PutStatus load(ByteBuffer buffer, int offset, int length) {
+            PutStatus status = super.load(buffer, offset, length);
+            if (status == PutStatus.OK) {
+              item.set(buffer, offset);
+              countIn(item);
+            }
+            return status;
+          }
+
+          @Override
+          public boolean clear() {
+            shelves.clear();
+            return super.clear();
+          }
+        };
+  }
+
+  /** Where the items are. A snapshot may load into it; nobody else changes it. */
+  Engine engine() {
+    return engine;
+  }
+
+  /** What there is of a keyspace; null if nothing. */
+  @Nullable
+  Shelf shelf(int keyspace) {
+    return shelves.get(keyspace);
+  }
+
+  /** The keyspaces of which there is anything, ascending. */
+  long[] keyspaces() {
+    return shelves.keysAscending();
+  }
+
+  Note note(int keyspace) {
+    Shelf shelf = shelves.get(keyspace);
+    return shelf == null ? Note.NONE : shelf.note;
+  }
+
+  /** Points {@code found} at the item with an operation's key; false if there is none. */
+  boolean find(ByteBuffer buffer, int op, ValueRef found) {
+    int key = RegisterOp.key(op);
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    return engine.get(engine.hash(buffer, key, keyLength), buffer, key, keyLength, found);
+  }
+
+  /** Whether there is memory to {@link #apply} an operation now. */
+  boolean hasRoom(ByteBuffer buffer, int op) {
+    return RegisterOp.kind(buffer, op) == RegisterOp.Kind.REMOVE
+        || engine.hasRoom(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op));
+  }
+
+  /** Applies an entry that {@link #hasRoom}. */
+  CopyAnswer apply(ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
+    if (kind != RegisterOp.Kind.NOTE) {
+      CopyAnswer refusal =
+          note.refusal(kind, RegisterOp.epoch(buffer, op), RegisterOp.time(buffer, op));
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    if (kind == RegisterOp.Kind.REMOVE) {
+      remove(buffer, op);
+    } else if (!isForgotten(note, buffer, op)) {
+      keepNewer(buffer, op);
+    }
+    return CopyAnswer.HAS;
+  }
+
+  /**
+   * Whether a write of another copy is as good as stored. This copy has had it, or a newer one. If
+   * that was a tombstone which is gone by now, to store the write would bring its key back.
+   */
+  static boolean isForgotten(Note note, ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    boolean mayBeGone =
+        kind == RegisterOp.Kind.REPAIR
+            || (kind == RegisterOp.Kind.FILL && Stamp.isTombstone(RegisterOp.origin(buffer, op)));
+    return mayBeGone && RegisterOp.time(buffer, op) <= note.horizons().forgotten();
+  }
+
+  private void keepNewer(ByteBuffer buffer, int op) {
+    int key = RegisterOp.key(op);
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    long hash = engine.hash(buffer, key, keyLength);
+    if (engine.get(hash, buffer, key, keyLength, item)) {
+      if (RegisterOp.compare(buffer, op, item) <= 0) {
+        return;
+      }
+      countOut(item);
+    }
+    long time = RegisterOp.time(buffer, op);
+    int value = RegisterOp.value(buffer, op);
+    int valueLength = RegisterOp.valueLength(buffer, op);
+    PutStatus status = engine.put(hash, buffer, key, keyLength, buffer, value, valueLength, time);
+    Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
+    countIn(buffer, key, keyLength, time);
+  }
+
+  private void remove(ByteBuffer buffer, int op) {
+    int key = RegisterOp.key(op);
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    long hash = engine.hash(buffer, key, keyLength);
+    if (engine.get(hash, buffer, key, keyLength, item)
+        && RegisterOp.compare(buffer, op, item) == 0) {
+      int keyspace = StoredKey.keyspace(buffer, key);
+      countOut(item);
+      engine.delete(hash, buffer, key, keyLength);
+      if (shelfFor(keyspace).isEmpty()) {
+        shelves.remove(keyspace);
+      }
+    }
+  }
+
+  private void countIn(ValueRef added) {
+    countIn(added.buffer(), added.keyOffset(), added.keyLength(), added.changed());
+  }
+
+  /** The value follows the key, in an operation as in an item. */
+  private void countIn(ByteBuffer buffer, int key, int keyLength, long time) {
+    Shelf shelf = shelfFor(StoredKey.keyspace(buffer, key));
+    if (StoredKey.area(buffer, key) == StoredKey.NOTE) {
+      shelf.note = Note.of(buffer, key + keyLength);
+      shelf.noteVersion = time;
+      times.accept(shelf.note.horizons().sealed());
+    } else {
+      shelf.count(1, buffer, key, keyLength, time, buffer.getInt(key + keyLength));
+      times.accept(time);
+    }
+  }
+
+  private void countOut(ValueRef old) {
+    ByteBuffer buffer = old.buffer();
+    Shelf shelf = shelfFor(StoredKey.keyspace(buffer, old.keyOffset()));
+    if (StoredKey.area(buffer, old.keyOffset()) == StoredKey.NOTE) {
+      shelf.note = Note.NONE;
+    } else {
+      shelf.count(
+          -1, buffer, old.keyOffset(), old.keyLength(), old.changed(), RegisterOp.origin(old));
+    }
+  }
+
+  private Shelf shelfFor(int keyspace) {
+    Shelf shelf = shelves.get(keyspace);
+    if (shelf == null) {
+      shelf = new Shelf();
+      shelves.put(keyspace, shelf);
+    }
+    return shelf;
+  }
+}

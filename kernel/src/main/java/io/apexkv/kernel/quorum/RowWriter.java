@@ -1,0 +1,76 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * Writes a frame to another server, row by row. Like forwarded requests, these frames leave room
+ * for an append and for small messages. So they never keep Raft from speaking.
+ */
+final class RowWriter {
+  static final int NO_ROOM = Outbox.NO_ROOM;
+
+  private final int node;
+  private final int appendBytes;
+  private final Outbox outbox;
+
+  private int peer;
+  private int kind;
+  private int roomBytes;
+  private int usedBytes;
+
+  /** Where the body begins, once it has a row. */
+  private int body;
+
+  RowWriter(Config config, Outbox outbox) {
+    node = config.node();
+    appendBytes = config.limits().appendBytes();
+    this.outbox = outbox;
+  }
+
+  boolean isConnected(int server) {
+    return outbox.isUp(server);
+  }
+
+  /** Rows may follow, and then {@link #end} must. */
+  void begin(int toPeer, int frameKind) {
+    peer = toPeer;
+    kind = frameKind;
+    usedBytes = 0;
+    int leftBytes = Math.max(appendBytes, outbox.wantedBytes(peer)) + Outbox.SMALL_MESSAGES_BYTES;
+    roomBytes = outbox.room(peer) - (kind == PeerFrame.HOLDINGS ? 0 : leftBytes);
+  }
+
+  /** Adds a row; returns where it is to be written in {@link #buffer}, or {@link #NO_ROOM}. */
+  int add(int bytes) {
+    if (usedBytes + bytes > roomBytes) {
+      return NO_ROOM;
+    }
+    if (usedBytes == 0) {
+      body = outbox.begin(peer, kind, 0, node, peer, 0, roomBytes);
+      if (body < 0) {
+        return NO_ROOM;
+      }
+    }
+    usedBytes += bytes;
+    return body + usedBytes - bytes;
+  }
+
+  /** Bytes of the rows so far. */
+  int usedBytes() {
+    return usedBytes;
+  }
+
+  ByteBuffer buffer() {
+    return outbox.buffer();
+  }
+
+  /** Sends the frame, if it has a row. */
+  void end() {
+    if (usedBytes > 0) {
+      outbox.end(usedBytes);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.apexkv.kernel.ring;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+
+/**
+ * Moves the copies of a quorum keyspace, on the leader of group 0. All partitions move together:
+ *
+ * <pre>
+ *   copies = next    the servers have changed       -> a new epoch, with another next
+ *   copies != next   the servers have changed again -> a new epoch, with another next
+ *                    each newcomer is filled        -> a new epoch, with copies = next
+ * </pre>
+ *
+ * <p>Until the last step the old copies have every acknowledged write. So a move can be given up.
+ */
+public final class CopyMoves {
+  /** Where {@link CopyPlacement} puts a keyspace among some servers. */
+  private record Wanted(List<ServerRow> servers, List<List<Integer>> table) {}
+
+  /** By keyspace: the last one, since it takes milliseconds among many servers. */
+  private final LongMap<Wanted> placements = new LongMap<>();
+
+  public CopyMoves() {}
+
+  /**
+   * The keyspace's next row; the same object if nothing is to do now.
+   *
+   * @param reports by server: what it has said lately, or null
+   */
+  public Keyspace next(
+      ClusterMap map,
+      Keyspace keyspace,
+      Liveness.Seen seen,
+      IntFunction<@Nullable KeyspaceReport> reports) {
+    if (keyspace.isMoving() && areFilled(map, keyspace, reports)) {
+      return keyspace.placed(keyspace.next(), keyspace.next());
+    }
+    List<ServerRow> servers = new ArrayList<>(map.servers());
+    servers.removeIf(server -> !mayHold(keyspace, server, seen.of(server.id())));
+    boolean areEnough = servers.size() >= keyspace.settings().copies();
+    if (!keyspace.isPlaced() && areEnough) {
+      List<List<Integer>> first = wanted(map, keyspace, servers);
+      return keyspace.placed(first, first);
+    }
+    if (!keyspace.isPlaced() || Rebalancer.isPaused(map, seen)) {
+      return keyspace;
+    }
+    List<List<Integer>> wanted = areEnough ? wanted(map, keyspace, servers) : keyspace.copies();
+    return wanted.equals(keyspace.next()) ? keyspace : keyspace.placed(keyspace.copies(), wanted);
+  }
+
+  private List<List<Integer>> wanted(ClusterMap map, Keyspace keyspace, List<ServerRow> servers) {
+    Wanted known = placements.get(keyspace.id());
+    if (known == null || !known.servers().equals(servers)) {
+      if (placements.size() > map.keyspaces().rows().size()) {
+        placements.clear(); // some were dropped
+      }
+      known = new Wanted(servers, CopyPlacement.of(keyspace, servers));
+      placements.put(keyspace.id(), known);
+    }
+    return known.table();
+  }
+
+  /** A silent server neither gets nor loses copies. A new keyspace does not wait for it. */
+  private static boolean mayHold(Keyspace keyspace, ServerRow server, Liveness liveness) {
+    long held = keyspace.partitionsHeldBy(server.id());
+    return server.isMember()
+        && (liveness == Liveness.READY
+            || (liveness != Liveness.DEAD && (held != 0 || !keyspace.isPlaced())));
+  }
+
+  private static boolean areFilled(
+      ClusterMap map, Keyspace keyspace, IntFunction<@Nullable KeyspaceReport> reports) {
+    for (int server : newcomers(keyspace)) {
+      KeyspaceReport report = map.server(server) == null ? null : reports.apply(server);
+      Holding holding = report == null ? null : report.holding(keyspace.id());
+      if (holding == null || holding.epoch() != keyspace.epoch() || !holding.steps().isFilled()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Set<Integer> newcomers(Keyspace keyspace) {
+    Set<Integer> servers = new TreeSet<>();
+    keyspace.next().forEach(servers::addAll);
+    servers.removeIf(server -> keyspace.partitionsComingTo(server) == 0);
+    return servers;
+  }
+}

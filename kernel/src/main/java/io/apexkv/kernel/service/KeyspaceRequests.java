@@ -1,0 +1,177 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.quorum.CallListener;
+import io.apexkv.kernel.quorum.QuorumNode;
+import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.Operation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Understands IN_KEYSPACE, gives it to the {@link QuorumNode}, and answers it. */
+final class KeyspaceRequests implements CallListener {
+  private static final String OTHER_OPERATION =
+      "UNSUPPORTED: a quorum keyspace has only GET, PUT and DEL, because its copies agree on no"
+          + " order of writes. Use the default keyspace for CAS, transactions, sessions, scans and"
+          + " watches";
+
+  private final ServiceContext context;
+  private final MapService maps;
+  private final Operation operation = new Operation();
+
+  /** By cookie: who waits. */
+  private final ArrayList<Request> waiting = new ArrayList<>();
+
+  private final LongQueue freeCookies = new LongQueue();
+
+  KeyspaceRequests(ServiceContext context, MapService maps) {
+    this.context = context;
+    this.maps = maps;
+  }
+
+  /**
+   * Handles the payload of IN_KEYSPACE.
+   *
+   * @param node null while the cluster has had no keyspace
+   */
+  void handle(
+      @Nullable QuorumNode node, Request request, ByteBuffer frame, int payload, int length) {
+    String refusal = problem(request, frame, payload, length);
+    if (refusal == null) {
+      Keyspace keyspace = named(frame, payload + Integer.BYTES, frame.getInt(payload));
+      refusal =
+          keyspace == null || node == null
+              ? noSuchKeyspace(frame, payload)
+              : begin(node, keyspace, request, frame);
+    }
+    if (refusal != null) {
+      context.answers.error(request, refusal);
+    }
+  }
+
+  private @Nullable String problem(Request request, ByteBuffer frame, int payload, int length) {
+    int nameLength = length < Integer.BYTES ? -1 : frame.getInt(payload);
+    if (nameLength < 1 || nameLength > Math.min(KeyspaceSettings.MAX_NAME_LENGTH, length - 5)) {
+      return "MALFORMED: IN_KEYSPACE has a name of 1 to 32 bytes, and then an operation";
+    }
+    int parts = payload + Integer.BYTES + nameLength + 1;
+    int code = frame.get(parts - 1) & 0xFF;
+    if (code != ClientCommand.GET && code != ClientCommand.PUT && code != ClientCommand.DEL) {
+      return OTHER_OPERATION;
+    }
+    int maxValueBytes = context.config.limits().maxValueBytes();
+    String refusal = operation.parse(code, frame, parts, payload + length - parts, maxValueBytes);
+    if (refusal != null) {
+      return refusal;
+    }
+    if (operation.keyLength() > KeyspaceFrames.MAX_KEY_BYTES) {
+      return "TOO_LARGE: a key of a quorum keyspace has 1 to "
+          + KeyspaceFrames.MAX_KEY_BYTES
+          + " bytes, this one has "
+          + operation.keyLength();
+    }
+    if (context.state != NodeState.SERVING) {
+      return context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering();
+    }
+    return context.admission.hasRoom(request.bytes)
+        ? null
+        : "BUSY: requests of " + context.admission.pendingBytes() + " bytes wait for answers";
+  }
+
+  private @Nullable Keyspace named(ByteBuffer frame, int name, int length) {
+    List<Keyspace> rows = maps.map().keyspaces().rows();
+    for (int row = 0; row < rows.size(); row++) {
+      String known = rows.get(row).name();
+      int same = 0;
+      while (known.length() == length
+          && same < length
+          && known.charAt(same) == frame.get(name + same)) {
+        same++;
+      }
+      if (same == length) {
+        return rows.get(row);
+      }
+    }
+    return null;
+  }
+
+  private String noSuchKeyspace(ByteBuffer frame, int payload) {
+    if (maps.isBehind()) {
+      return "RECOVERING: this node still reads the cluster's map";
+    }
+    StringBuilder name = new StringBuilder();
+    for (int i = 0; i < frame.getInt(payload); i++) {
+      int c = frame.get(payload + Integer.BYTES + i);
+      name.append(c > ' ' && c <= '~' ? (char) c : '?');
+    }
+    return "REFUSED: this node knows no quorum keyspace '" + name + "'; see 'apex keyspace list'";
+  }
+
+  private @Nullable String begin(
+      QuorumNode node, Keyspace keyspace, Request request, ByteBuffer frame) {
+    if (freeCookies.isEmpty()) {
+      freeCookies.addLast(waiting.size());
+      waiting.add(new Request());
+    }
+    int cookie = (int) freeCookies.last();
+    String refusal = node.begin(keyspace, request.origin, operation, frame, this, cookie);
+    if (refusal == null) {
+      freeCookies.removeLast();
+      request.command = operation.code();
+      request.copyTo(waiting.get(cookie));
+      context.admission.admit(request);
+      context.admission.keep(request.origin, KeptFrames.BLOCK_BYTES);
+    }
+    return refusal;
+  }
+
+  @Override
+  public void succeeded(int cookie, ByteBuffer op, boolean isSloppy) {
+    Request request = finish(cookie);
+    boolean isRead = request.command == ClientCommand.GET;
+    if (isRead) {
+      context.metrics.got(context.nowNanos - request.startedNanos);
+    } else {
+      context.metrics.put(context.nowNanos - request.startedNanos);
+    }
+    int origin = RegisterOp.origin(op, 0);
+    int flags =
+        (isRead && !Stamp.isTombstone(origin) ? KeyspaceFrames.FOUND : 0)
+            | (isSloppy ? KeyspaceFrames.SLOPPY : 0);
+    int value = RegisterOp.headBytes(op, 0);
+    int valueLength = RegisterOp.bytes(op, 0) - value;
+    int payloadBytes = KeyspaceFrames.VALUE_AT + valueLength;
+    Answers answers = context.answers;
+    if (answers.begin(request, ClientFrame.HEADER_BYTES + payloadBytes)) {
+      int payload = answers.offset() + ClientFrame.HEADER_BYTES;
+      KeyspaceFrames.putStamped(
+          answers.buffer(), payload, RegisterOp.time(op, 0), origin, flags, valueLength);
+      Bytes.copy(op, value, answers.buffer(), payload + KeyspaceFrames.VALUE_AT, valueLength);
+      answers.endRead(request, ClientAnswer.STAMPED, payloadBytes);
+    }
+  }
+
+  @Override
+  public void failed(int cookie, String error) {
+    context.answers.error(finish(cookie), error);
+  }
+
+  private Request finish(int cookie) {
+    Request request = waiting.get(cookie);
+    freeCookies.addLast(cookie);
+    context.admission.finish(request);
+    context.admission.keep(request.origin, -KeptFrames.BLOCK_BYTES);
+    return request;
+  }
+}

@@ -1,0 +1,257 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.quorum.LocalLog;
+import io.apexkv.kernel.quorum.QuorumNode;
+import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.raft.EntryRef;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.snapshot.GroupState;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+
+/**
+ * The {@linkplain Config#LOCAL_GROUP local group}: this server's log of its quorum keyspaces. It is
+ * a Raft group with one voter, so its disk writes, snapshots and recovery are those of any other.
+ */
+final class LocalGroup implements LocalLog, GroupState {
+  /**
+   * Tombstones may take one part in so many of the memory's reserve at a time, without a promise.
+   */
+  private static final int RESERVE_PARTS = 16;
+
+  private final ServiceContext context;
+  private final Group raft;
+  private final Slabs slabs;
+  private final ReplayOrder replayOrder;
+  private final QuorumNode node;
+
+  /** It stays empty, and keeps the log time for snapshots. */
+  private final SessionTable sessions;
+
+  private final Promises promises;
+  private final EntryRun entryRun;
+  private final EntryRef entry = new EntryRef();
+  private final Proposal proposal = new Proposal();
+
+  /** The entries of this boot that are not applied: index and {@link Room} of each. */
+  private final LongQueue pending = new LongQueue();
+
+  /**
+   * The last entry that needs memory and has no promise, and the bytes of all such until it is
+   * applied.
+   */
+  private long unpromisedIndex;
+
+  private long unpromisedBytes;
+  private long applied;
+
+  LocalGroup(
+      ServiceContext context,
+      Group raft,
+      Slabs slabs,
+      ReplayOrder replayOrder,
+      Function<LocalLog, QuorumNode> nodes) {
+    this.context = context;
+    this.raft = raft;
+    this.slabs = slabs;
+    this.replayOrder = replayOrder;
+    sessions = new SessionTable(slabs, (session, evicted) -> {});
+    entryRun = new EntryRun(context.log);
+    node = nodes.apply(this);
+    promises = new Promises(node.engine(), sessions, slabs, context);
+  }
+
+  QuorumNode node() {
+    return node;
+  }
+
+  int place() {
+    return raft.place();
+  }
+
+  @Override
+  public boolean isReady() {
+    return raft.leadsUpToDate() && !raft.view().isStalled();
+  }
+
+  @Override
+  public long append(ByteBuffer buffer, int op) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    boolean needsNoRoom = kind == RegisterOp.Kind.REMOVE || kind == RegisterOp.Kind.NOTE;
+    boolean hasValue = !needsNoRoom && !Stamp.isTombstone(RegisterOp.origin(buffer, op));
+    if (!isReady()
+        || context.logFull(Config.LOCAL_GROUP, hasValue)
+        || !raft.fullDisks(context.nowNanos, hasValue).isEmpty()) {
+      return NO_ROOM;
+    }
+    long room = Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
+    boolean isPromised =
+        !needsNoRoom && context.admission.mayAccept(Room.bytes(room)) && promises.reserve(room);
+    boolean usesReserve = !needsNoRoom && !isPromised;
+    if (usesReserve && (hasValue || !reserveHasRoom())) {
+      return NO_ROOM;
+    }
+    proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
+    long index = raft.propose(context.nowNanos, context.wallMillis, proposal);
+    if (index > 0 && isPromised) {
+      pending.addLast(index);
+      pending.addLast(room);
+    } else if (isPromised) {
+      promises.cancel(room);
+    } else if (index > 0 && usesReserve) {
+      unpromisedIndex = index;
+      unpromisedBytes += Items.HEADER_BYTES + Room.bytes(room);
+    }
+    return Math.max(index, NO_ROOM);
+  }
+
+  /**
+   * A tombstone needs memory, but it is the way to free some. So it may use half of the reserve.
+   */
+  private boolean reserveHasRoom() {
+    if (applied >= unpromisedIndex) {
+      unpromisedBytes = 0;
+    }
+    return !slabs.isShort() && unpromisedBytes < slabs.reservedBytes() / RESERVE_PARTS;
+  }
+
+  /**
+   * Applies what is on disk.
+   *
+   * @param lastIndex the last entry that may be applied now
+   * @return the bytes of the entries; at least the budget if there is more to do
+   */
+  int flush(int budgetBytes, long lastIndex) {
+    int usedBytes = 0;
+    boolean isStalled = raft.view().isStalled();
+    long end = raft.view().isLoading() ? applied : Math.min(lastIndex, raft.view().commitIndex());
+    while (applied < end
+        && usedBytes < budgetBytes
+        && context.snapshots.mayChange(group())
+        && findEntry()) {
+      int bytes = EntryCodec.bytes(entry.buffer(), entry.offset());
+      isStalled = !apply(entry.buffer(), entry.offset());
+      if (isStalled) {
+        break;
+      }
+      usedBytes += bytes;
+    }
+    if (usedBytes < budgetBytes) {
+      entryRun.release();
+    }
+    if (applied < raft.view().commitIndex() && !entryRun.asked() && !raft.view().isLoading()) {
+      raft.visitAgain();
+    }
+    if (isStalled != raft.view().isStalled()) {
+      context.traces.add(
+          isStalled ? Trace.REPLICA_STALLED : Trace.REPLICA_GOES_ON, group(), applied, 0);
+      raft.setStalled(context.nowNanos, isStalled);
+    }
+    return usedBytes;
+  }
+
+  private boolean findEntry() {
+    return entryRun.find(raft, applied + 1, entry);
+  }
+
+  /** False if there is no memory for the entry. */
+  private boolean apply(ByteBuffer buffer, int offset) {
+    long index = applied + 1;
+    int op = offset + EntryCodec.HEADER_BYTES;
+    if (EntryCodec.kind(buffer, offset) == EntryCodec.REGISTER_OP) {
+      if (!node.hasRoom(buffer, op)) {
+        return false;
+      }
+      if (!pending.isEmpty() && pending.first() == index) {
+        pending.removeFirst();
+        promises.release(pending.removeFirst());
+      }
+      node.apply(index, buffer, op);
+    }
+    sessions.expire(EntryCodec.logTimeMillis(buffer, offset));
+    applied = index;
+    raft.applied(index);
+    entryRun.next();
+    return true;
+  }
+
+  void onReadBack(long firstIndex, int count, ByteBuffer entries, int offset) {
+    entryRun.answer(firstIndex, count, entries, offset);
+    raft.visitAgain();
+  }
+
+  // What snapshots save and load.
+
+  @Override
+  public long group() {
+    return Config.LOCAL_GROUP;
+  }
+
+  @Override
+  public Engine engine() {
+    return node.engine();
+  }
+
+  @Override
+  public SessionTable sessions() {
+    return sessions;
+  }
+
+  @Override
+  public long appliedIndex() {
+    return applied;
+  }
+
+  @Override
+  public long appliedTerm() {
+    return raft.view().termAt(applied);
+  }
+
+  @Override
+  public Configuration appliedConfiguration() {
+    return raft.view().configuration();
+  }
+
+  @Override
+  public long durableIndex() {
+    return raft.view().durableIndex();
+  }
+
+  @Override
+  public boolean mayLoad(long index) {
+    return replayOrder.lastIndex(place()) >= index;
+  }
+
+  @Override
+  public void willBeReplaced() {
+    throw new InvariantViolation("no other server has a snapshot of the local group");
+  }
+
+  @Override
+  public void stalled() {
+    if (!raft.view().isStalled()) {
+      context.traces.add(Trace.REPLICA_STALLED, group(), 0, 0);
+      raft.setStalled(context.nowNanos, true);
+    }
+  }
+
+  @Override
+  public void loaded(long index) {
+    applied = index;
+    raft.setStalled(context.nowNanos, false);
+    raft.recovery().loaded(context.nowNanos, index);
+    raft.visitAgain();
+  }
+}
