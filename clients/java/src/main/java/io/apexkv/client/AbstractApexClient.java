@@ -80,6 +80,11 @@ public abstract class AbstractApexClient implements ApexClient {
   protected abstract void withWatches(ObjLongConsumer<WatchCore> input);
 
   @Override
+  public QuorumKeyspace keyspace(String name) {
+    return new QuorumKeyspace(this, name);
+  }
+
+  @Override
   public Watch watch(WatchRequest request) {
     return Watch.open(this, request);
   }
@@ -338,7 +343,7 @@ public abstract class AbstractApexClient implements ApexClient {
     return ask(ClientRequest.ping(address), outcome -> outcome instanceof Outcome.Pong);
   }
 
-  private <T> CompletableFuture<T> ask(ClientRequest request, Function<Outcome, T> result) {
+  final <T> CompletableFuture<T> ask(ClientRequest request, Function<Outcome, T> result) {
     CompletableFuture<T> future = newFuture();
     submit(
         request,

@@ -69,6 +69,14 @@ public interface ApexClient extends AutoCloseable {
    */
   ApexClient reading(ReadFrom from);
 
+  /**
+   * A handle for a quorum keyspace, which {@code apex keyspace create} has made. It costs nothing,
+   * and shares this client's connections. If there is no such keyspace, its requests fail.
+   *
+   * @throws IllegalArgumentException if no quorum keyspace can have this name
+   */
+  QuorumKeyspace keyspace(String name);
+
   /** The value of a key, or empty if it is absent. */
   Optional<byte[]> get(byte[] key);
 

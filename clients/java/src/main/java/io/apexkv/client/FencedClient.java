@@ -27,6 +27,12 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  public QuorumKeyspace keyspace(String name) {
+    throw new UnsupportedOperationException(
+        "a quorum keyspace can't check a fencing token; use a client without one");
+  }
+
+  @Override
   AbstractApexClient unfenced() {
     return client.unfenced();
   }

@@ -3,6 +3,7 @@ package io.apexkv.client.core;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import java.nio.ByteBuffer;
 
 /** Decodes the payloads of answers. */
@@ -38,6 +39,8 @@ final class AnswerCodec {
           command == ClientCommand.TXN ? ResultsCodec.decode(buffer, offset, length) : null;
       case ClientAnswer.PAGE ->
           command == ClientCommand.SCAN ? PageCodec.decode(buffer, offset, length) : null;
+      case ClientAnswer.STAMPED ->
+          command == ClientCommand.IN_KEYSPACE ? stamped(buffer, offset, length) : null;
       case ClientAnswer.PONG -> command == ClientCommand.PING && length == 0 ? PONG : null;
       case ClientAnswer.INDEX ->
           command == ClientCommand.READ_INDEX && length == 8 && buffer.getLong(offset) >= 0
@@ -83,6 +86,24 @@ final class AnswerCodec {
     byte[] value = new byte[length - 20];
     buffer.get(offset + 20, value);
     return new Outcome.Item(value, buffer.getLong(offset), buffer.getLong(offset + 8));
+  }
+
+  private static @Nullable Outcome stamped(ByteBuffer buffer, int offset, int length) {
+    int valueLengthAt = KeyspaceFrames.VALUE_LENGTH_AT;
+    if (!isString(buffer, offset + valueLengthAt, length - valueLengthAt)) {
+      return null;
+    }
+    int flags = buffer.get(offset + KeyspaceFrames.FLAGS_AT);
+    byte[] value = null;
+    if ((flags & KeyspaceFrames.FOUND) != 0) {
+      value = new byte[length - KeyspaceFrames.VALUE_AT];
+      buffer.get(offset + KeyspaceFrames.VALUE_AT, value);
+    }
+    return new Stamped(
+        value,
+        buffer.getLong(offset + KeyspaceFrames.TIME_AT),
+        buffer.getInt(offset + KeyspaceFrames.ORIGIN_AT),
+        (flags & KeyspaceFrames.SLOPPY) != 0);
   }
 
   private static boolean isString(ByteBuffer buffer, int offset, int length) {

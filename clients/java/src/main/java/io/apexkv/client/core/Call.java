@@ -34,6 +34,9 @@ final class Call {
 
   long number;
 
+  /** Of a request in a quorum keyspace, once a node was sought for it. */
+  Coordinators.@Nullable KeyLane lane;
+
   /** Whether a sending of it waits for its answer; there is at most one. */
   boolean inFlight;
 

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * tries again after redirects, lost connections, silence and errors until the operation's time is
  * over. Writes go under a session of their group, so that what is sent again is applied once; see
  * {@link Outcome} for what FAILED and UNKNOWN promise. Requests that are pending together have no
- * order among each other.
+ * order among each other. Those in quorum keyspaces go to any node: see {@link Coordinators}.
  *
  * <p>Every input carries the time: monotonic nanoseconds, never going back. After each, {@link
  * #nextDeadlineNanos} says when {@link #onTime} is due.
@@ -31,6 +31,7 @@ public final class ClientCore {
   final Topology topology;
   private final Writes writes;
   private final Refusals refusals;
+  private final Coordinators coordinators;
 
   /** Operations whose group is not known: they wait for a node to describe the cluster. */
   private final CallQueue unrouted = new CallQueue();
@@ -50,7 +51,8 @@ public final class ClientCore {
     links = new NodeLinks(settings, backoff, transport, handler);
     topology = new Topology(links);
     writes = new Writes(settings, handler);
-    refusals = new Refusals(settings, handler, topology, writes);
+    refusals = new Refusals(handler, topology, writes);
+    coordinators = new Coordinators(links, handler);
     for (String seed : settings.seeds()) {
       links.addSeed(seed);
     }
@@ -208,7 +210,9 @@ public final class ClientCore {
 
   /** Sends a call where it belongs, as soon as this is known. */
   private void route(Call call) {
-    if (!call.request.isOperation()) {
+    if (call.request.isInKeyspace()) {
+      coordinators.dispatch(call, nowNanos);
+    } else if (!call.request.isOperation()) {
       dispatch(call);
     } else if (!topology.isPlaced()) {
       unrouted.addLast(call);
@@ -296,6 +300,7 @@ public final class ClientCore {
       described(description, link);
     }
     links.open(link, nowNanos);
+    coordinators.dispatchWaiting(nowNanos);
   }
 
   /** Forgets the cluster: a seed answers for another one, which has other sessions. */
@@ -345,13 +350,15 @@ public final class ClientCore {
 
   private void end(Call call, Outcome outcome) {
     calls.end(call, outcome);
+    coordinators.ended(call);
     if (!closed) {
       writes.settled(call, nowNanos);
     }
   }
 
   /** What links and writes tell and ask; kept off the public face. */
-  private final class Handler implements NodeLinks.Owner, Writes.Core, Refusals.Core {
+  private final class Handler
+      implements NodeLinks.Owner, Writes.Core, Refusals.Core, Coordinators.Core {
 
     @Override
     public Call greeting() {
@@ -374,9 +381,10 @@ public final class ClientCore {
           return false;
         }
         if (answer == ClientAnswer.ERROR) {
+          coordinators.refused(call, link, nowNanos);
           refusals.refused(call, link, text, nowNanos);
         } else {
-          redirected(call, link, text);
+          refusals.redirected(call, link, text, nowNanos);
         }
         return true;
       }
@@ -425,20 +433,6 @@ public final class ClientCore {
       }
     }
 
-    private void redirected(Call call, NodeLink link, String address) {
-      NodeLink named = Address.problem(address) == null ? topology.toldOf(address) : null;
-      call.redirects++;
-      if (call.group == 0 || named == null || call.redirects > Refusals.MOST_REDIRECTS) {
-        topology.leadsNot(call.group, link);
-        pause(call, "NO_LEADER: " + link.address + " redirects to '" + address + "'");
-      } else if (topology.isMisplaced(call)) { // who is named may lead the key's new group
-        refusals.misplaced(call, nowNanos);
-      } else {
-        topology.leads(call.group, named);
-        ClientCore.this.dispatch(call);
-      }
-    }
-
     @Override
     public void lost(Call call, boolean sent, String why) {
       call.doubt |= sent && call.request.isWrite();
@@ -450,7 +444,8 @@ public final class ClientCore {
     }
 
     @Override
-    public void down(NodeLink link) {
+    public void down(NodeLink link, String why) {
+      coordinators.down(why, nowNanos);
       if (topology.down(link) && calls.pendingRequests() > 0) {
         describe();
       }

@@ -1,10 +1,12 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
@@ -41,8 +43,11 @@ public final class ClientRequest {
   private ByteBuffer frame;
   private boolean submitted;
 
-  /** Of a transaction: whether any of its operations writes. */
+  /** Of a transaction and of IN_KEYSPACE: whether any of its operations writes. */
   private boolean hasWrites;
+
+  /** Of IN_KEYSPACE. */
+  private int keyHash;
 
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
     this(code, address, frame, keyLength, ReadFrom.LEADER);
@@ -172,6 +177,67 @@ public final class ClientRequest {
     return new ClientRequest(ClientCommand.SCAN, null, frame, 0);
   }
 
+  /** Reads a key of a quorum keyspace, of 1 to 4,090 bytes. Ends with {@link Stamped}. */
+  public static ClientRequest getIn(String keyspace, byte[] key) {
+    return inKeyspace(keyspace, ClientCommand.GET, key, 0);
+  }
+
+  /** Sets a key of a quorum keyspace. Ends with {@link Stamped}. */
+  public static ClientRequest putIn(String keyspace, byte[] key, byte[] value) {
+    checkValue(value, "a value");
+    ClientRequest request = inKeyspace(keyspace, ClientCommand.PUT, key, 4 + value.length);
+    string(request.frame, request.bytes() - 4 - value.length, value);
+    return request;
+  }
+
+  /** Removes a key of a quorum keyspace. Ends with {@link Stamped}. */
+  public static ClientRequest deleteIn(String keyspace, byte[] key) {
+    return inKeyspace(keyspace, ClientCommand.DEL, key, 0);
+  }
+
+  private static ClientRequest inKeyspace(String name, int operation, byte[] key, int moreBytes) {
+    checkKeyspace(name);
+    if (key.length < 1 || key.length > KeyspaceFrames.MAX_KEY_BYTES) {
+      throw new IllegalArgumentException(
+          "a key of a quorum keyspace has 1 to 4090 bytes, this one has " + key.length);
+    }
+    int keyAt = HEADER + 4 + name.length() + 1;
+    ByteBuffer frame = ByteBuffer.allocate(keyAt + 4 + key.length + moreBytes);
+    frame.putInt(HEADER, name.length());
+    for (int i = 0; i < name.length(); i++) {
+      frame.put(HEADER + 4 + i, (byte) name.charAt(i));
+    }
+    frame.put(keyAt - 1, (byte) operation);
+    string(frame, keyAt, key);
+    ClientRequest request = new ClientRequest(ClientCommand.IN_KEYSPACE, null, frame, 0);
+    request.hasWrites = operation != ClientCommand.GET;
+    request.keyHash = (int) Bytes.hash64(frame, keyAt + 4, key.length, 0);
+    return request;
+  }
+
+  /**
+   * Checks that a quorum keyspace can have this name.
+   *
+   * @throws IllegalArgumentException with a sentence for the user if it can't
+   */
+  public static void checkKeyspace(String name) {
+    boolean isValid = !name.isEmpty() && name.length() <= 32;
+    for (int i = 0; isValid && i < name.length(); i++) {
+      char c = name.charAt(i);
+      isValid = c == '-' || c == '_' || (c < 128 && Character.isLetterOrDigit(c));
+    }
+    if (!isValid) {
+      throw new IllegalArgumentException(
+          "a keyspace's name has 1 to 32 ASCII letters, digits, '-' and '_', but got '"
+              + name
+              + "'");
+    }
+    if (name.equals("default")) {
+      throw new IllegalArgumentException(
+          "'default' is the linearizable keyspace; use the client's own methods for it");
+    }
+  }
+
   /** Asks a node what it knows of the cluster; any node if the address is null. */
   public static ClientRequest describe(@Nullable String address) {
     return toNode(ClientCommand.DESCRIBE, address);
@@ -282,6 +348,16 @@ public final class ClientRequest {
         || code == ClientCommand.DEL
         || code == ClientCommand.CAS
         || hasWrites;
+  }
+
+  /** Whether it is for a quorum keyspace, so that any node can take it. */
+  boolean isInKeyspace() {
+    return code == ClientCommand.IN_KEYSPACE;
+  }
+
+  /** Of a request in a quorum keyspace: the same for equal keys. */
+  int keyHash() {
+    return keyHash;
   }
 
   /** Whether it was made of a {@link Transaction}. */

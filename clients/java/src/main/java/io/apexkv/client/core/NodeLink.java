@@ -32,6 +32,9 @@ final class NodeLink {
   /** Not to be probed before. */
   long probeAtNanos = Long.MIN_VALUE;
 
+  /** Until then, requests in quorum keyspaces rather go elsewhere. */
+  long shunnedUntilNanos = Long.MIN_VALUE;
+
   State state = State.IDLE;
 
   /** The number of the connection; of no meaning while IDLE. */

@@ -22,7 +22,7 @@ final class NodeLinks {
   /** How long an address rests where a node of another cluster answered. */
   static final long STRANGER_NANOS = 60_000_000_000L;
 
-  /** A node that forwards may wait for a leader, and answers when it has waited in vain. */
+  /** A node that forwards or coordinates waits for others, and answers if that was in vain. */
   private static final int ATTEMPTS_OF_FORWARDED = 2;
 
   /** How often it is looked for a leader that can't be reached. */
@@ -40,7 +40,7 @@ final class NodeLinks {
     void lost(Call call, boolean sent, String why);
 
     /** A connection was lost or could not be made; its calls are told after this. */
-    void down(NodeLink link);
+    void down(NodeLink link, String why);
   }
 
   /** Told what concerns watches, which have no calls. */
@@ -100,6 +100,11 @@ final class NodeLinks {
 
   void listen(Listener only) {
     listener = only;
+  }
+
+  /** All links, not to be changed. */
+  List<NodeLink> all() {
+    return links;
   }
 
   /** A new list of the links that lead to the cluster, as far as is known. */
@@ -301,7 +306,7 @@ final class NodeLinks {
   }
 
   private long patienceEndsNanos(Call call) {
-    int attempts = call.forwarded ? ATTEMPTS_OF_FORWARDED : 1;
+    int attempts = call.forwarded || call.request.isInKeyspace() ? ATTEMPTS_OF_FORWARDED : 1;
     return call.sentNanos + attempts * settings.attemptTimeoutNanos();
   }
 
@@ -359,11 +364,11 @@ final class NodeLinks {
     reset(link);
     link.failures++;
     link.retryAtNanos = nowNanos + backoff.nanos(-link.id - 1, link.failures);
-    owner.down(link);
+    String why = link.address + ": " + reason;
+    owner.down(link, why);
     if (listener != null) {
       listener.down(link);
     }
-    String why = link.address + ": " + reason;
     for (int entry = sent.first(); entry >= 0; entry = sent.next(entry)) {
       Call call = sent.valueAt(entry);
       call.inFlight = false;

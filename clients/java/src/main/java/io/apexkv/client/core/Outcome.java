@@ -15,6 +15,7 @@ public sealed interface Outcome
         Outcome.CasFailed,
         TransactionResult,
         Page,
+        Stamped,
         Outcome.Pong,
         Outcome.Index,
         Outcome.Measured,

@@ -4,16 +4,16 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ErrorWord;
 
 /**
- * What the client does after an ERROR, by its word. A word of the FAILED class is only about the
- * sending that it answers, not about earlier ones. So a call whose earlier sending is in doubt ends
- * as UNKNOWN.
+ * What the client does after a REDIRECT, and after an ERROR by its word. A word of the FAILED class
+ * is only about the sending that it answers, not about earlier ones. So a call whose earlier
+ * sending is in doubt ends as UNKNOWN.
  *
  * <pre>
  *   NO_LEADER RECOVERING STOPPING    try another node after a pause
- *   BUSY                             try again after a pause
+ *   BUSY NO_QUORUM                   try again after a pause; in a keyspace at another node
  *   LOG_FULL                         end; with doubt try again, for the old answer may come
  *   MALFORMED TOO_LARGE UNSUPPORTED  end
- *   REFUSED                          end; only changes of the map and transactions get it
+ *   REFUSED                          end; only transactions and unknown keyspaces get it
  *   WRONG_GROUP                      ask for the groups again, and try the right one after a pause;
  *                                    with doubt end as UNKNOWN
  *   SESSION_EXPIRED                  try again under a new session; with doubt end as UNKNOWN
@@ -34,6 +34,9 @@ final class Refusals {
 
     void end(Call call, Outcome outcome);
 
+    /** Sends a call on its way, or pauses it. */
+    void dispatch(Call call);
+
     /** Sends a call again after a pause. */
     void pause(Call call, String why);
 
@@ -41,13 +44,11 @@ final class Refusals {
     void describeAgain();
   }
 
-  private final ClientSettings settings;
   private final Core core;
   private final Topology topology;
   private final Writes writes;
 
-  Refusals(ClientSettings settings, Core core, Topology topology, Writes writes) {
-    this.settings = settings;
+  Refusals(Core core, Topology topology, Writes writes) {
     this.core = core;
     this.topology = topology;
     this.writes = writes;
@@ -86,7 +87,7 @@ final class Refusals {
       case UNKNOWN -> {
         leadsNot(call, link);
         call.doubt |= call.request.isWrite();
-        if (call.request.isWrite() && !settings.sessions()) {
+        if (call.request.isWrite() && call.session == null) {
           conclude(call, message);
         } else {
           core.pause(call, message);
@@ -100,6 +101,21 @@ final class Refusals {
         call.doubt |= call.request.isWrite();
         conclude(call, message);
       }
+    }
+  }
+
+  /** A sending of a call was answered with a REDIRECT to this address. */
+  void redirected(Call call, NodeLink link, String address, long nowNanos) {
+    NodeLink named = Address.problem(address) == null ? topology.toldOf(address) : null;
+    call.redirects++;
+    if (call.group == 0 || named == null || call.redirects > MOST_REDIRECTS) {
+      topology.leadsNot(call.group, link);
+      core.pause(call, "NO_LEADER: " + link.address + " redirects to '" + address + "'");
+    } else if (topology.isMisplaced(call)) { // who is named may lead the key's new group
+      misplaced(call, nowNanos);
+    } else {
+      topology.leads(call.group, named);
+      core.dispatch(call);
     }
   }
 

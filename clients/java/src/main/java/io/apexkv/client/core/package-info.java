@@ -25,6 +25,7 @@
  *   <li>{@link io.apexkv.client.core.ClientCore}: inputs, and the way of a call through the rest.
  *   <li>Writes: a queue and a session for each group; Session: numbers and the window.
  *   <li>Topology: partitions, groups, and which node seems to lead each.
+ *   <li>Coordinators: which node takes a request in a quorum keyspace.
  *   <li>NodeLinks: connections, sequences, silence; {@link io.apexkv.client.core.Transport} is the
  *       world.
  *   <li>{@link io.apexkv.client.core.WatchCore}: watches, beside the core and on its links. A

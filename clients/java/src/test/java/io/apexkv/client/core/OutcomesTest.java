@@ -30,6 +30,7 @@ class OutcomesTest {
   private static final List<ErrorWord> TRIED_AGAIN =
       List.of(
           ErrorWord.NO_LEADER,
+          ErrorWord.NO_QUORUM,
           ErrorWord.BUSY,
           ErrorWord.RECOVERING,
           ErrorWord.STOPPING,

@@ -34,6 +34,9 @@ final class ScriptedWorld implements Transport {
   /** Addresses that refuse connections. */
   final List<String> refusing = new ArrayList<>();
 
+  /** Addresses where connections are neither made nor refused. */
+  final List<String> silent = new ArrayList<>();
+
   /**
    * Whether a new connection's DESCRIBE is answered by the node that was meant, without a test's
    * doing: from the first description on.
@@ -211,7 +214,7 @@ final class ScriptedWorld implements Transport {
   public void connect(long connection, String address) {
     if (refusing.contains(address)) {
       events.add(() -> core.onDisconnected(nowNanos, connection, "connection refused"));
-    } else if (!connectsSilently) {
+    } else if (!connectsSilently && !silent.contains(address)) {
       connections.put(connection, address);
       events.add(() -> core.onConnected(nowNanos, connection));
     }

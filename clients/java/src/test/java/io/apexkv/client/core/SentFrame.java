@@ -56,6 +56,10 @@ public record SentFrame(
         operation = command;
         parts = payload;
       }
+      case ClientCommand.IN_KEYSPACE -> {
+        parts = payload + 4 + buffer.getInt(payload) + 1;
+        operation = buffer.get(parts - 1);
+      }
       default -> Assertions.assertEquals(end, payload, "no payload");
     }
     String key = "";

@@ -3,6 +3,8 @@ package io.apexkv.cli.local;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
+import io.apexkv.kernel.map.KeyspaceCodec;
+import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -91,6 +93,19 @@ public final class NodeConnection implements AutoCloseable {
     MapReport report =
         answer.code() == ClientAnswer.MAP
             ? MapCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
+            : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks what the node has of the quorum keyspaces. */
+  public KeyspaceReport keyspaces() throws IOException {
+    AnswerFrame answer = ask(ClientCommand.GET_KEYSPACES);
+    KeyspaceReport report =
+        answer.code() == ClientAnswer.KEYSPACES
+            ? KeyspaceCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
             : null;
     if (report == null) {
       throw new ProtocolException(answer.message());

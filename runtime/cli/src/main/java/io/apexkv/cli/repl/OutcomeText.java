@@ -5,6 +5,7 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import tools.jackson.core.JsonGenerator;
 
@@ -27,6 +28,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
       case Outcome.Done() -> fine("OK");
       case TransactionResult result -> fine(result.succeeded() ? "THEN" : "ELSE");
       case Page page -> fine(page.items().toString());
+      case Stamped stamped -> stamped(stamped, write, terminal);
       case Outcome.Pong() -> fine("PONG");
       case Outcome.Index(long index) -> fine(Long.toString(index));
       case Outcome.Measured measured -> fine(measured.metrics().toString());
@@ -59,6 +61,15 @@ record OutcomeText(String word, String text, Style style, Result result) {
               Style.WARNING,
               Result.UNKNOWN);
     };
+  }
+
+  private static OutcomeText stamped(Stamped stamped, boolean write, boolean terminal) {
+    Outcome found = stamped.value().<Outcome>map(Outcome.Value::new).orElse(new Outcome.NotFound());
+    OutcomeText plain = of(write ? new Outcome.Done() : found, write, terminal);
+    String text = plain.text + (write ? "  (sloppy)" : "  (sloppy: it may be out of date)");
+    return stamped.isSloppy()
+        ? new OutcomeText(plain.word, text, Style.WARNING, plain.result)
+        : plain;
   }
 
   private static OutcomeText fine(String text) {
@@ -98,6 +109,12 @@ record OutcomeText(String word, String text, Style style, Result result) {
         ValueText.write("value", item.value(), json);
         json.writeNumberProperty("version", item.version());
         json.writeNumberProperty("created", item.created());
+      }
+      case Stamped stamped -> {
+        stamped.value().ifPresent(value -> ValueText.write("value", value, json));
+        json.writeNumberProperty("time", stamped.stamp().time());
+        json.writeNumberProperty("origin", Integer.toUnsignedLong(stamped.stamp().origin()));
+        json.writeBooleanProperty("sloppy", stamped.isSloppy());
       }
       case Outcome.Failed(String message) -> json.writeStringProperty("message", message);
       case Outcome.Unknown(String message) -> json.writeStringProperty("message", message);

@@ -3,6 +3,7 @@ package io.apexkv.sim.client;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -92,6 +93,7 @@ public final class Caller {
       case Outcome.Unknown unknown -> Reply.of(Reply.Word.UNKNOWN, unknown.message());
       case TransactionResult result -> throw unasked(result);
       case Page page -> throw unasked(page);
+      case Stamped stamped -> throw unasked(stamped);
       case Outcome.Pong pong -> throw unasked(pong);
       case Outcome.Index index -> throw unasked(index);
       case Outcome.Item item -> throw unasked(item);

@@ -4,6 +4,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
@@ -129,6 +130,7 @@ public final class SessionClient implements SimClient {
       case TransactionResult result ->
           throw new Violation("client-protocol", "nobody asked for " + result);
       case Page page -> throw new Violation("client-protocol", "nobody asked for " + page);
+      case Stamped stamped -> throw new Violation("client-protocol", "nobody asked for " + stamped);
       case Outcome.Pong pong -> throw new Violation("client-protocol", "nobody asked for " + pong);
       case Outcome.Index index ->
           throw new Violation("client-protocol", "nobody asked for " + index);
