@@ -12,6 +12,7 @@ import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.local.NodeView;
 import io.apexkv.cli.local.ScratchCluster;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,10 @@ import java.util.concurrent.TimeUnit;
  * a measurement is {@linkplain RoutedTarget routed} if it can be.
  */
 final class ApexTarget implements Target {
+
+  /** Where {@link LoadProtocol#QUORUM} keeps its keys. */
+  static final KeyspaceSettings KEYSPACE =
+      new KeyspaceSettings("bench", 3, 2, 2, false, KeyspaceSettings.DEFAULT_GRACE_MILLIS);
 
   private static final long GROUP = 1;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -51,7 +56,7 @@ final class ApexTarget implements Target {
     this.servers = servers;
     this.own = own;
     ClusterView view = view(servers);
-    spread = view.groups() > 1;
+    spread = view.groups() > 1 || protocol == LoadProtocol.QUORUM;
     this.protocol = protocol;
     leader = view.leaderOf(GROUP);
     for (NodeView node : view.nodes()) {
@@ -141,6 +146,7 @@ final class ApexTarget implements Target {
       case BINARY -> new ApexWire(load, load.sessions(), spread);
       case ORDERED -> new ApexWire(load, load.sessions(), true);
       case TRANSACTIONS -> new ApexWire(load, load.sessions(), false, TRANSACTION_KEYS);
+      case QUORUM -> ApexWire.inKeyspace(load, KEYSPACE.name());
       case RESP -> new RedisWire(load);
     };
   }

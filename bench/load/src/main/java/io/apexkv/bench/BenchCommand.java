@@ -49,10 +49,11 @@ import picocli.CommandLine.Spec;
     subcommands = {
       VerifyWritesCommand.class,
       CompareCommand.class,
+      QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class
     },
-    synopsisSubcommandLabel = "[verify | compare | parts | watch]",
+    synopsisSubcommandLabel = "[verify | compare | quorum | parts | watch]",
     commandListHeading = "%nCommands:%n",
     exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
@@ -74,6 +75,7 @@ import picocli.CommandLine.Spec;
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
       "  ./apex bench compare",
+      "  ./apex bench quorum",
       "  ./apex bench parts",
       "  ./apex bench watch"
     })

@@ -7,12 +7,15 @@ import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.load.ReadBack;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.MapClient;
 import io.apexkv.cli.local.ScratchCluster;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.MapChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,8 @@ final class BenchRun implements AutoCloseable {
 
   /** To read all keys: the leader may change. */
   private static final int ATTEMPTS = 3;
+
+  private static final Duration CHANGE_TIME = Duration.ofSeconds(30);
 
   private final @Nullable ScratchCluster own;
   private final List<String> servers;
@@ -106,6 +111,12 @@ final class BenchRun implements AutoCloseable {
       List<String> servers, LoadProtocol protocol, Consumer<String> progress) {
     ApexTarget.view(servers);
     return new BenchRun(null, servers, null, protocol, progress);
+  }
+
+  /** Creates a quorum keyspace, and returns a run in it. That run ends with this one. */
+  BenchRun inNewKeyspace() {
+    new MapClient(servers, CHANGE_TIME).change(new MapChange.CreateKeyspace(ApexTarget.KEYSPACE));
+    return new BenchRun(own, servers, directory, LoadProtocol.QUORUM, progress);
   }
 
   /**

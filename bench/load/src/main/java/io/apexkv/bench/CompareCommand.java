@@ -106,7 +106,7 @@ final class CompareCommand implements Callable<Integer> {
     try (ProgressLine progress = new ProgressLine(screen)) {
       results = measure(progress, directory, kinds, loads);
     }
-    report.printComparison(screen, machine, results, absent);
+    report.printComparison(screen, machine, "APEXKV", results, absent);
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
   }
 

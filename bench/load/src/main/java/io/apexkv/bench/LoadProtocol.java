@@ -9,7 +9,9 @@ enum LoadProtocol {
   /** Like {@link #BINARY}, but each write is a transaction that sets four keys. */
   TRANSACTIONS(" txn"),
   /** SET and GET of Redis. */
-  RESP(" resp");
+  RESP(" resp"),
+  /** Binary frames for a quorum keyspace, to all nodes, with answers in any order. */
+  QUORUM(" quorum");
 
   /** What follows a load's name in a report. */
   final String suffix;

@@ -42,12 +42,17 @@ final class ReportOptions {
   /**
    * The same, with ratios to other systems in place of floors.
    *
+   * @param ours what the others are compared with, for a headline
    * @param absent why a system is not, or not everywhere, in the results; said already
    */
   void printComparison(
-      Screen screen, Machine machine, List<BenchResult> results, Map<String, String> absent)
+      Screen screen,
+      Machine machine,
+      String ours,
+      List<BenchResult> results,
+      Map<String, String> absent)
       throws IOException {
-    print(screen, machine, results, absent, ReportTables.ratios(results));
+    print(screen, machine, results, absent, ReportTables.ratios(ours, results));
   }
 
   private void print(

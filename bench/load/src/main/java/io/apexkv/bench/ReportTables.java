@@ -94,11 +94,11 @@ final class ReportTables {
   }
 
   /** How ApexKV stands to each other system under the same load; more than 1 is better. */
-  static Table ratios(List<BenchResult> results) {
+  static Table ratios(String headline, List<BenchResult> results) {
     Table table =
         new Table()
             .left("LOAD")
-            .left("APEXKV AGAINST")
+            .left(headline + " AGAINST")
             .right("OP/S")
             .right("MEDIAN LATENCY")
             .right("99 % LATENCY")

@@ -82,6 +82,16 @@ class BenchCommandTest {
   }
 
   @Test
+  void aQuorumKeyspaceTakesTurnsWithTheLinearizableOne() {
+    String line = "quorum --depth 4 --keys 50 --seconds 1 --warm-up 0 --rounds 1";
+    ApexRun run = bench(line.split(" ", -1));
+    assertEquals(0, run.exitCode(), run::toString);
+    for (String words : List.of("custom quorum", "custom linearizable", "QUORUM AGAINST")) {
+      assertTrue(run.out().contains(words), run::toString);
+    }
+  }
+
+  @Test
   void aProgramGetsOneObject() {
     ApexRun run =
         bench(

@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +43,12 @@ public final class ApexWire implements Wire {
   /** The sequences of all that is unanswered, in order; null if answers come in any order. */
   private final @Nullable LongQueue turns;
 
+  /** By slot: whether its last request was a GET. */
+  private final boolean[] isGet;
+
+  /** The name of a quorum keyspace; null for the linearizable one. */
+  private byte @Nullable [] keyspace;
+
   private long session;
 
   /**
@@ -66,8 +73,16 @@ public final class ApexWire implements Wire {
     this.turns = ordered ? new LongQueue() : null;
     this.numbers = new CommandNumbers(load.depth());
     this.sequences = new int[load.depth()];
+    this.isGet = new boolean[load.depth()];
     this.step = Integer.highestOneBit(load.depth()) << 1;
     Arrays.setAll(sequences, slot -> slot);
+  }
+
+  /** For the keys of a quorum keyspace. */
+  public static ApexWire inKeyspace(Load load, String name) {
+    ApexWire wire = new ApexWire(load, false, false);
+    wire.keyspace = name.getBytes(StandardCharsets.US_ASCII);
+    return wire;
   }
 
   /** Bytes of a PUT without a session. */
@@ -77,7 +92,8 @@ public final class ApexWire implements Wire {
 
   @Override
   public int requestBytes() {
-    return ClientFrame.HEADER_BYTES + COMMAND_HEAD_BYTES + partsBytes();
+    int headBytes = keyspace == null ? COMMAND_HEAD_BYTES : 4 + keyspace.length + 1;
+    return ClientFrame.HEADER_BYTES + headBytes + partsBytes();
   }
 
   private int partsBytes() {
@@ -89,7 +105,9 @@ public final class ApexWire implements Wire {
 
   @Override
   public int answerBytes() {
-    return Math.max(ClientFrame.HEADER_BYTES + 4 + Load.KEY_BYTES + filler.length, ERROR_BYTES);
+    int valueAt = keyspace == null ? 4 : KeyspaceFrames.VALUE_AT;
+    return Math.max(
+        ClientFrame.HEADER_BYTES + valueAt + Load.KEY_BYTES + filler.length, ERROR_BYTES);
   }
 
   @Override
@@ -134,7 +152,7 @@ public final class ApexWire implements Wire {
       out.putLong(GROUP).putLong(session).putLong(numbers.take(slot)).putLong(numbers.lowest());
       out.put((byte) command);
     } else {
-      header(out, command, partsBytes(), slot);
+      begin(out, command, partsBytes(), slot);
     }
     if (keysOfWrite == 1) {
       out.putInt(Load.KEY_BYTES).putLong(key).putInt(valueBytes).putLong(key).put(filler);
@@ -150,8 +168,20 @@ public final class ApexWire implements Wire {
 
   @Override
   public void get(ByteBuffer out, int slot, long key) {
-    header(out, ClientCommand.GET, 4 + Load.KEY_BYTES, slot);
+    begin(out, ClientCommand.GET, 4 + Load.KEY_BYTES, slot);
     out.putInt(Load.KEY_BYTES).putLong(key);
+  }
+
+  /** Begins a request without a session. */
+  private void begin(ByteBuffer out, int command, int partsBytes, int slot) {
+    byte[] name = keyspace;
+    if (name == null) {
+      header(out, command, partsBytes, slot);
+    } else {
+      header(out, ClientCommand.IN_KEYSPACE, 4 + name.length + 1 + partsBytes, slot);
+      out.putInt(name.length).put(name).put((byte) command);
+      isGet[slot] = command == ClientCommand.GET;
+    }
   }
 
   private void header(ByteBuffer out, int command, int payloadBytes, int slot) {
@@ -205,11 +235,23 @@ public final class ApexWire implements Wire {
         int payload = at + ClientFrame.HEADER_BYTES;
         answers.value(slot, in, payload + 4, in.getInt(payload));
       }
+      case ClientAnswer.STAMPED -> stamped(in, at + ClientFrame.HEADER_BYTES, slot, answers);
       case ClientAnswer.NOT_FOUND -> answers.absent(slot);
       // This ends the load: all further requests would get the same answer.
       case ClientAnswer.REDIRECT -> throw new IOException("REDIRECT: the leader changed");
       case ClientAnswer.ERROR -> answers.failed(slot, "ERROR " + text(in, at));
       default -> answers.failed(slot, "answer " + ClientFrame.command(in, at) + " to a PUT or GET");
+    }
+  }
+
+  private void stamped(ByteBuffer in, int payload, int slot, Answers answers) {
+    if (!isGet[slot]) {
+      answers.done(slot);
+    } else if ((in.get(payload + KeyspaceFrames.FLAGS_AT) & KeyspaceFrames.FOUND) == 0) {
+      answers.absent(slot);
+    } else {
+      int length = in.getInt(payload + KeyspaceFrames.VALUE_LENGTH_AT);
+      answers.value(slot, in, payload + KeyspaceFrames.VALUE_AT, length);
     }
   }
 

@@ -1,0 +1,99 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.OptionRange;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex bench quorum}: a quorum keyspace and the linearizable one take turns. */
+@Command(
+    name = "quorum",
+    description = {
+      "Compares a quorum keyspace (N = 3, R = W = 2) with the linearizable one.",
+      "It starts three nodes, and both keyspaces take turns at each load. Requests for the quorum"
+          + " keyspace go to all nodes, the others to the leader."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {
+      "0:Every request was answered correctly.",
+      "1:A request failed.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footerHeading = HelpText.EXAMPLES,
+    footer = {"  ./apex bench quorum", "  ./apex bench quorum put-1 get-1 --rounds 5 --json"})
+final class QuorumBenchCommand implements Callable<Integer> {
+
+  private static final String LINEARIZABLE = "linearizable";
+  private static final int MOST_ROUNDS = 1000;
+
+  @Parameters(
+      paramLabel = "LOAD",
+      arity = "0..*",
+      description = "Named loads. Default: put-32 and get-32.")
+  private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description =
+          "Turns of each keyspace at each load. The median counts. Default: ${DEFAULT-VALUE}.")
+  private int rounds;
+
+  @Mixin private LoadOptions options;
+  @Mixin private ReportOptions report;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    OptionRange.require("--rounds", rounds, 1, MOST_ROUNDS);
+    Screen screen = Screen.of(spec);
+    Map<String, Load> loads = options.loads(names, List.of(Preset.PUT_32, Preset.GET_32), false);
+    report.check(spec);
+    Machine machine = Machine.now();
+    List<Load> inBoth = loads.values().stream().map(load -> load.on(2 * load.keys())).toList();
+    List<BenchResult> results;
+    try (ProgressLine progress = new ProgressLine(screen);
+        BenchRun run =
+            BenchRun.onNewCluster(
+                options.directory(),
+                ApexTarget.KEYSPACE.copies(),
+                inBoth,
+                LoadProtocol.BINARY,
+                new BenchCommand.Said(progress))) {
+      results = turns(run, run.inNewKeyspace()).run(loads, rounds);
+    }
+    report.printComparison(screen, machine, "QUORUM", results, Map.of());
+    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private static Turns turns(BenchRun linearizable, BenchRun quorum) {
+    Turns turns =
+        new Turns(
+            (name, load) -> quorum.run(name + LoadProtocol.QUORUM.suffix, load),
+            (system, failed) -> {
+              throw failed;
+            });
+    turns.add(
+        LINEARIZABLE,
+        (name, load) -> BenchResult.of(LINEARIZABLE, linearizable.run(name, load).measured()));
+    return turns;
+  }
+}
