@@ -17,6 +17,7 @@ import io.apexkv.cli.offline.VerifyCommand;
 import io.apexkv.cli.repl.CliArguments;
 import io.apexkv.cli.repl.CliCommand;
 import io.apexkv.cli.server.ExplainCommand;
+import io.apexkv.cli.server.KeyspaceCommand;
 import io.apexkv.cli.server.RefoundCommand;
 import io.apexkv.cli.server.RingCommand;
 import io.apexkv.cli.server.ServerCommand;
@@ -122,6 +123,7 @@ public final class Main {
   /** Listed last, after those of {@link MoreCommands}. */
   private static final List<Class<?>> LAST =
       List.of(
+          KeyspaceCommand.class,
           ServerCommand.class,
           RingCommand.class,
           ExplainCommand.class,

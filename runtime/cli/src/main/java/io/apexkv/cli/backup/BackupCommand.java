@@ -4,12 +4,14 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.OptionRange;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.Version;
+import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.local.DirOption;
 import io.apexkv.cli.local.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
 import io.apexkv.server.node.StartRefused;
@@ -31,10 +33,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Saves all keys of a running cluster in one file.",
+      "Saves the linearizable keys of a running cluster in one file.",
       "The file has every write that was acknowledged before the command began. Clients can go on"
           + " writing; each group is saved at its own moment. 'apex restore' makes a new cluster"
-          + " from the file."
+          + " from the file.",
+      "Quorum keyspaces are not saved."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -100,16 +103,25 @@ public final class BackupCommand implements Callable<Integer> {
         ProgressLine progress = new ProgressLine(screen)) {
       new BackupRun(sources, writer, progress).run();
     }
+    List<String> leftOut = quorumKeyspaces(nodes);
     try (BackupFile backup = BackupFile.open(file)) {
       String took = Amounts.took(System.nanoTime() - beganNanos);
       screen.say(
           json
-              ? BackupFacts.of(backup).add("file", file).json()
+              ? BackupFacts.of(backup).add("file", file).add("keyspacesLeftOut", leftOut).json()
               : "saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
+      if (!leftOut.isEmpty()) {
+        screen.err().println("quorum keyspaces are not in the file: " + String.join(", ", leftOut));
+      }
     } catch (StartRefused refused) {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
     }
     return ExitCodes.OK;
+  }
+
+  private static List<String> quorumKeyspaces(Reachable nodes) throws IOException {
+    ClusterView view = nodes.view();
+    return view == null ? List.of() : view.keyspaces().stream().map(Keyspace::name).toList();
   }
 
   private void requireNewFile() {

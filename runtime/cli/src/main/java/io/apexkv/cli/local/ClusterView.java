@@ -9,6 +9,7 @@ import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
 import java.io.IOException;
 import java.time.Duration;
@@ -158,6 +159,18 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
         .filter(node -> node.description() != null)
         .map(NodeView::address)
         .toList();
+  }
+
+  /** The quorum keyspaces in the map. */
+  public List<Keyspace> keyspaces() {
+    return map == null ? List.of() : map.keyspaces().rows();
+  }
+
+  /** Asks the nodes that serve about the quorum keyspaces, if there are any. */
+  KeyspaceSurvey surveyKeyspaces() {
+    List<NodeView> serving = nodes.stream().filter(NodeView::isServing).toList();
+    return new KeyspaceSurvey(
+        keyspaces(), keyspaces().isEmpty() ? Map.of() : NodeProbe.keyspaces(serving, PATIENCE));
   }
 
   /** The id of the cluster that a node belongs to. */

@@ -3,6 +3,7 @@ package io.apexkv.cli.local;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapReport;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -11,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -63,6 +66,26 @@ final class NodeProbe {
   private static Optional<MapReport> askForMap(String address, Duration limit) {
     try (NodeConnection node = new NodeConnection(address, limit)) {
       return Optional.of(node.map());
+    } catch (IOException failed) {
+      return Optional.empty();
+    }
+  }
+
+  /** By node: what those of these nodes that answer have of the quorum keyspaces. */
+  static Map<Integer, KeyspaceReport> keyspaces(List<NodeView> nodes, Duration limit) {
+    List<Optional<KeyspaceReport>> answers =
+        atOnce(nodes.stream().map(NodeView::address).toList(), one -> askForKeyspaces(one, limit));
+    Map<Integer, KeyspaceReport> reports = new TreeMap<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      int node = nodes.get(i).node();
+      answers.get(i).ifPresent(report -> reports.put(node, report));
+    }
+    return reports;
+  }
+
+  private static Optional<KeyspaceReport> askForKeyspaces(String address, Duration limit) {
+    try (NodeConnection node = new NodeConnection(address, limit)) {
+      return Optional.of(node.keyspaces());
     } catch (IOException failed) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.JsonLine;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -36,6 +37,7 @@ public final class StatusJson {
       json.writeEndObject();
     }
     json.writeEndArray();
+    view.surveyKeyspaces().addTo(new Facts()).write(json);
   }
 
   private static String word(Health health) {

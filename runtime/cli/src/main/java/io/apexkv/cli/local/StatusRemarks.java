@@ -41,6 +41,7 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     remarks.add(verdict(view.health()));
     remarks.addAll(durability(view, screen));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
+    remarks.addAll(keyspaces(view.surveyKeyspaces()));
     view.serving().stream()
         .filter(told -> told.snapshotBytes() > 0)
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
@@ -66,6 +67,15 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
         remarks.addAll(remarks(node, told));
       }
     }
+    return remarks;
+  }
+
+  private static List<String> keyspaces(KeyspaceSurvey survey) {
+    List<String> remarks = new ArrayList<>();
+    for (KeyspaceState state : survey.states()) {
+      remarks.add("keyspace " + state.keyspace().name() + ": " + state.summary());
+    }
+    remarks.addAll(survey.clockRemarks("node"));
     return remarks;
   }
 

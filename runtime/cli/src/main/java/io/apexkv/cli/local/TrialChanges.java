@@ -99,6 +99,7 @@ public final class TrialChanges {
     return map != null
         && view.health().whole()
         && map.isSettled()
+        && KeyspaceSurvey.isAtRest(map, server -> Liveness.READY)
         && Rebalancer.next(map, server -> Liveness.READY).equals(map);
   }
 

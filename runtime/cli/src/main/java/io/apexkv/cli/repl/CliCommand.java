@@ -63,6 +63,7 @@ import picocli.CommandLine.Spec;
       "  ./apex cli PUT greeting hello, world",
       "  ./apex cli GET greeting",
       "  ./apex cli WATCH greeting",
+      "  ./apex cli --keyspace carts PUT alice milk",
       "  ./apex cli 10.0.0.1:7001 10.0.0.2:7001 -c \"CAS owner --absent me\" -c STATUS",
       "  printf 'PUT a 1\\nPUT b 2\\n' | ./apex cli",
       "  ./apex cli -x PUT photo < photo.png",
@@ -87,6 +88,12 @@ public final class CliCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       description = "The same nodes as an option, as other commands have it.")
   private List<String> servers = List.of();
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "Begins in this quorum keyspace, as after USE. It has only GET, PUT and DEL.")
+  private String keyspace = ChosenKeyspace.DEFAULT.name();
 
   @Option(
       names = {"-c", "--command"},
@@ -127,6 +134,7 @@ public final class CliCommand implements Callable<Integer> {
     if (raw && json) {
       throw new UserMistake("both --raw and --json are given.", "Give one of them.");
     }
+    ChosenKeyspace chosen = chosenKeyspace();
     List<String> addresses = new ArrayList<>(servers);
     words.stream().takeWhile(CliArguments::isAddress).forEach(addresses::add);
     List<Statement> statements =
@@ -145,6 +153,7 @@ public final class CliCommand implements Callable<Integer> {
       Form form = raw ? Form.RAW : json ? Form.JSON : prompting ? Form.TIMED : Form.WORDS;
       String only = addresses.size() == 1 ? nodes.addresses().getFirst() : null;
       Interpreter interpreter = new Interpreter(target(client, nodes, only), screen, form);
+      interpreter.use(chosen);
       if (prompting) {
         new Prompt(interpreter, screen).run(greeting(nodes));
         return ExitCodes.OK;
@@ -157,6 +166,14 @@ public final class CliCommand implements Callable<Integer> {
         runAll(statements, interpreter);
       }
       return interpreter.worst().exitCode;
+    }
+  }
+
+  private ChosenKeyspace chosenKeyspace() {
+    try {
+      return new ChosenKeyspace(keyspace);
+    } catch (IllegalArgumentException invalid) {
+      throw new UserMistake(invalid.getMessage() + ".", "To see all names: ./apex keyspace list");
     }
   }
 

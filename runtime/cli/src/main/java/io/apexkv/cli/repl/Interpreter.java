@@ -11,6 +11,7 @@ import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
@@ -42,6 +43,7 @@ final class Interpreter {
   private final Screen screen;
   private final Form form;
   private Result worst = Result.FINE;
+  private ChosenKeyspace keyspace = ChosenKeyspace.DEFAULT;
 
   /** How answers are written. */
   enum Form {
@@ -66,33 +68,50 @@ final class Interpreter {
     return worst;
   }
 
+  ChosenKeyspace keyspace() {
+    return keyspace;
+  }
+
+  void use(ChosenKeyspace chosen) {
+    keyspace = chosen;
+  }
+
   /**
    * Runs a statement.
    *
    * @return false if it was the last
    */
   boolean run(Statement statement) throws IOException {
-    Result result =
-        switch (statement) {
-          case Statement.Nothing() -> Result.FINE;
-          case Statement.Exit() -> Result.FINE;
-          case Statement.Operation operation -> operation(operation);
-          case Statement.Transact transact -> transact(transact);
-          case Statement.Listing listing -> new ScanRun(target, screen, form, listing).run();
-          case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
-          case Statement.Ping() -> ping();
-          case Statement.Metrics() -> metrics();
-          case Statement.Status() -> status();
-          case Statement.Help(Verb about) -> help(about, screen);
-        };
-    worst = worst.and(result);
+    Verb unsupported = keyspace.unsupported(statement);
+    worst =
+        worst.and(
+            unsupported == null ? perform(statement) : tell(unsupported, keyspace.refusal(), 0));
     screen.out().flush();
     return !(statement instanceof Statement.Exit);
   }
 
+  private Result perform(Statement statement) throws IOException {
+    return switch (statement) {
+      case Statement.Nothing() -> Result.FINE;
+      case Statement.Exit() -> Result.FINE;
+      case Statement.Operation operation -> operation(operation);
+      case Statement.Transact transact -> transact(transact);
+      case Statement.Listing listing -> new ScanRun(target, screen, form, listing).run();
+      case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
+      case Statement.Use(ChosenKeyspace chosen) -> {
+        use(chosen);
+        yield tell(Verb.USE, new Outcome.Done(), 0);
+      }
+      case Statement.Ping() -> ping();
+      case Statement.Metrics() -> metrics();
+      case Statement.Status() -> status();
+      case Statement.Help(Verb about) -> help(about, screen);
+    };
+  }
+
   private Result operation(Statement.Operation operation) {
     long began = System.nanoTime();
-    Outcome outcome = target.ask(operation.request());
+    Outcome outcome = keyspace.ask(operation, target);
     long took = System.nanoTime() - began;
     OutcomeText text = OutcomeText.of(outcome, operation.isWrite(), screen.terminal());
     if (form == Form.RAW) {
@@ -130,6 +149,11 @@ final class Interpreter {
   private void raw(Outcome outcome, OutcomeText text) {
     if (outcome instanceof Outcome.Value value) {
       screen.write(value.bytes());
+    } else if (outcome instanceof Stamped stamped && text.result() == Result.FINE) {
+      stamped.value().ifPresent(screen::write);
+      if (stamped.isSloppy()) {
+        screen.err().println("(sloppy)");
+      }
     } else if (text.result() != Result.FINE) {
       screen.err().println(text.text());
     }
@@ -138,19 +162,25 @@ final class Interpreter {
   private Result ping() {
     long began = System.nanoTime();
     Outcome outcome = target.ask(ClientRequest.ping(target.address()));
-    long took = System.nanoTime() - began;
+    return tell(Verb.PING, outcome, System.nanoTime() - began);
+  }
+
+  /** Shows an outcome that has no key and no value. */
+  private Result tell(Verb verb, Outcome outcome, long tookNanos) {
     OutcomeText text = OutcomeText.of(outcome, false, screen.terminal());
     if (form == Form.JSON) {
-      screen.say(OutcomeText.json("PING", text, took));
+      screen.say(OutcomeText.json(verb.name(), text, tookNanos));
+    } else if (form == Form.RAW && verb != Verb.PING) {
+      raw(outcome, text);
     } else {
-      say(text.text(), text.style(), took);
+      say(text.text(), text.style(), tookNanos);
     }
     return text.result();
   }
 
   private void say(String text, Style style, long tookNanos) {
     String time =
-        form == Form.TIMED
+        form == Form.TIMED && tookNanos > 0
             ? "  " + screen.paint(Style.DIM, "(" + Amounts.took(tookNanos) + ")")
             : "";
     screen.say(screen.paint(style, text) + time);

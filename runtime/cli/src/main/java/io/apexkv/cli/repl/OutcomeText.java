@@ -7,6 +7,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
+import io.apexkv.client.core.WriteStamp;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -112,8 +113,10 @@ record OutcomeText(String word, String text, Style style, Result result) {
       }
       case Stamped stamped -> {
         stamped.value().ifPresent(value -> ValueText.write("value", value, json));
-        json.writeNumberProperty("time", stamped.stamp().time());
-        json.writeNumberProperty("origin", Integer.toUnsignedLong(stamped.stamp().origin()));
+        // A text that sorts as stamps do, because many parsers round large numbers.
+        WriteStamp stamp = stamped.stamp();
+        json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
+        json.writeStringProperty("written", stamp.instant().toString());
         json.writeBooleanProperty("sloppy", stamped.isSloppy());
       }
       case Outcome.Failed(String message) -> json.writeStringProperty("message", message);

@@ -39,11 +39,10 @@ final class Prompt {
     screen.out().flush();
     try (Terminal terminal = terminal()) {
       LineReader reader = reader(terminal);
-      String prompt = screen.paint(Style.BOLD, "apex>") + " ";
       boolean more = true;
       while (more) {
         try {
-          more = runLine(reader.readLine(prompt), terminal);
+          more = runLine(reader.readLine(prompt()), terminal);
         } catch (UserInterruptException cancelled) {
           // Ctrl-C takes back what was typed, no more.
         } catch (EndOfFileException end) {
@@ -51,6 +50,13 @@ final class Prompt {
         }
       }
     }
+  }
+
+  private String prompt() {
+    ChosenKeyspace keyspace = interpreter.keyspace();
+    return screen.paint(
+            Style.BOLD, keyspace.isDefault() ? "apex>" : "apex " + keyspace.name() + ">")
+        + " ";
   }
 
   /**

@@ -53,6 +53,9 @@ sealed interface Statement {
   /** A watch, which ends after {@code count} changes. */
   record Follow(WatchRequest request, long count) implements Statement {}
 
+  /** Chooses the keyspace of the statements that follow. */
+  record Use(ChosenKeyspace keyspace) implements Statement {}
+
   /** A sign of life. */
   record Ping() implements Statement {}
 
@@ -149,6 +152,7 @@ sealed interface Statement {
       case FENCED -> fenced(next(verb, words).name(), token(next(verb, words)), parse(words));
       case SCAN, KEYS -> new Listing(verb, ScanWords.read(verb, words));
       case WATCH -> WatchWords.read(words);
+      case USE -> new Use(new ChosenKeyspace(next(verb, words).text()));
       case PING -> new Ping();
       case METRICS -> new Metrics();
       case STATUS, DESCRIBE -> new Status();

@@ -138,6 +138,12 @@ enum Verb {
       "WATCH user: --prefix --previous",
       1,
       "SUBSCRIBE PSUBSCRIBE MONITOR"),
+  USE(
+      "USE keyspace",
+      "chooses a quorum keyspace for GET, PUT and DEL; USE default: goes back",
+      "USE carts",
+      1,
+      "SELECT KEYSPACE"),
   PING("PING", "checks that a node answers", "PING", 0, "ECHO"),
   METRICS("METRICS", "shows requests and latencies of each node", "METRICS", 0, "STATS"),
   STATUS(

@@ -1,6 +1,8 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.cli.local.Reachable;
 import io.apexkv.client.core.ClusterDescription;
@@ -8,6 +10,9 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
@@ -18,7 +23,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -28,8 +35,16 @@ import java.util.concurrent.CompletableFuture;
  */
 record Census(List<Voice> voices) implements Liveness.Seen {
 
-  /** What one server said. */
-  record Voice(String address, ClusterDescription description, MapReport report) {
+  /**
+   * What one server said.
+   *
+   * @param keyspaces null if its map has no quorum keyspace
+   */
+  record Voice(
+      String address,
+      ClusterDescription description,
+      MapReport report,
+      @Nullable KeyspaceReport keyspaces) {
 
     private boolean isInClusterOf(Voice other) {
       return description.clusterHigh() == other.description.clusterHigh()
@@ -97,7 +112,11 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   private static Optional<Voice> ask(String address) {
     try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
-      return Optional.of(new Voice(address, node.describe(), node.map()));
+      ClusterDescription description = node.describe();
+      MapReport report = node.map();
+      KeyspaceReport keyspaces =
+          report.map().keyspaces().rows().isEmpty() ? null : node.keyspaces();
+      return Optional.of(new Voice(address, description, report, keyspaces));
     } catch (IOException silent) {
       return Optional.empty();
     }
@@ -113,6 +132,38 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   ClusterMap map() {
     return report().map();
+  }
+
+  /** What the servers have of the quorum keyspaces. */
+  KeyspaceSurvey keyspaces() {
+    Map<Integer, KeyspaceReport> reports = new TreeMap<>();
+    for (Voice voice : voices) {
+      KeyspaceReport report = voice.keyspaces;
+      if (report != null) {
+        reports.put(voice.description.node(), report);
+      }
+    }
+    return new KeyspaceSurvey(map().keyspaces().rows(), reports);
+  }
+
+  /**
+   * The quorum keyspace that a user has named.
+   *
+   * @throws UserMistake if there is none
+   */
+  KeyspaceState keyspace(String name) {
+    Keyspace keyspace = map().keyspaces().named(name);
+    if (keyspace == null) {
+      List<String> names = map().keyspaces().rows().stream().map(Keyspace::name).toList();
+      throw new UserMistake(
+          name.equals(KeyspaceSettings.DEFAULT_NAME)
+              ? "'default' is the linearizable keyspace, but this command is for quorum keyspaces."
+              : "there is no keyspace '" + name + "'.",
+          names.isEmpty()
+              ? "The cluster has no quorum keyspace."
+              : "Give one of these: " + String.join(", ", names) + ".");
+    }
+    return new KeyspaceState(keyspace, keyspaces().reports());
   }
 
   /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */

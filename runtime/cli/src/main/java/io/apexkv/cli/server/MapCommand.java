@@ -63,13 +63,15 @@ abstract class MapCommand implements Callable<Integer> {
   @Mixin private DirOption dir;
   @Spec private CommandSpec spec;
 
+  private int exitCode = ExitCodes.OK;
+
   @Override
   public final Integer call() throws IOException {
     checkOptions();
     Reachable nodes =
         servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
     run(Census.take(nodes.addresses()));
-    return ExitCodes.OK;
+    return exitCode;
   }
 
   /** Refuses what is wrong whatever the cluster is like. */
@@ -98,24 +100,35 @@ abstract class MapCommand implements Callable<Integer> {
    */
   final Census await(
       Census first, Predicate<Census> isDone, Function<Census, String> progress, int seconds) {
+    Census census = poll(first, isDone, progress, Duration.ofSeconds(seconds));
+    if (!isDone.test(census)) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "not done after " + seconds + " s. " + String.join(" ", new Outlook(census).sentences()),
+          "The cluster goes on by itself. To watch it: ./apex ring" + whichCluster());
+    }
+    return census;
+  }
+
+  /** Like {@link #await}, but returns the last census also if the time is over. */
+  final Census poll(
+      Census first, Predicate<Census> isDone, Function<Census, String> progress, Duration limit) {
     Census census = first;
+    long beganNanos = System.nanoTime();
     try (ProgressLine line = new ProgressLine(Screen.of(spec))) {
-      while (!isDone.test(census)) {
-        if (line.elapsedSeconds() >= seconds) {
-          throw new UserMistake(
-              ExitCodes.FAILED,
-              "not done after "
-                  + seconds
-                  + " s. "
-                  + String.join(" ", new Outlook(census).sentences()),
-              "The cluster goes on by itself. To watch it: ./apex ring" + whichCluster());
-        }
+      while (!isDone.test(census)
+          && limit.minusNanos(System.nanoTime() - beganNanos).isPositive()) {
         line.show(progress.apply(census));
         LockSupport.parkNanos(PAUSE.toNanos());
         census = census.again().orElse(census);
       }
     }
     return census;
+  }
+
+  /** Lets the command exit with {@link ExitCodes#FAILED}. Its output has said why. */
+  final void fail() {
+    exitCode = ExitCodes.FAILED;
   }
 
   /** A line to paste that means the same cluster. */

@@ -1,9 +1,11 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.local.MissingCopies;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Rebalancer;
@@ -30,7 +32,10 @@ final class Outlook {
   }
 
   private boolean isBusy() {
-    return census.isPlanned() && (!map.isSettled() || !Rebalancer.next(map, census).equals(map));
+    return census.isPlanned()
+        && (!map.isSettled()
+            || !Rebalancer.next(map, census).equals(map)
+            || !KeyspaceSurvey.isAtRest(map, census));
   }
 
   /** The moves and the obstacles; at least one sentence. */
@@ -41,6 +46,7 @@ final class Outlook {
     if (moves.size() > MOST_MOVES) {
       sentences.add("And " + Amounts.count(moves.size() - MOST_MOVES, "more move") + ": --json.");
     }
+    sentences.addAll(keyspaceMoves());
     sentences.addAll(obstacles());
     if (sentences.isEmpty()) {
       sentences.add(
@@ -48,6 +54,31 @@ final class Outlook {
     }
     sentences.addAll(remarks());
     return sentences;
+  }
+
+  /** A sentence for each quorum keyspace whose copies move. */
+  List<String> keyspaceMoves() {
+    List<String> sentences = new ArrayList<>();
+    for (Keyspace keyspace : map.keyspaces().rows()) {
+      List<Integer> newcomers =
+          map.servers().stream()
+              .map(ServerRow::id)
+              .filter(server -> keyspace.partitionsComingTo(server) != 0)
+              .toList();
+      if (!newcomers.isEmpty()) {
+        sentences.add(
+            "Keyspace %s moves copies to %s."
+                .formatted(keyspace.name(), Amounts.numbered("server", newcomers)));
+      }
+    }
+    return sentences;
+  }
+
+  /** A sentence for each clock that disturbs the quorum keyspaces. */
+  List<String> clocks() {
+    return census.keyspaces().clockRemarks("server").stream()
+        .map(remark -> Character.toUpperCase(remark.charAt(0)) + remark.substring(1) + ".")
+        .toList();
   }
 
   /** What no move will mend. */
@@ -108,12 +139,12 @@ final class Outlook {
       return needsSuccessor(id)
           ? (server.state() == ServerRow.State.LOST ? "is lost" : "leaves")
               + ", but no other server can take its replicas. They move when a server joins."
-          : "";
+          : undeliveredHints(id);
     }
     if (census.of(id) == Liveness.FULL) {
       return "is short of memory or disk space, so it gets no more replicas.";
     }
-    if (census.of(id).answers() || !map.hasPartitionOn(id)) {
+    if (census.of(id).answers() || !(map.hasPartitionOn(id) || map.keyspaces().hasCopyOn(id))) {
       return "";
     }
     String after = Millis.text(map.policy().deadAfterMillis());
@@ -123,8 +154,26 @@ final class Outlook {
             : "Its replicas are rebuilt elsewhere when it has been silent for " + after + ".");
   }
 
-  /** Whether a server has a replica that is needed, and that no member could take. */
+  private String undeliveredHints(int server) {
+    long hints = census.keyspaces().hintsOn(server);
+    return hints == 0
+        ? ""
+        : "leaves when it has delivered " + Amounts.count(hints, "hint") + " to their copies.";
+  }
+
+  /** Whether a server has a replica or a copy that is needed, and that no member could take. */
   boolean needsSuccessor(int server) {
+    return hasReplicaWithoutSuccessor(server) || hasCopyWithoutSuccessor(server);
+  }
+
+  private boolean hasCopyWithoutSuccessor(int server) {
+    long others =
+        map.servers().stream().filter(row -> row.isMember() && row.id() != server).count();
+    return map.keyspaces().rows().stream()
+        .anyMatch(one -> one.partitionsHeldBy(server) != 0 && others < one.settings().copies());
+  }
+
+  private boolean hasReplicaWithoutSuccessor(int server) {
     return map.partitions().stream()
         .filter(one -> one.isSettled() && one.hasServer(server))
         .filter(one -> one.target().size() <= map.policy().copies())

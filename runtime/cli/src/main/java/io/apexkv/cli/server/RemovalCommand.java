@@ -2,6 +2,7 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.ServerRow;
@@ -60,7 +61,9 @@ abstract class RemovalCommand extends MapCommand {
         new Facts()
             .add("server", server)
             .add("state", row == null ? "gone" : ServerTable.state(row))
-            .add("replicas", census.replicas(server)),
+            .add("replicas", census.replicas(server))
+            .add("keyspaceCopies", census.keyspaces().copiesOn(server))
+            .add("hints", census.keyspaces().hintsOn(server)),
         List.of(sentences));
   }
 
@@ -77,10 +80,12 @@ abstract class RemovalCommand extends MapCommand {
 
   private String progress(Census census) {
     List<String> obstacles = new Outlook(census).obstacles();
+    long copies = census.keyspaces().copiesOn(server);
     return "server "
         + server
         + " has "
         + Amounts.count(census.replicas(server), "replica")
+        + (copies == 0 ? "" : " and " + KeyspaceState.copies(copies))
         + " left"
         + (obstacles.isEmpty() ? "" : ". " + obstacles.getLast());
   }

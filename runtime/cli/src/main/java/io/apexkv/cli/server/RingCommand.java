@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
     name = "ring",
     description = {
       "Shows each server's share of the partitions, and what moves.",
-      "REPLICAS is what a server has, of its share. LEADS is what it leads, of what it shall lead."
+      "REPLICAS is what a server has, of its share. LEADS is what it leads, of what it shall lead.",
+      "COPIES and HINTS are what it has of the quorum keyspaces."
     },
     exitCodeList = {
       ExitCodes.OK_TEXT,
@@ -78,7 +79,7 @@ public final class RingCommand extends MapCommand {
       if (ring.hasPicture()) {
         show(ring.picture(screen().colour()));
       }
-      say(ring.facts(), new Outlook(census).sentences());
+      say(ring.facts(), ring.sentences());
     }
   }
 

@@ -1,5 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;
@@ -30,17 +32,19 @@ final class RingTable {
   private final Census census;
   private final ClusterMap map;
   private final Shares shares;
+  private final KeyspaceSurvey keyspaces;
 
   RingTable(Census census) {
     this.census = census;
     this.map = census.map();
     this.shares = Shares.of(map, census);
+    this.keyspaces = census.keyspaces();
   }
 
   /** Each server's share, and what it has. */
   Table table() {
     Table table = new Table().right("SERVER").left("ZONE").right("POINTS").right("SHARE");
-    table.right("REPLICAS").right("LEADS").left("STATE");
+    table.right("REPLICAS").right("LEADS").right("COPIES").right("HINTS").left("STATE");
     long all = map.servers().stream().mapToLong(server -> shares.ofServer(server.id())).sum();
     for (ServerRow server : map.servers()) {
       int id = server.id();
@@ -56,6 +60,9 @@ final class RingTable {
                   census.replicas(id) + " of " + fraction(share),
                   isNear ? Style.PLAIN : Style.WARNING),
               Cell.of(census.leads(id) + (census.isPlanned() ? " of " + firstPlaces(id) : "")),
+              Cell.of(keyspaces.keyspaces().isEmpty() ? "" : Long.toString(keyspaces.copiesOn(id))),
+              Cell.of(
+                  keyspaces.reports().containsKey(id) ? Long.toString(keyspaces.hintsOn(id)) : ""),
               new Cell(remark(server), Style.WARNING)));
     }
     return table;
@@ -78,6 +85,17 @@ final class RingTable {
     return map.partitions().stream()
         .filter(partition -> partition.target().getFirst().server() == server)
         .count();
+  }
+
+  /** What moves, and how the quorum keyspaces are. */
+  List<String> sentences() {
+    Outlook outlook = new Outlook(census);
+    List<String> sentences = new ArrayList<>(outlook.sentences());
+    for (KeyspaceState state : keyspaces.states()) {
+      sentences.add("Keyspace " + state.keyspace().name() + ": " + state.summary() + ".");
+    }
+    sentences.addAll(outlook.clocks());
+    return sentences;
   }
 
   boolean hasPicture() {
@@ -156,13 +174,15 @@ final class RingTable {
 
   Facts facts() {
     Outlook outlook = new Outlook(census);
-    return new Facts()
-        .add("atRest", outlook.isAtRest())
-        .add("mapVersion", census.report().version())
-        .add("servers", map.servers().stream().map(this::facts).toList())
-        .add("partitions", map.partitions().stream().map(PartitionStory::brief).toList())
-        .add("moves", RunningMove.all(census).stream().map(RunningMove::facts).toList())
-        .add("obstacles", outlook.obstacles());
+    Facts facts =
+        new Facts()
+            .add("atRest", outlook.isAtRest())
+            .add("mapVersion", census.report().version())
+            .add("servers", map.servers().stream().map(this::facts).toList())
+            .add("partitions", map.partitions().stream().map(PartitionStory::brief).toList())
+            .add("moves", RunningMove.all(census).stream().map(RunningMove::facts).toList())
+            .add("obstacles", outlook.obstacles());
+    return keyspaces.addTo(facts);
   }
 
   private Facts facts(ServerRow server) {
@@ -175,6 +195,8 @@ final class RingTable {
         .add("shareThousandths", shares.ofServer(id))
         .add("replicas", census.replicas(id))
         .add("leads", census.leads(id))
-        .add("shallLead", firstPlaces(id));
+        .add("shallLead", firstPlaces(id))
+        .add("keyspaceCopies", keyspaces.copiesOn(id))
+        .add("hints", keyspaces.hintsOn(id));
   }
 }

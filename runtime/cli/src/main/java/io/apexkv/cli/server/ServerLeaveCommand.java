@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
     name = "leave",
     description = {
       "Moves a server's replicas to the others, and then removes it.",
+      "It also hands over its copies of quorum keyspaces, and delivers its hints.",
       "Clients go on meanwhile. The server's process ends by itself when it is gone."
     },
     exitCodeList = {

@@ -21,6 +21,7 @@ final class ServerListCommand extends MapCommand {
     ServerTable servers = new ServerTable(census);
     Outlook outlook = new Outlook(census);
     List<String> sentences = new ArrayList<>(outlook.obstacles());
+    sentences.addAll(outlook.keyspaceMoves());
     sentences.addAll(outlook.remarks());
     servers.accusations().forEach(accusation -> sentences.add(accusation.sentence()));
     servers.upgrade().ifPresent(sentences::add);

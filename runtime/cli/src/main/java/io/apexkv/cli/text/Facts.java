@@ -36,7 +36,8 @@ public final class Facts {
     return JsonLine.object(this::write);
   }
 
-  private void write(JsonGenerator json) {
+  /** As properties of an object that is open. */
+  public void write(JsonGenerator json) {
     values.forEach((name, value) -> write(name, value, json));
   }
 

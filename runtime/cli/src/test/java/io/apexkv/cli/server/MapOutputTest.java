@@ -71,7 +71,7 @@ class MapOutputTest {
               groups);
       MapReport report =
           new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
-      voices.add(new Census.Voice("h:" + server, description, report));
+      voices.add(new Census.Voice("h:" + server, description, report, null));
     }
     return new Census(voices);
   }

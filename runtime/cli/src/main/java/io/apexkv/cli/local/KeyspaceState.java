@@ -1,0 +1,126 @@
+package io.apexkv.cli.local;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.quorum.Stamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One quorum keyspace, as the servers that answered see it.
+ *
+ * @param reports by server
+ */
+public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
+
+  /** What a server has of it; null if that server did not answer, or does not serve it now. */
+  public @Nullable Holding holding(int server) {
+    KeyspaceReport report = reports.get(server);
+    return report == null ? null : report.holding(keyspace.id());
+  }
+
+  private Stream<Holding> holdings() {
+    return reports.values().stream()
+        .map(report -> report.holding(keyspace.id()))
+        .filter(Objects::nonNull);
+  }
+
+  /** Whether a server serves it in the epoch that the map has. */
+  public boolean isServedBy(int server) {
+    Holding holding = holding(server);
+    return keyspace.isPlaced() && holding != null && holding.epoch() == keyspace.epoch();
+  }
+
+  /** Exact if all copies answer and are equal. Else an estimate from those that answer. */
+  public long keys() {
+    long copies = 0;
+    for (int server : reports.keySet()) {
+      copies += holding(server) == null ? 0 : Long.bitCount(keyspace.partitionsOn(server));
+    }
+    long keys = holdings().mapToLong(Holding::keys).sum();
+    return Math.round((double) keys * Keyspace.PARTITIONS / Math.max(1, copies));
+  }
+
+  /** Writes that wait on stand-ins. */
+  public long hints() {
+    return holdings().mapToLong(Holding::hints).sum();
+  }
+
+  /** Copies of partitions that may lack writes, as their servers tell. */
+  public long differing() {
+    return holdings().mapToLong(Holding::differing).sum();
+  }
+
+  /** The age of the oldest tombstone, by the clock of its server. */
+  public Optional<Duration> oldestTombstone() {
+    List<Duration> ages = new ArrayList<>();
+    for (KeyspaceReport report : reports.values()) {
+      Holding holding = report.holding(keyspace.id());
+      if (holding != null && holding.tombstones() > 0) {
+        long millis = report.wallMillis() - Stamp.millis(holding.oldestTombstone());
+        ages.add(Duration.ofMillis(Math.max(0, millis)));
+      }
+    }
+    return ages.stream().max(Duration::compareTo);
+  }
+
+  /** The partitions whose copies have different digests, among those that answered. */
+  public List<Integer> unequalPartitions() {
+    return IntStream.range(0, keyspace.copies().size()).filter(this::isUnequal).boxed().toList();
+  }
+
+  private boolean isUnequal(int partition) {
+    return keyspace.copies().get(partition).stream()
+            .map(this::holding)
+            .filter(Objects::nonNull)
+            .map(holding -> holding.digests().get(partition))
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /** Such as {@code 3 hints wait, 40 copies may differ, oldest tombstone 2m5s}. */
+  public String summary() {
+    long hints = hints();
+    long differing = differing();
+    return (hints == 0 ? "no hints" : Amounts.count(hints, "hint") + " to deliver")
+        + (differing == 0 ? "" : ", " + copies(differing) + " may differ")
+        + oldestTombstone().map(age -> ", oldest tombstone " + Amounts.span(age)).orElse("")
+        + (keyspace.isMoving() ? ", moving" : "");
+  }
+
+  /** {@code 1 copy}, {@code 3 copies}. */
+  public static String copies(long count) {
+    return count + (count == 1 ? " copy" : " copies");
+  }
+
+  /** For programs. */
+  public Facts facts() {
+    KeyspaceSettings settings = keyspace.settings();
+    return new Facts()
+        .add("name", settings.name())
+        .add("kind", "quorum")
+        .add("copies", settings.copies())
+        .add("read", settings.read())
+        .add("write", settings.write())
+        .add("sloppy", settings.isSloppy())
+        .add("graceMillis", settings.graceMillis())
+        .add("epoch", keyspace.epoch())
+        .add("moving", keyspace.isMoving())
+        .add("keys", keys())
+        .add("hints", hints())
+        .add("differingCopies", differing())
+        .add("oldestTombstoneMillis", oldestTombstone().orElse(Duration.ZERO).toMillis());
+  }
+}

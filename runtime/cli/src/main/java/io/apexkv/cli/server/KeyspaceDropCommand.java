@@ -1,0 +1,59 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.map.MapChange;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex keyspace drop}. */
+@Command(
+    name = "drop",
+    description = "Deletes a quorum keyspace with all its keys, for good.",
+    exitCodeList = {
+      "0:The keyspace is gone.",
+      "1:You did not agree, or the cluster did not confirm the change in time.",
+      MapCommand.NO_ANSWER_TEXT,
+      MapCommand.REFUSED_TEXT
+    },
+    footer = {"  ./apex keyspace drop carts", "  ./apex keyspace drop carts --yes"})
+final class KeyspaceDropCommand extends MapCommand {
+
+  @Parameters(paramLabel = "NAME", description = "The keyspace.")
+  private String name = "";
+
+  @Option(
+      names = "--yes",
+      description = "Does not ask before it deletes. Required if there is no terminal to ask on.")
+  private boolean yes;
+
+  @Override
+  void run(Census census) {
+    KeyspaceState state = census.keyspace(name);
+    if (!yes) {
+      requireConsent("keyspace " + name + " with " + Amounts.count(state.keys(), "key"));
+    }
+    int id = state.keyspace().id();
+    change(census, new MapChange.DropKeyspace(id), map -> map.keyspaces().isDropped(id));
+    say(
+        new Facts().add("name", name).add("dropped", true),
+        List.of("Keyspace " + name + " is gone. The servers delete its keys."));
+  }
+
+  private void requireConsent(String what) {
+    if (!screen().canAsk()) {
+      throw new UserMistake(
+          "this deletes " + what + ", but there is no terminal to ask you on. Nothing was done.",
+          "To delete without a question, add --yes.");
+    }
+    String answer = screen().ask("This deletes " + what + " for good. Type yes to do it: ");
+    if (!answer.equalsIgnoreCase("yes")) {
+      throw new UserMistake(ExitCodes.FAILED, "you did not type yes.", "Nothing was done.");
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.Table;
+import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.ServerRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** The output of {@code apex keyspace list}. */
+record KeyspaceList(Census census) {
+
+  private static final String LINEARIZABLE = "linearizable";
+
+  Table table() {
+    Table table = new Table().left("NAME").needed().left("KIND").right("N").right("R").right("W");
+    table.right("KEYS").right("HINTS").right("DIFFER").right("TOMBSTONE").right("GRACE");
+    List<Cell> first = new ArrayList<>();
+    first.add(Cell.of(KeyspaceSettings.DEFAULT_NAME));
+    first.add(Cell.of(LINEARIZABLE));
+    first.add(Cell.of(census.map().policy().copies()));
+    first.addAll(Collections.nCopies(7, Cell.of("")));
+    table.row(first);
+    census.keyspaces().states().forEach(state -> table.row(row(state)));
+    return table;
+  }
+
+  private static List<Cell> row(KeyspaceState state) {
+    KeyspaceSettings settings = state.keyspace().settings();
+    return List.of(
+        Cell.of(settings.name()),
+        Cell.of(settings.isSloppy() ? "sloppy quorum" : "quorum"),
+        Cell.of(settings.copies()),
+        Cell.of(settings.read()),
+        Cell.of(settings.write()),
+        Cell.of(state.keys()),
+        bestZero(state.hints()),
+        bestZero(state.differing()),
+        Cell.of(state.oldestTombstone().map(Amounts::span).orElse("none")),
+        Cell.of(Millis.text(settings.graceMillis())));
+  }
+
+  private static Cell bestZero(long count) {
+    return new Cell(Long.toString(count), count == 0 ? Style.PLAIN : Style.WARNING);
+  }
+
+  List<String> sentences() {
+    if (census.map().keyspaces().rows().isEmpty()) {
+      return List.of("To add a quorum keyspace, see 'apex keyspace create --help'.");
+    }
+    Outlook outlook = new Outlook(census);
+    List<String> sentences = new ArrayList<>(outlook.keyspaceMoves());
+    if (!silent().isEmpty()) {
+      sentences.add(
+          "No answer from "
+              + Amounts.numbered("server", silent())
+              + ". Hints there are not counted, and no tombstone is removed meanwhile.");
+    }
+    sentences.addAll(outlook.clocks());
+    return sentences.isEmpty() ? List.of("All servers answer, and nothing moves.") : sentences;
+  }
+
+  private List<Integer> silent() {
+    return census.map().servers().stream()
+        .filter(server -> server.state() != ServerRow.State.LOST)
+        .map(ServerRow::id)
+        .filter(server -> census.voice(server) == null)
+        .toList();
+  }
+
+  Facts facts() {
+    List<Facts> keyspaces = new ArrayList<>();
+    keyspaces.add(
+        new Facts()
+            .add("name", KeyspaceSettings.DEFAULT_NAME)
+            .add("kind", LINEARIZABLE)
+            .add("copies", census.map().policy().copies()));
+    census.keyspaces().states().forEach(state -> keyspaces.add(state.facts()));
+    return new Facts()
+        .add("keyspaces", keyspaces)
+        .add("silentServers", silent())
+        .add("skewedClocks", census.keyspaces().clockFacts());
+  }
+}

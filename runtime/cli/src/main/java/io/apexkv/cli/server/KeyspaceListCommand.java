@@ -1,0 +1,25 @@
+package io.apexkv.cli.server;
+
+import io.apexkv.cli.ExitCodes;
+import picocli.CommandLine.Command;
+
+/** {@code apex keyspace list}. */
+@Command(
+    name = "list",
+    description = {
+      "Shows the keyspaces, their settings, and how far their copies agree.",
+      "HINTS are writes that wait for copies that were away. DIFFER counts the copies of partitions"
+          + " that may lack writes. TOMBSTONE is the age of the oldest deletion that is still"
+          + " kept. KEYS is an estimate while copies differ."
+    },
+    exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
+    footer = {"  ./apex keyspace list", "  ./apex keyspace list --servers 10.0.0.1:7001 --json"})
+final class KeyspaceListCommand extends MapCommand {
+
+  @Override
+  void run(Census census) {
+    KeyspaceList list = new KeyspaceList(census);
+    show(list.table());
+    say(list.facts(), list.sentences());
+  }
+}
