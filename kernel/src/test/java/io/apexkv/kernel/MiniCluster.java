@@ -221,7 +221,7 @@ final class MiniCluster {
       if (server.isDead) {
         continue;
       }
-      server.kernel.time(now, wallMillis());
+      server.kernel.time(now, server.wallMillis());
       for (Message message : arriving) {
         if (message.receiver == server.node) {
           server.kernel.message(

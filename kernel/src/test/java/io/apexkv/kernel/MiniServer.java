@@ -40,6 +40,9 @@ final class MiniServer extends BareHost {
   /** While set, all writes but those to snapshots are lost, and never end. */
   boolean logHangs;
 
+  /** What its wall clock shows beyond the cluster's. */
+  long wallAheadMillis;
+
   /** While set, it does nothing. */
   boolean isDead;
 
@@ -81,8 +84,12 @@ final class MiniServer extends BareHost {
     memory.reclaim();
     engines = new DigestingEngines(factory);
     kernel = new Kernel(config, seed, this, engines, level);
-    kernel.booted(cluster.now, cluster.wallMillis());
+    kernel.booted(cluster.now, wallMillis());
     kernel.flush(cluster.now);
+  }
+
+  long wallMillis() {
+    return cluster.wallMillis() + wallAheadMillis;
   }
 
   /** Equal on all servers that have applied the same entries of a group. */

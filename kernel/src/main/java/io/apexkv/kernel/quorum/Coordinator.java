@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import java.nio.ByteBuffer;
@@ -159,7 +160,7 @@ final class Coordinator implements Copies.AnswerSink {
       return answer;
     }
     if (order > 0) {
-      boolean hasKey = RegisterOp.headBytes(buffer, op) == call.headBytes;
+      boolean hasKey = from == lists.self || hasKeyOf(call, buffer, op);
       int frame = hasKey ? kept.add(buffer, op, RegisterOp.bytes(buffer, op)) : KeptFrames.NONE;
       if (frame == KeptFrames.NONE) {
         return CopyAnswer.NO_ROOM;
@@ -174,6 +175,16 @@ final class Coordinator implements Copies.AnswerSink {
     }
     call.holders |= isCopy ? from : 0;
     return answer;
+  }
+
+  /** Whether a peer's answer has the key that was asked for. It may be written back. */
+  private boolean hasKeyOf(QuorumCall call, ByteBuffer buffer, int op) {
+    boolean isHint = RegisterOp.kind(buffer, op).isForStandIn();
+    call.copy(kept, context.scratch, 0, call.headBytes);
+    StoredKey.putArea(context.scratch, RegisterOp.key(0), isHint ? StoredKey.HINT : StoredKey.COPY);
+    int keyLength = RegisterOp.keyLength(context.scratch, 0);
+    return RegisterOp.keyLength(buffer, op) == keyLength
+        && Bytes.equal(context.scratch, RegisterOp.key(0), buffer, RegisterOp.key(op), keyLength);
   }
 
   // The flush.

@@ -92,9 +92,8 @@ final class Copies {
 
   /** The note decides later, when the write is applied. Clocks can't wait until then. */
   private @Nullable CopyAnswer write(int server, long id, ByteBuffer buffer, int op) {
-    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
-    boolean isNew = kind == RegisterOp.Kind.WRITE || kind == RegisterOp.Kind.HINT;
-    if (isNew && Stamp.isAhead(RegisterOp.time(buffer, op), context.wallMillis)) {
+    if (RegisterOp.kind(buffer, op).isNew()
+        && Stamp.isAhead(RegisterOp.time(buffer, op), context.wallMillis)) {
       return CopyAnswer.AHEAD;
     }
     long index = context.log.append(buffer, op);

@@ -10,7 +10,8 @@ enum CopyAnswer {
   OTHER_EPOCH("has another map of the cluster"),
   NO_ROOM("has no room in its memory, log or disk"),
   TOO_OLD("found the stamp older than the keyspace's grace time"),
-  AHEAD("found the stamp more than a minute ahead of its clock");
+  AHEAD("found the stamp more than a minute ahead of its clock"),
+  BEHIND("has this key with a stamp more than a minute newer, so a clock is or was wrong");
 
   static final CopyAnswer[] ALL = values();
 

@@ -168,7 +168,9 @@ final class Pull {
       }
       lastIndex = index;
     }
-    wantedFrom += (int) answeredBytes;
+    for (long answeredEnd = wantedFrom + answeredBytes; wantedFrom < answeredEnd; ) {
+      wantedFrom += RegisterOp.bytes(wanted, wantedFrom);
+    }
     state = State.STORING;
     return true;
   }
@@ -181,7 +183,8 @@ final class Pull {
 
   /** Asks the next question when its time has come. */
   State goOn(PreferenceLists lists, Shelf shelf) {
-    if (state == State.ASKED && context.nowNanos - askedNanos >= context.overdueNanos) {
+    long patienceNanos = QuorumContext.OVERDUE_TIMEOUTS * context.timeoutNanos;
+    if (state == State.ASKED && context.nowNanos - askedNanos >= patienceNanos) {
       state = State.FAILED;
     }
     if (state != State.STORING || context.log.appliedIndex() < lastIndex) {

@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
 /** What the parts of a {@link QuorumNode} share. */
 final class QuorumContext {
   /** A server that has not answered for so many election timeouts is overdue. */
-  private static final int OVERDUE_TIMEOUTS = 4;
+  static final int OVERDUE_TIMEOUTS = 4;
+
+  /** But a call must have time left to ask others. */
+  private static final long MOST_OVERDUE_NANOS = 1_000_000_000L;
 
   final Config config;
   final LocalLog log;
@@ -51,7 +54,7 @@ final class QuorumContext {
     registers = new Registers(empty, this::see);
     out = new RowWriter(config, outbox);
     timeoutNanos = config.timing().electionTimeoutNanos();
-    overdueNanos = OVERDUE_TIMEOUTS * timeoutNanos;
+    overdueNanos = Math.min(OVERDUE_TIMEOUTS * timeoutNanos, MOST_OVERDUE_NANOS);
   }
 
   void booted(long bootCounter) {

@@ -42,6 +42,11 @@ public final class RegisterOp {
       return this == READ || this == READ_HINT;
     }
 
+    /** Whether it is a write that a client waits for. */
+    boolean isNew() {
+      return this == WRITE || this == HINT;
+    }
+
     boolean isForStandIn() {
       return this == HINT || this == READ_HINT;
     }

@@ -94,7 +94,7 @@ final class Registers {
     if (kind == RegisterOp.Kind.REMOVE) {
       remove(buffer, op);
     } else if (!isForgotten(note, buffer, op)) {
-      keepNewer(buffer, op);
+      return keepNewer(buffer, op);
     }
     return CopyAnswer.HAS;
   }
@@ -111,13 +111,13 @@ final class Registers {
     return mayBeGone && RegisterOp.time(buffer, op) <= note.horizons().forgotten();
   }
 
-  private void keepNewer(ByteBuffer buffer, int op) {
+  private CopyAnswer keepNewer(ByteBuffer buffer, int op) {
     int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
     long hash = engine.hash(buffer, key, keyLength);
     if (engine.get(hash, buffer, key, keyLength, item)) {
       if (RegisterOp.compare(buffer, op, item) <= 0) {
-        return;
+        return isFarBehind(buffer, op) ? CopyAnswer.BEHIND : CopyAnswer.HAS;
       }
       countOut(item);
     }
@@ -127,6 +127,13 @@ final class Registers {
     PutStatus status = engine.put(hash, buffer, key, keyLength, buffer, value, valueLength, time);
     Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
     countIn(buffer, key, keyLength, time);
+    return CopyAnswer.HAS;
+  }
+
+  /** Whether a client's write loses against the item by more than concurrency can explain. */
+  private boolean isFarBehind(ByteBuffer buffer, int op) {
+    return RegisterOp.kind(buffer, op).isNew()
+        && Stamp.isAhead(item.changed(), Stamp.millis(RegisterOp.time(buffer, op)));
   }
 
   private void remove(ByteBuffer buffer, int op) {

@@ -1,0 +1,135 @@
+package io.apexkv.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Quorum keyspaces with wrong clocks, full memory and malformed frames. */
+class QuorumTroubleTest {
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  private static MiniKeyspace create(MiniCluster cluster) {
+    return new MiniKeyspace(
+        cluster, new MiniOperator(cluster), new KeyspaceSettings("carts", 3, 2, 2, true, 500));
+  }
+
+  private static void assertContains(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  @Test
+  void aNodeWithAWrongClockStampsNothingAndIsReported() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    MiniKeyspace carts = create(cluster);
+    cluster.server(3).wallAheadMillis = HOUR_MILLIS;
+    assertContains("NO_QUORUM: this node's clock differs", carts.put(3, "a", "from the future"));
+    assertEquals("-", carts.put(1, "a", "v"));
+    assertEquals("v", carts.get(3, "a"));
+    cluster.run(100);
+    KeyspaceReport.Clock seen = cluster.server(1).kernel.keyspaceReport().clocks().getLast();
+    assertEquals(HOUR_MILLIS, seen.aheadMillis(), 5);
+  }
+
+  /** The warning with which the documentation begins. */
+  @Test
+  void withSkewTheFirstOfTwoWritesMayWinUntilTheServersHaveHeardEachOther() {
+    MiniCluster cluster = new MiniCluster(4, 1);
+    MiniKeyspace carts = create(cluster);
+    String key = carts.keyOn(1, 2, 3);
+    cluster.server(1).wallAheadMillis = 1000;
+    cluster.fate = (from, to, frame) -> PeerFrame.kind(frame, 0) == PeerFrame.HOLDINGS ? 0 : 1;
+    assertEquals("-", carts.put(1, key, "first"));
+    assertEquals("-", carts.put(4, key, "second"));
+    assertEquals("first", carts.get(2, key));
+
+    cluster.healAll();
+    assertEquals("-", carts.put(1, key, "third"));
+    cluster.run(70);
+    assertEquals("-", carts.put(4, key, "fourth"));
+    assertEquals("fourth", carts.get(2, key));
+  }
+
+  @Test
+  void aWriteThatWouldLoseByMoreThanAMinuteIsNotAcknowledged() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    MiniKeyspace carts = create(cluster);
+    cluster.wallAheadMillis = HOUR_MILLIS;
+    cluster.run(100);
+    assertEquals("-", carts.put(1, "a", "from the future"));
+    cluster.wallAheadMillis = 0;
+    cluster.run(100);
+    assertContains("has this key with a stamp more than a minute newer", carts.put(1, "a", "v"));
+    assertEquals("-", carts.put(1, "b", "v"));
+  }
+
+  @Test
+  void aFullKeyspaceRefusesValuesAndTakesDeletions() {
+    MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 48);
+    MiniKeyspace carts = create(cluster);
+    String large = "v".repeat(8000);
+    int stored = 0;
+    String answer;
+    while ((answer = carts.put(1, "key" + stored, large)).equals("-")) {
+      stored++;
+    }
+    assertContains("has no room in its memory", answer);
+    for (int i = 0; i < stored; i++) {
+      assertEquals("-", carts.delete(2, "key" + i));
+    }
+    assertEquals("-", carts.put(3, "again", large));
+    for (MiniServer server : cluster.servers) {
+      assertEquals(0, server.traced("REPLICA_STALLED"));
+    }
+  }
+
+  /** Each frame is a real one in which some bytes were changed. */
+  @Test
+  void noFrameOfAPeerStopsANode() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    MiniKeyspace carts = create(cluster);
+    cluster.fate =
+        (from, to, frame) -> to == 2 && PeerFrame.kind(frame, 0) == PeerFrame.ASK ? 0 : 1;
+    for (int i = 0; i < 20; i++) {
+      carts.put(1, "key" + i, "value");
+    }
+    Random random = new Random(1);
+    Crc crc = new Crc();
+    cluster.fate =
+        (from, to, frame) -> {
+          int length = frame.getInt(0);
+          if (PeerFrame.kind(frame, 0) >= PeerFrame.HOLDINGS && random.nextInt(4) == 0) {
+            int bodyBytes =
+                Math.min(length - PeerFrame.HEADER_BYTES, random.nextBoolean() ? 64 : length);
+            frame.put(PeerFrame.HEADER_BYTES + random.nextInt(bodyBytes), (byte) random.nextInt());
+            PeerFrame.seal(
+                frame, 0, length - (random.nextInt(8) == 0 ? random.nextInt(bodyBytes) : 0), crc);
+          }
+          return 1;
+        };
+    MiniClient client = MiniClient.ordered(cluster, cluster.server(1), 1000);
+    for (int i = 0; i < 20_000; i++) {
+      if (i % 3 == 0) {
+        carts.send(client, ClientCommand.PUT, "key" + random.nextInt(500), "value");
+      } else {
+        carts.send(
+            client,
+            i % 3 == 1 ? ClientCommand.GET : ClientCommand.DEL,
+            "key" + random.nextInt(500));
+      }
+      cluster.step();
+    }
+    assertTrue(cluster.server(2).traced("FRAME_DROPPED") > 100);
+    for (MiniServer server : cluster.servers) {
+      assertEquals("", server.halted);
+    }
+  }
+}
