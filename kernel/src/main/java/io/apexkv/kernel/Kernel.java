@@ -61,6 +61,7 @@ public final class Kernel implements Inputs, RaftListener {
   private final RollbackGuard rollbackGuard;
   private final PeerRouter router;
   private final DiskWatch diskWatch;
+  private final Relocation relocation;
   private final MemoryPools pools;
   private final Membership membership;
   private final Levels levels;
@@ -107,6 +108,7 @@ public final class Kernel implements Inputs, RaftListener {
     outbox = new Outbox(config);
     wal = new Wal(config, disk, new LogNews(this, outbox), this::halt);
     diskWatch = new DiskWatch(this, wal);
+    relocation = new Relocation(this, wal);
     snapshots = new Snapshots(config, disk, wal, traces, this::halt);
     SnapshotFiles files = snapshots.files();
     SnapshotExchange exchange = new SnapshotExchange(this);
@@ -280,6 +282,7 @@ public final class Kernel implements Inputs, RaftListener {
       prepareEnd();
     }
     if (!ending) {
+      relocation.stage(nowNanos);
       membership.flush(nowNanos);
     }
     if (wal.idle()) {

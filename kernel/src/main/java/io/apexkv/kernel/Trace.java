@@ -116,5 +116,7 @@ public enum Trace {
   /** A comparison has brought writes that this node's copies lacked: keyspace, writes. */
   COPIES_REPAIRED,
   /** Tombstones that all copies have had were removed here: keyspace, tombstones. */
-  TOMBSTONES_FORGOTTEN
+  TOMBSTONES_FORGOTTEN,
+  /** Uncommitted entries held up the log, and were written again at its end: first index, count. */
+  ENTRIES_RELOCATED
 }

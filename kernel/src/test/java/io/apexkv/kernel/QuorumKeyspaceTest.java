@@ -183,6 +183,29 @@ class QuorumKeyspaceTest {
   }
 
   @Test
+  void uncommittedLinearizableWritesDoNotFillTheLogOfTheMinority() {
+    MiniKeyspace carts = create(true);
+    MiniServer leader = cluster.elect(1);
+    MiniServer follower = cluster.server(leader.node % 5 + 1);
+    MiniClient plain = operator.client(leader.node);
+    plain.put("committed", "v");
+    assertEquals("OK", plain.text());
+    plain.put("uncommitted", "v");
+    cutOff(leader.node, follower.node);
+    long lastIndex = follower.kernel.view(1).lastIndex();
+    String large = "v".repeat(8000);
+    for (int i = 0; i < 3000; i++) { // three times the log's budget
+      assertBegins("-", carts.put(leader.node, "key" + i % 50, large));
+    }
+    assertTrue(follower.traced("ENTRIES_RELOCATED 1 " + lastIndex + " 1") > 1);
+
+    cluster.kill(leader);
+    cluster.restart(follower);
+    assertEquals(lastIndex, follower.kernel.view(1).lastIndex());
+    assertEquals("", follower.halted);
+  }
+
+  @Test
   void tombstonesWaitForEveryServerHoweverOldTheyAre() {
     MiniKeyspace carts = create(true);
     String key = carts.keyOn(1, 2, 3);

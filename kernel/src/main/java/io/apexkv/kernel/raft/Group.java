@@ -381,7 +381,8 @@ public final class Group {
 
   // The flush.
 
-  boolean wantsStage() {
+  /** Whether anything is to be made durable that no batch has. */
+  public boolean wantsStage() {
     return !hardState.isStaged() || log.hasUnstaged();
   }
 

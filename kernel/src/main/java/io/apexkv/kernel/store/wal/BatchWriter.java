@@ -3,6 +3,7 @@ package io.apexkv.kernel.store.wal;
 import static io.apexkv.kernel.store.wal.BatchFormat.*;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 
 /**
@@ -187,6 +188,26 @@ final class BatchWriter {
     put(source, offset, bytes, recordsBytes);
     recordsBytes += bytes;
     return taken;
+  }
+
+  /** Stages a truncation and the entries behind it into an empty batch; nothing unless all fit. */
+  boolean again(
+      long group, long firstIndex, long termBefore, int count, ByteBuffer source, int length) {
+    int terms = 0;
+    long term = -1;
+    for (int at = 0; at < length; at += (int) entryBytes(source, at)) {
+      terms += entryTerm(source, at) == term ? 0 : 1;
+      term = entryTerm(source, at);
+    }
+    int bytes = RECORD_HEADER_BYTES + TRUNCATE_BYTES + ENTRIES_HEAD_BYTES + length;
+    if (!isEmpty() || bytes > room || terms > Directory.MAX_ROWS) {
+      return false;
+    }
+    boolean isWhole =
+        truncate(group, firstIndex, termBefore)
+            && entries(group, firstIndex, count, source, 0, length) == count;
+    Check.that(isWhole, "relocated entries stay together", firstIndex);
+    return true;
   }
 
   /** Bytes on disk of the batch, with or without the heads that start a segment. */

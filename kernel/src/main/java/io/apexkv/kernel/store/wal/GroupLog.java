@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Check;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,6 +53,34 @@ final class GroupLog {
       return groups.length - 1;
     }
     return group >= 0 && group < groups.length - 1 ? (int) group : -1;
+  }
+
+  /** The log of a group among {@link #all}. */
+  static GroupLog of(GroupLog[] groups, long group) {
+    int place = place(groups, group);
+    Check.that(place >= 0, "the group exists", group);
+    return groups[place];
+  }
+
+  /**
+   * Notes where the entries of a durable batch are. Those that were relocated leave their old
+   * place.
+   */
+  static void index(GroupLog[] groups, Directory batch, long position) {
+    for (int row = 0; row < batch.rows(); row++) {
+      LogIndex index = of(groups, batch.group(row)).index;
+      index.truncate(batch.firstIndex(row));
+      index.append(batch.firstIndex(row), batch.count(row), batch.term(row), position);
+    }
+  }
+
+  /** How many entries {@link #all} have. */
+  static long entries(GroupLog[] groups) {
+    long entries = 0;
+    for (GroupLog log : groups) {
+      entries += log.index.lastIndex() - log.index.firstIndex() + 1;
+    }
+    return entries;
   }
 
   /** How many of {@link #all} have a head. */

@@ -262,6 +262,18 @@ public final class Wal implements LogGauge {
     return taken;
   }
 
+  /**
+   * Stages the last durable entries of a group once more, all or none, into an empty batch. Until
+   * that is durable they are read from their old place.
+   */
+  public boolean relocate(long group, long firstIndex, int count, ByteBuffer entries, int length) {
+    GroupLog log = staging(group);
+    Check.that(firstIndex + count - 1 == log.stagedLastIndex, "they end the log", firstIndex);
+    coversMore = true;
+    return writer.again(
+        group, firstIndex, log.index.termBefore(firstIndex), count, entries, length);
+  }
+
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */
   public void submit() {
     if (writer.isEmpty()) {
@@ -393,12 +405,8 @@ public final class Wal implements LogGauge {
 
   private void serve() {
     serving = true;
-    long entries = 0;
-    for (GroupLog log : groups()) {
-      entries += log.index.lastIndex() - log.index.firstIndex() + 1;
-    }
     Known.value(sink, "somebody waits for recovery")
-        .recovered(BatchRef.bootOf(nextSequence), entries);
+        .recovered(BatchRef.bootOf(nextSequence), GroupLog.entries(groups()));
   }
 
   /** A superblock became durable after recovery. */
@@ -430,13 +438,7 @@ public final class Wal implements LogGauge {
     if (!underWay || !batchWritten || superblocks().durableVersion() < superblockVersion) {
       return;
     }
-    Directory directory = writer.directory();
-    long position = LogIndex.position(next.segment, next.offset);
-    for (int row = 0; row < directory.rows(); row++) {
-      group(directory.group(row))
-          .index
-          .append(directory.firstIndex(row), directory.count(row), directory.term(row), position);
-    }
+    GroupLog.index(groups(), writer.directory(), LogIndex.position(next.segment, next.offset));
     for (GroupLog log : groups()) {
       log.becameDurable();
     }
@@ -465,9 +467,7 @@ public final class Wal implements LogGauge {
   }
 
   private GroupLog group(long group) {
-    int place = GroupLog.place(groups(), group);
-    Check.that(place >= 0, "the group exists", group);
-    return groups()[place];
+    return GroupLog.of(groups(), group);
   }
 
   private GroupLog[] groups() {
