@@ -29,6 +29,17 @@ class ChronicleTest {
     assertEquals("a", cluster.history().valueName(cluster.history().value(1)));
   }
 
+  @ApexTest
+  void manyPipelinedPutsOnTheKeyOfATransactionAreDecided(
+      ApexClient client, SimulatedCluster cluster) {
+    assertTrue(client.transact(new Transaction().put("k", "v")).succeeded());
+    for (int i = 0; i < 24; i++) {
+      var _ = client.putAsync("k", "v" + i);
+    }
+    cluster.advance(Duration.ofSeconds(1));
+    assertEquals(Optional.of("v23"), client.get("k"));
+  }
+
   @Test
   void anUndecidedHistoryDoesNotPass() {
     try (SimulatedCluster cluster = SimulatedCluster.start(1, 3, Faults.NONE)) {
@@ -41,7 +52,7 @@ class ChronicleTest {
       assertEquals(Optional.of("v5"), client.get("k"));
       cluster.verify();
       AssertionError failure =
-          assertThrows(AssertionError.class, () -> cluster.verify(new StrictlySerializable(10)));
+          assertThrows(AssertionError.class, () -> cluster.verify(new StrictlySerializable(1)));
       assertTrue(String.valueOf(failure.getMessage()).contains("undecided"));
     }
   }

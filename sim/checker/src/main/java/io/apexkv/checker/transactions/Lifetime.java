@@ -30,12 +30,15 @@ record Lifetime(long millis, long earliestNanos, long latestNanos, long election
         submission.invoked().elections());
   }
 
-  /** Whether a submission may find the key expired. */
-  boolean mayBeOver(Submission submission) {
-    return millis != 0 && submission.returned().nanos() >= earliestNanos;
+  /** Whether the key may have expired at this time. */
+  boolean mayBeOverAt(long nanos) {
+    return millis != 0 && nanos >= earliestNanos;
   }
 
-  /** Whether it must: it came too late, and no other leader was elected meanwhile. */
+  /**
+   * Whether a submission must find it expired: it came too late, and no other leader was elected
+   * meanwhile.
+   */
   boolean isOver(Submission submission) {
     return submission.invoked().nanos() > latestNanos
         && submission.returned().elections() == elections;

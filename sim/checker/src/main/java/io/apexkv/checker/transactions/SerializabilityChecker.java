@@ -2,6 +2,7 @@ package io.apexkv.checker.transactions;
 
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.checker.transactions.Submission.Ending;
+import io.apexkv.checker.transactions.Submission.Moment;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -18,8 +19,17 @@ import java.util.TreeSet;
  * (2017) do for single objects. In that order, versions must grow. Keys that no transactions
  * connect are checked apart.
  *
- * <p>The search goes on where it has come furthest. It places a submission with an unknown outcome
- * only after it has tried other orders of the last few answered ones.
+ * <p>The search goes on where it has come furthest, and tries the order of the answers first. It
+ * places a submission with an unknown outcome only after it has tried other orders of the last few
+ * answered ones.
+ *
+ * <p>Three rules leave out orders. None of them changes a verdict:
+ *
+ * <ul>
+ *   <li>It ends a ticket of a lock only when a submission can see that ({@link Expiries}).
+ *   <li>It tries one order of puts that nobody has seen ({@link PlainValues#isUnseenPut}).
+ *   <li>It removes no value that a read still needs ({@link PlainValues#strandedReader}).
+ * </ul>
  */
 public final class SerializabilityChecker {
 
@@ -29,12 +39,9 @@ public final class SerializabilityChecker {
   /**
    * What a check found.
    *
-   * @param culprit if there is no order: the answered submission that the longest order lacks first
+   * @param culprit if there is no order: an answered submission that the longest order cannot take
    */
   public record Finding(Verdict verdict, Optional<Submission> culprit) {}
-
-  /** Some submissions are placed, and have left these keys. */
-  private record Position(BitSet answered, BitSet unknown, SortedMap<String, KeyState> keys) {}
 
   private record Open(Position position, int score, int arrival) {}
 
@@ -47,19 +54,27 @@ public final class SerializabilityChecker {
   /** By answered submission: the one that was told the next lower version, or -1. */
   private final int[] previousWrite;
 
+  private final PlainValues values;
+
   /** By their hash codes. */
   private final SortedMap<Integer, List<Position>> reached = new TreeMap<>();
 
   private int positions;
   private final PriorityQueue<Open> open =
       new PriorityQueue<>(
-          Comparator.comparingInt(Open::score).thenComparingInt(Open::arrival).reversed());
+          Comparator.comparingInt(Open::score).reversed().thenComparingInt(Open::arrival));
+
+  /** The longest order so far has all answered submissions below this one. */
+  private int longest;
+
+  private int culprit;
 
   private SerializabilityChecker(List<Submission> submissions) {
     List<Submission> sorted = new ArrayList<>(submissions);
     sorted.sort(Comparator.comparingLong(submission -> submission.invoked().order()));
     answered = sorted.stream().filter(submission -> submission.ending() != Ending.UNKNOWN).toList();
     unknown = sorted.stream().filter(submission -> submission.ending() == Ending.UNKNOWN).toList();
+    values = new PlainValues(answered, unknown);
     previousWrite = new int[answered.size()];
     for (int i = 0; i < answered.size(); i++) {
       previousWrite[i] = -1;
@@ -121,42 +136,76 @@ public final class SerializabilityChecker {
       }
     }
     reach(new Position(new BitSet(), new BitSet(), new TreeMap<>()));
-    int furthest = 0;
     while (!open.isEmpty()) {
       Position position = open.remove().position();
-      furthest = Math.max(furthest, position.answered().nextClearBit(0));
-      if (furthest == answered.size()) {
+      int lacking = position.answered().nextClearBit(0);
+      if (lacking == answered.size()) {
         return new Finding(Verdict.LINEARIZABLE, Optional.empty());
       }
       if (positions > mostPositions) {
         return new Finding(Verdict.UNKNOWN, Optional.empty());
       }
+      blame(position, lacking);
       goOn(position);
     }
-    return new Finding(Verdict.NOT_LINEARIZABLE, Optional.of(answered.get(furthest)));
+    return new Finding(Verdict.NOT_LINEARIZABLE, Optional.of(answered.get(culprit)));
   }
 
-  /** Next may come whatever was invoked before the first answer of those that are not placed. */
-  private void goOn(Position from) {
-    BitSet placed = from.answered();
+  private void blame(Position position, int lacking) {
+    int length = position.answered().nextClearBit(0);
+    if (length > longest) {
+      longest = length;
+      culprit = lacking;
+    }
+  }
+
+  /**
+   * The answered submissions that may come next, by the order of their answers. They were invoked
+   * before the first answer of those that are not placed.
+   */
+  private List<Integer> candidates(BitSet placed) {
+    List<Integer> candidates = new ArrayList<>();
     long firstAnswer = Long.MAX_VALUE;
     for (int i = placed.nextClearBit(0);
         i < answered.size() && answered.get(i).invoked().order() < firstAnswer;
         i = placed.nextClearBit(i + 1)) {
       firstAnswer = Math.min(firstAnswer, answered.get(i).returned().order());
+      candidates.add(i);
+    }
+    candidates.sort(Comparator.comparingLong(i -> answered.get(i).returned().order()));
+    return candidates;
+  }
+
+  private void goOn(Position from) {
+    BitSet placed = from.answered();
+    List<Integer> candidates = candidates(placed);
+    // The next one runs before all others, so before the first answer, even if it has no answer.
+    Moment now = answered.get(candidates.getFirst()).returned();
+    TreeSet<String> keysWithUnseenPut = new TreeSet<>();
+    for (int i : candidates) {
+      Submission next = answered.get(i);
+      if (values.isUnseenPut(next) && !keysWithUnseenPut.add(next.keys().getFirst())) {
+        continue; // one with an earlier answer does the same here, and this one can wait longer
+      }
       if (previousWrite[i] < 0 || placed.get(previousWrite[i])) {
-        for (var keys : TransactionSpecification.after(from.keys(), answered.get(i))) {
-          reach(new Position(with(placed, i), from.unknown(), keys));
-        }
+        place(from, next, now, with(placed, i), from.unknown());
       }
     }
     for (int i = from.unknown().nextClearBit(0);
-        i < unknown.size() && unknown.get(i).invoked().order() < firstAnswer;
+        i < unknown.size() && unknown.get(i).invoked().order() < now.order();
         i = from.unknown().nextClearBit(i + 1)) {
-      for (var keys : TransactionSpecification.after(from.keys(), unknown.get(i))) {
-        if (!keys.equals(from.keys())) {
-          reach(new Position(placed, with(from.unknown(), i), keys));
-        }
+      place(from, unknown.get(i), now, placed, with(from.unknown(), i));
+    }
+  }
+
+  private void place(
+      Position from, Submission next, Moment now, BitSet newAnswered, BitSet newUnknown) {
+    for (var keys : TransactionSpecification.after(from.keys(), next, now.nanos())) {
+      if (next.ending() != Ending.UNKNOWN || !keys.equals(from.keys())) {
+        Position to = new Position(newAnswered, newUnknown, keys);
+        values
+            .strandedReader(from, next, to)
+            .ifPresentOrElse(reader -> blame(to, reader), () -> reach(to));
       }
     }
   }

@@ -100,16 +100,25 @@ public record Submission(
 
   /** The keys of all its terms. */
   public List<String> keys() {
-    return Stream.of(comparisons, then, otherwise)
-        .flatMap(List::stream)
-        .map(Term::key)
-        .distinct()
-        .toList();
+    return terms().map(Term::key).distinct().toList();
+  }
+
+  Stream<Term> terms() {
+    return Stream.of(comparisons, then, otherwise).flatMap(List::stream);
+  }
+
+  /** The operations that its results belong to. */
+  List<Term> ran() {
+    return switch (ending) {
+      case THEN_RAN -> then;
+      case ELSE_RAN -> otherwise;
+      case ABORTED, UNKNOWN -> List.of();
+    };
   }
 
   /** The version that it gave to the values that it set; 0 if none was told. */
   long version() {
-    List<Term> ran = ending == Ending.THEN_RAN ? then : otherwise;
+    List<Term> ran = ran();
     for (int i = 0; i < Math.min(ran.size(), results.size()); i++) {
       if (ran.get(i).kind().tellsVersion()) {
         return results.get(i).version();

@@ -21,7 +21,7 @@ final class TransactionSpecification {
   private static final Seen FOUND = new Seen(true, 0, 0, 0, "");
 
   private static final int LEASE_KEYS = 1024;
-  private static final int LOCK_TICKETS = 256;
+  static final int LOCK_TICKETS = 256;
 
   private final Submission submission;
   private final SortedMap<String, KeyState> keys;
@@ -36,11 +36,14 @@ final class TransactionSpecification {
 
   /**
    * All states that can follow, if the submission runs now and has the results that it was told.
+   *
+   * @param nowNanos the latest time at which it can run: the first answer to it, or to a submission
+   *     that comes after it
    */
   static List<SortedMap<String, KeyState>> after(
-      SortedMap<String, KeyState> before, Submission submission) {
+      SortedMap<String, KeyState> before, Submission submission, long nowNanos) {
     List<SortedMap<String, KeyState>> states = new ArrayList<>();
-    for (SortedMap<String, KeyState> guess : guesses(before, submission)) {
+    for (SortedMap<String, KeyState> guess : guesses(before, submission, nowNanos)) {
       new TransactionSpecification(submission, guess).run().ifPresent(states::add);
     }
     return states;
@@ -51,8 +54,8 @@ final class TransactionSpecification {
    * may be the compared one.
    */
   private static List<SortedMap<String, KeyState>> guesses(
-      SortedMap<String, KeyState> before, Submission submission) {
-    List<SortedMap<String, KeyState>> guesses = Expiries.possible(before, submission);
+      SortedMap<String, KeyState> before, Submission submission, long nowNanos) {
+    List<SortedMap<String, KeyState>> guesses = Expiries.possible(before, submission, nowNanos);
     for (Term term : submission.comparisons()) {
       for (SortedMap<String, KeyState> guess : List.copyOf(guesses)) {
         KeyState key = guess.get(term.key());

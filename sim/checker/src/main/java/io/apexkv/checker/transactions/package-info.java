@@ -10,6 +10,7 @@
  *   <li>{@code Lifetime}, {@code Expiries}: when a key, a lease or the ticket of a lock may be
  *       gone, and when it must.
  *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.
+ *   <li>{@code Position}, {@code PlainValues}: where it stands, and which orders it leaves out.
  * </ul>
  */
 package io.apexkv.checker.transactions;

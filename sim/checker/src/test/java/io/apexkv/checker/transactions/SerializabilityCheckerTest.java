@@ -8,7 +8,9 @@ import io.apexkv.checker.transactions.Submission.Kind;
 import io.apexkv.checker.transactions.Submission.Moment;
 import io.apexkv.checker.transactions.Submission.Seen;
 import io.apexkv.checker.transactions.Submission.Term;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Each anomaly is found, and its harmless twin is not. */
@@ -50,6 +52,29 @@ class SerializabilityCheckerTest {
 
   private static Submission ended(long from, Moment to, Ending ending, Term... then) {
     return new Submission(List.of(), List.of(then), List.of(), at(from), to, ending, List.of());
+  }
+
+  private static Submission plainPut(long from, long to, String value) {
+    return ran(from, to, List.of(new Term(Kind.PUT, "a", 0, value)), stored(0, value.length()));
+  }
+
+  private static Submission plainGet(long from, long to, String value) {
+    return ran(from, to, List.of(get("a")), new Seen(true, 0, 0, 0, value));
+  }
+
+  /** 24 puts of v0 to v23. All begin before 100, and end after it. */
+  private static List<Submission> concurrentPuts() {
+    List<Submission> puts = new ArrayList<>();
+    for (int i = 0; i < 24; i++) {
+      puts.add(plainPut(10 + i, 110 + i, "v" + i));
+    }
+    return puts;
+  }
+
+  private static void assertValid(boolean isValid, List<Submission> first, Submission... more) {
+    List<Submission> all = new ArrayList<>(first);
+    all.addAll(List.of(more));
+    assertValid(isValid, all.toArray(Submission[]::new));
   }
 
   private static void assertValid(boolean isValid, Submission... submissions) {
@@ -130,6 +155,73 @@ class SerializabilityCheckerTest {
     assertValid(true, write, ran(3, 4, timeToLive, stored(5, 98)));
     assertValid(false, write, ran(3, 4, timeToLive, stored(5, 101)));
     assertValid(false, write, ran(3, 4, timeToLive, stored(5, -1)));
+  }
+
+  @Test
+  void anUnknownOutcomeDoesNotExcuseAnEarlyExpiry() {
+    Submission write = ran(1, 2, List.of(term(Kind.PUT, "a", 100)), stored(5, 1));
+    Submission unknown = ended(3, Moment.NEVER, Ending.UNKNOWN, get("a"));
+    assertValid(false, write, unknown, ran(80, 81, List.of(get("a")), ABSENT));
+    assertValid(true, write, unknown, ran(90, 91, List.of(get("a")), ABSENT));
+  }
+
+  /** As in seed 2836: only the last answer shows that the search has to go back to the start. */
+  @Test
+  void aLongQueueOfTicketsThatMayHaveExpiredIsDecided() {
+    List<Submission> history = new ArrayList<>();
+    history.add(ran(1, 2, List.of(term(Kind.LOCK, "l", 10)), stored(1, 0)));
+    history.add(ran(3, 4, List.of(put("a")), stored(2, 1)));
+    List<Term> fence = List.of(term(Kind.FENCE, "l", 1));
+    List<Term> delete = List.of(term(Kind.DEL, "a", 0));
+    history.add(
+        new Submission(fence, delete, List.of(), at(5), Moment.NEVER, Ending.UNKNOWN, List.of()));
+    history.add(ran(20, 21, List.of(term(Kind.LOCK, "l", 5000)), stored(3, 0)));
+    for (int i = 0; i < 12; i++) {
+      history.add(
+          ran(900 + 2 * i, 901 + 2 * i, List.of(term(Kind.LOCK, "l", 200)), stored(4 + i, 1)));
+    }
+    for (int i = 0; i < 12; i++) { // after an election, no ticket must have expired
+      history.add(
+          ran(2000 + 2 * i, 2001 + 2 * i, List.of(term(Kind.RENEW_LOCK, "l", 3)), stored(3, 0)));
+    }
+    assertValid(true, history, ran(2100, 2101, List.of(get("a")), ABSENT));
+    assertValid(false, history, ran(2100, 2101, List.of(get("a")), one(1)));
+  }
+
+  @Test
+  void anyExpiredTicketMakesRoomInAFullQueue() {
+    List<Submission> history = new ArrayList<>();
+    for (int i = 0; i < 256; i++) {
+      Term lock = term(Kind.LOCK, "l", i == 100 ? 1000 : 5000);
+      history.add(ran(2 * i + 1, 2 * i + 2, List.of(lock), stored(i + 1, i)));
+    }
+    List<Term> oneMore = List.of(term(Kind.LOCK, "l", 5000));
+    assertValid(false, history, ran(600, 601, oneMore, stored(300, 1)));
+    assertValid(true, history, ran(2000, 2001, oneMore, stored(300, 1)));
+  }
+
+  @Test
+  void manyConcurrentPutsThatNobodySeesAreDecided() {
+    assertValid(true, concurrentPuts(), plainGet(200, 201, "v0"));
+    assertValid(true, concurrentPuts(), plainGet(200, 201, "v23"));
+    assertValid(false, concurrentPuts(), plainGet(200, 201, "v24"));
+    assertValid(false, concurrentPuts(), ran(200, 201, List.of(get("a")), ABSENT));
+  }
+
+  @Test
+  void manyConcurrentPutsThatAreAllReadAreDecided() {
+    List<Submission> history = concurrentPuts();
+    for (int i = 0; i < 24; i++) {
+      history.add(plainGet(50 + i, 150 + i, "v" + (23 - i)));
+    }
+    assertValid(true, history, plainGet(200, 201, "v7"));
+  }
+
+  @Test
+  void aStaleReadIsTheCulpritAndNotTheWriteBeforeIt() {
+    Submission stale = plainGet(5, 6, "old");
+    List<Submission> history = List.of(plainPut(1, 2, "old"), plainPut(3, 4, "new"), stale);
+    assertEquals(Optional.of(stale), SerializabilityChecker.check(history, 1000).culprit());
   }
 
   @Test
