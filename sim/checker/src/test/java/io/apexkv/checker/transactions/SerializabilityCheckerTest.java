@@ -209,6 +209,15 @@ class SerializabilityCheckerTest {
   }
 
   @Test
+  void anUnseenPutCanComeLastIfItEndsLastOrExpires() {
+    Submission delete = ran(4, 5, List.of(term(Kind.DEL, "a", 0)), stored(0, 0));
+    Submission present = ran(11, 12, List.of(term(Kind.PRESENT, "a", 0)));
+    assertValid(true, plainPut(1, 10, "slow"), plainPut(2, 3, "fast"), delete, present);
+    Submission brief = ran(1, 3, List.of(term(Kind.PUT, "a", 10)), stored(0, 1));
+    assertValid(true, brief, plainPut(2, 4, "lasts"), ran(100, 101, List.of(get("a")), ABSENT));
+  }
+
+  @Test
   void manyConcurrentPutsThatAreAllReadAreDecided() {
     List<Submission> history = concurrentPuts();
     for (int i = 0; i < 24; i++) {
