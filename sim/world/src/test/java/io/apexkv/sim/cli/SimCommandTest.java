@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+/** Seeds 1 and 2 are cheap. Seed 5 has clients of all features, and costs ten times as much. */
 class SimCommandTest {
 
   private final StringWriter out = new StringWriter();
@@ -48,9 +49,9 @@ class SimCommandTest {
 
   @Test
   void oneSeedPrintsItsPlanItsVerdictAndItsHash() {
-    assertEquals(0, run("--seed", "5"), out::toString);
+    assertEquals(0, run("--seed", "2"), out::toString);
     String text = out.toString();
-    assertTrue(text.startsWith("seed: 5\n"), text);
+    assertTrue(text.startsWith("seed: 2\n"), text);
     assertTrue(text.contains("trace hash: ") && text.contains("verdict: passed"), text);
   }
 
@@ -86,7 +87,7 @@ class SimCommandTest {
 
   @Test
   void aCampaignPrintsItsSums() {
-    assertEquals(0, run("--seeds", "5..6", "--jobs", "1"), out::toString);
+    assertEquals(0, run("--seeds", "1..2", "--jobs", "1"), out::toString);
     String text = out.toString();
     assertTrue(text.contains("2 seeds in ") && text.contains("verdict: passed"), text);
     assertTrue(text.contains("leader changes: "), text);
@@ -95,7 +96,7 @@ class SimCommandTest {
 
   @Test
   void aCampaignAsJsonIsOneObject() {
-    assertEquals(0, run("--seeds", "5..5", "--json"), out::toString);
+    assertEquals(0, run("--seeds", "2..2", "--json"), out::toString);
     String text = out.toString();
     assertTrue(text.startsWith("{\"seeds\":1,\"passed\":true,"), text);
   }
@@ -110,8 +111,8 @@ class SimCommandTest {
   @Test
   void aSeedThatPassesLeavesNothingToShrink(@TempDir Path folder) {
     SimCommand command = new SimCommand(KernelSubject.FACTORY, folder);
-    assertEquals(0, run(command, "--seed", "5", "--shrink"), out::toString);
-    assertTrue(out.toString().contains("seed 5 passes: there is nothing to shrink"), out::toString);
+    assertEquals(0, run(command, "--seed", "2", "--shrink"), out::toString);
+    assertTrue(out.toString().contains("seed 2 passes: there is nothing to shrink"), out::toString);
   }
 
   /** A kernel whose luck is of no seed: each boot has another one. */
@@ -132,13 +133,13 @@ class SimCommandTest {
 
   @Test
   void aSeedThatFailsDeterminismOnlyIsNotShrunkAndTheAnswerSaysSo(@TempDir Path folder) {
-    assertEquals(1, run(new SimCommand(new Leaky(), folder), "--seed", "5", "--shrink"));
+    assertEquals(1, run(new SimCommand(new Leaky(), folder), "--seed", "2", "--shrink"));
     String answer =
-        "seed 5 passes, but a second run gives another result: it fails the check determinism. Such"
-            + " failures are not shrunk. To see where the runs differ: ./apex sim --seeds 5..5\n";
+        "seed 2 passes, but a second run gives another result: it fails the check determinism. Such"
+            + " failures are not shrunk. To see where the runs differ: ./apex sim --seeds 2..2\n";
     assertTrue(out.toString().endsWith(answer), out::toString);
     SimCommand unchecked = new SimCommand(new Leaky(), folder);
-    assertEquals(0, run(unchecked, "--seed", "5", "--shrink", "--without-check", "determinism"));
+    assertEquals(0, run(unchecked, "--seed", "2", "--shrink", "--without-check", "determinism"));
   }
 
   @Test
