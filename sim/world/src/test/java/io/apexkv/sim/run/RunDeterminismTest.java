@@ -1,38 +1,103 @@
 package io.apexkv.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.campaign.Campaign;
+import io.apexkv.sim.cli.SimCommand;
+import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * The same seed gives the same trace hash here and in a fresh JVM that differs in all that should
  * not matter: locale, time zone, charset, collector, and interpretation instead of compilation.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RunDeterminismTest {
 
-  private static final long SEED = 5; // a short run, whose cluster has faults of many kinds
+  private static final long SEED = 5; // it has clients of all features, and faults of many kinds
+
+  // Not static: the JVM of DenseRun would run it too.
+  private final RunResult here = Campaign.run(SEED, Set.of());
 
   @Test
   void aFreshJvmOfAnotherKindGivesTheSameHash() throws Exception {
-    RunResult here = Campaign.run(SEED, Set.of());
-    String json =
-        inFreshJvm(
-            "-Xint",
-            "-XX:+UseParallelGC",
-            "-Duser.language=tr",
-            "-Duser.country=TR",
-            "-Duser.timezone=Pacific/Chatham",
-            "-Dfile.encoding=ISO-8859-1");
+    String json = inFreshJvm("-Xmixed", SimCommand.class, "--json", "--seed", "" + SEED);
     String expected = "\"traceHash\":\"" + hex(here.traceHash()) + "\"";
     assertTrue(json.contains(expected), () -> "expected " + expected + " in " + json);
     assertTrue(json.contains("\"events\":" + here.events()), json);
+  }
+
+  @Test
+  void theInterpreterGivesTheSameHash() throws Exception {
+    RunResult dense = DenseRun.run();
+    assertNull(dense.failure());
+    assertTrue(dense.plan().workload().transactionClients() > 0);
+    here.injected()
+        .forEach(
+            (kind, times) ->
+                assertTrue(times == 0 || dense.injected().getOrDefault(kind, 0L) > 0, kind));
+    String output = inFreshJvm("-Xint", DenseRun.class);
+    String expected = DenseRun.summary(dense);
+    assertTrue(output.contains(expected), () -> "expected " + expected + " in " + output);
+  }
+
+  /**
+   * All clients and faults of the seed in a fifth of its time, because the interpreter needs
+   * minutes for the whole seed. Faults begin earlier and overlap more.
+   */
+  static final class DenseRun {
+    private static final int FACTOR = 5;
+
+    private DenseRun() {}
+
+    public static void main(String[] arguments) {
+      System.out.println(summary(run()));
+    }
+
+    static String summary(RunResult result) {
+      return result.events() + " events, hash " + hex(result.traceHash());
+    }
+
+    static RunResult run() {
+      Plan plan = Planner.plan(SEED);
+      long safetyNanos = plan.safetyNanos() / FACTOR;
+      Plan dense =
+          new Plan(
+              SEED,
+              plan.cluster(),
+              plan.shapes(),
+              plan.workload(),
+              plan.enabled(),
+              plan.faults().stream().map(fault -> earlier(fault, safetyNanos)).toList(),
+              safetyNanos,
+              plan.livenessNanos() / 4,
+              plan.core(),
+              plan.outsiders());
+      return new Run(dense, KernelSubject.FACTORY, Set.of()).run();
+    }
+
+    private static Fault earlier(Fault fault, long mostNanos) {
+      long at = fault.atNanos() / FACTOR;
+      long until = at + Math.min(fault.untilNanos() - fault.atNanos(), mostNanos);
+      return new Fault(
+          fault.kind(),
+          at,
+          until,
+          fault.nodes(),
+          fault.group(),
+          fault.clients(),
+          fault.magnitude());
+    }
   }
 
   private static String hex(long hash) {
@@ -40,12 +105,20 @@ class RunDeterminismTest {
     return "0".repeat(16 - digits.length()) + digits;
   }
 
-  private static String inFreshJvm(String... options) throws Exception {
+  private static String inFreshJvm(String mode, Class<?> main, String... arguments)
+      throws Exception {
     List<String> command = new ArrayList<>();
     command.add(System.getProperty("java.home") + "/bin/java");
-    command.addAll(List.of(options));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of("io.apexkv.sim.cli.SimCommand", "--json", "--seed", "" + SEED));
+    command.addAll(
+        List.of(
+            mode,
+            "-XX:+UseParallelGC",
+            "-Duser.language=tr",
+            "-Duser.country=TR",
+            "-Duser.timezone=Pacific/Chatham",
+            "-Dfile.encoding=ISO-8859-1"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(5, TimeUnit.MINUTES));
