@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
 
   /** What a server has of it; null if that server did not answer, or does not serve it now. */
-  public @Nullable Holding holding(int server) {
+  private @Nullable Holding holding(int server) {
     KeyspaceReport report = reports.get(server);
     return report == null ? null : report.holding(keyspace.id());
   }
@@ -90,14 +90,25 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
         > 1;
   }
 
-  /** Such as {@code 3 hints wait, 40 copies may differ, oldest tombstone 2m5s}. */
+  /** Such as {@code 3 hints, 40 copies may differ, oldest tombstone 2m5s}. */
   public String summary() {
-    long hints = hints();
-    long differing = differing();
-    return (hints == 0 ? "no hints" : Amounts.count(hints, "hint") + " to deliver")
-        + (differing == 0 ? "" : ", " + copies(differing) + " may differ")
-        + oldestTombstone().map(age -> ", oldest tombstone " + Amounts.span(age)).orElse("")
-        + (keyspace.isMoving() ? ", moving" : "");
+    List<String> parts = new ArrayList<>();
+    parts.add(hints() == 0 ? "no hints" : Amounts.count(hints(), "hint"));
+    parts.add(differing() == 0 ? "no copies differ" : copies(differing()) + " may differ");
+    oldestTombstone().ifPresent(age -> parts.add("oldest tombstone " + Amounts.span(age)));
+    if (keyspace.isMoving()) {
+      parts.add("moving");
+    }
+    long stuck = keyspace.copies().stream().filter(this::lacksQuorum).count();
+    if (stuck > 0 && !keyspace.settings().isSloppy()) {
+      parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");
+    }
+    return String.join(", ", parts);
+  }
+
+  private boolean lacksQuorum(List<Integer> servers) {
+    return servers.stream().filter(server -> holding(server) != null).count()
+        < Math.max(keyspace.settings().read(), keyspace.settings().write());
   }
 
   /** {@code 1 copy}, {@code 3 copies}. */

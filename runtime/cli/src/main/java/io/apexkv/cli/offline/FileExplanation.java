@@ -4,8 +4,10 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.backup.BackupFacts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.quorum.LocalItem;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -21,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -133,7 +136,11 @@ record FileExplanation(boolean isIntact, Facts facts) {
       return new FileExplanation(
           true, new Facts().add("kind", "snapshot").add("state", "never finished"));
     }
-    String problem = scan.read((buffer, offset, length) -> rows.accept(item(buffer, offset)));
+    boolean isLocal = header.group() == Config.LOCAL_GROUP;
+    String problem =
+        scan.read(
+            (buffer, offset, length) ->
+                rows.accept(isLocal ? item(new LocalItem(buffer, offset)) : item(buffer, offset)));
     Facts facts =
         new Facts()
             .add("kind", "snapshot")
@@ -149,6 +156,9 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("digest", Long.toHexString(header.digest()))
             .add("fetched", header.isFetched())
             .add("whole", problem == null);
+    if (isLocal) {
+      facts.add("holds", "copies and hints of quorum keyspaces");
+    }
     Configuration configuration = header.configuration();
     if (configuration.index() > 0) {
       facts
@@ -164,6 +174,20 @@ record FileExplanation(boolean isIntact, Facts facts) {
         .add("replica", row.replica())
         .add("votes", row.votes())
         .add("votedBefore", row.votedBefore());
+  }
+
+  private static Facts item(LocalItem item) {
+    Facts facts =
+        new Facts()
+            .add("keyspace", item.keyspace())
+            .add("kind", item.purpose().name().toLowerCase(Locale.ROOT));
+    return item.purpose() == LocalItem.Purpose.NOTE
+        ? facts
+        : facts
+            .add("written", Instant.ofEpochMilli(item.writtenMillis()))
+            .add("tombstone", item.isTombstone())
+            .add("valueBytes", item.valueBytes())
+            .add("key", item.key());
   }
 
   private static Facts item(ByteBuffer buffer, int item) {

@@ -116,7 +116,9 @@ record OutcomeText(String word, String text, Style style, Result result) {
         // A text that sorts as stamps do, because many parsers round large numbers.
         WriteStamp stamp = stamped.stamp();
         json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
-        json.writeStringProperty("written", stamp.instant().toString());
+        if (stamp.server() != 0) {
+          json.writeStringProperty("written", stamp.instant().toString());
+        }
         json.writeBooleanProperty("sloppy", stamped.isSloppy());
       }
       case Outcome.Failed(String message) -> json.writeStringProperty("message", message);

@@ -3,15 +3,23 @@ package io.apexkv.cli.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.client.QuorumKeyspace;
+import io.apexkv.client.core.WriteStamp;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.JoinFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +54,8 @@ class NewNodesEndToEndTest {
     apex("cli", "-c", "PUT a 1", "-c", "PUT b 2", "-c", "PUT c 3", "-c", "PUT d 4");
     MapClient cluster = new MapClient(addresses, Duration.ofMinutes(2));
     cluster.change(new MapChange.SetPolicy(new ClusterMap.Policy(1, 300_000)));
+    apex("keyspace create carts --kind quorum --copies 1 --sloppy");
+    apex("cli", "--keyspace", "carts", "-c", "PUT a milk", "-c", "PUT b tea", "-c", "DEL b");
     try (JoinFiles interrupted = JoinFiles.begin(files().joining())) {
       cluster.change(new MapChange.Join(addresses.getLast(), "b", 150, interrupted.token()));
     }
@@ -55,8 +65,9 @@ class NewNodesEndToEndTest {
     cluster.await("share the groups", map -> map.isSettled() && map.hasPartitionOn(2));
     String status = ApexRun.on(files().root(), "status", "--json").out();
     assertEquals(3, status.split("no-replica", -1).length, status);
-    String saved = apex("backup", directory.resolve("backup").toString());
-    assertTrue(saved.contains("4 keys"), saved);
+    String saved = apex("backup", "--json", directory.resolve("backup").toString());
+    assertTrue(saved.contains("\"keys\":4"), saved);
+    assertTrue(saved.contains("\"keyspacesLeftOut\":[\"carts\"]"), saved);
 
     cluster.change(new MapChange.Leave(1));
     cluster.await("remove the founder", map -> map.isGone(1));
@@ -69,6 +80,28 @@ class NewNodesEndToEndTest {
     assertEquals(List.of(2), LocalCluster.read(files()).ids());
     assertEquals("1\n4\n", apex("cli", "-c", "GET a", "-c", "GET d"));
     assertFalse(apex("status").contains(addresses.getFirst()));
+    theQuorumKeyspaceHasMovedAndCanBeDropped(addresses.getLast());
+  }
+
+  private void theQuorumKeyspaceHasMovedAndCanBeDropped(String address) {
+    String checked = apex("keyspace check carts --wait 1m");
+    assertTrue(checked.contains("no hint waits: 1 key."), checked);
+    assertTrue(apex("status").contains("keyspace carts: no hints"));
+    assertTrue(apex("ring --json").contains("\"keyspaceCopies\":64"));
+    try (ApexClient client = ApexClient.connect(address)) {
+      QuorumKeyspace carts = client.keyspace("carts");
+      assertEquals(Optional.of("milk"), carts.get("a"));
+      assertEquals(Optional.empty(), carts.get("b"));
+      WriteStamp written = carts.put("a", "").stamp();
+      assertEquals(written, carts.getStamped("a").stamp());
+      assertEquals(Optional.of(""), carts.get("a"));
+      assertTrue(carts.delete("a").stamp().compareTo(written) > 0);
+
+      assertEquals(ExitCodes.WRONG_USE, run("keyspace drop carts").exitCode());
+      assertTrue(apex("keyspace list").contains("carts"));
+      apex("keyspace drop carts --yes");
+      assertThrows(FailedException.class, () -> carts.get("a"));
+    }
   }
 
   private ClusterFiles files() {
@@ -76,9 +109,17 @@ class NewNodesEndToEndTest {
   }
 
   /** The output of a command that has to succeed. */
-  private String apex(String... arguments) {
-    ApexRun run = ApexRun.on(files().root(), arguments);
+  private String apex(String command, String... arguments) {
+    ApexRun run = run(command, arguments);
     assertEquals(0, run.exitCode(), run::toString);
     return run.out();
+  }
+
+  /** Runs a command, which may have several words. */
+  private ApexRun run(String command, String... arguments) {
+    List<String> all = new ArrayList<>(List.of(command.split(" ", -1)));
+    all.addAll(List.of("--dir", files().root().toString()));
+    all.addAll(List.of(arguments));
+    return ApexRun.of(all);
   }
 }

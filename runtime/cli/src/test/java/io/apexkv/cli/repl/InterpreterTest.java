@@ -13,6 +13,7 @@ import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayOutputStream;
@@ -123,6 +124,30 @@ class InterpreterTest {
     assertEquals("\"a\\xff\\\"\\\\\"", ValueText.shown(noText, false));
     byte[] umlaut = "Zürich".getBytes(StandardCharsets.UTF_8);
     assertEquals("Zürich", ValueText.shown(umlaut, true));
+  }
+
+  @Test
+  void aQuorumKeyspaceHasOnlyGetPutAndDelAndTellsWhatIsSloppy() throws Exception {
+    Interpreter interpreter = interpreter(Form.WORDS);
+    outcomes.add(new Stamped(null, 1, 2, true));
+    outcomes.add(new Stamped(new byte[] {'v'}, 1, 2, false));
+    outcomes.add(new Stamped(null, 1, 3, true));
+    for (String line : List.of("USE carts", "PUT k v", "GET k", "GET gone")) {
+      interpreter.run(Statement.parse(line));
+    }
+    assertEquals(
+        List.of("OK", "OK  (sloppy)", "v", "(not found)  (sloppy: it may be out of date)"),
+        out.toString().lines().toList());
+
+    for (String line : List.of("CAS k a b", "INCR k", "SCAN", "WATCH k", "GET k --stale")) {
+      out.getBuffer().setLength(0);
+      interpreter.run(Statement.parse(line));
+      assertTrue(out.toString().contains("has only plain GET, PUT and DEL"), line);
+    }
+    interpreter.run(Statement.parse("USE default"));
+    outcomes.add(new Outcome.Done());
+    interpreter.run(Statement.parse("CAS k a b"));
+    assertTrue(outcomes.isEmpty());
   }
 
   @Test

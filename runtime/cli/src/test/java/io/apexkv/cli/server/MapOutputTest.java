@@ -11,8 +11,14 @@ import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapReport;
@@ -22,6 +28,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +42,7 @@ class MapOutputTest {
           List.of(new Member(1, "h:1"), new Member(2, "h:2"), new Member(3, "h:3")), 4);
   private List<Opinion> opinions = List.of();
   private Map<Integer, Integer> levels = Map.of();
+  private @Nullable KeyspaceReport keyspaces;
 
   private void change(MapChange change) {
     map = MapRules.apply(map, change, server -> Liveness.SILENT).map();
@@ -71,9 +79,28 @@ class MapOutputTest {
               groups);
       MapReport report =
           new MapReport(5, 1, List.of(servers), map, opinions, levels.getOrDefault(server, 0));
-      voices.add(new Census.Voice("h:" + server, description, report, null));
+      voices.add(new Census.Voice("h:" + server, description, report, keyspaces));
     }
     return new Census(voices);
+  }
+
+  @Test
+  void aServerThatLeavesWaitsForItsCopiesAndHints() {
+    change(new MapChange.Join("h:4", "b", 150, 4));
+    List<List<Integer>> old = Collections.nCopies(Keyspace.PARTITIONS, List.of(4));
+    List<List<Integer>> next = Collections.nCopies(Keyspace.PARTITIONS, List.of(2));
+    KeyspaceSettings settings = new KeyspaceSettings("carts", 1, 1, 1, true, 60_000);
+    map = map.with(KeyspaceTable.NONE.with(Keyspace.unplaced(1, settings).placed(old, next)));
+    map = MapRules.apply(map, new MapChange.Leave(4), server -> Liveness.READY).map();
+    Holding.Steps steps = new Holding.Steps(true, false, 0, 0);
+    Holding holding = new Holding(1, 1, steps, 0, 0, 0, 3, 0, List.of());
+    keyspaces = new KeyspaceReport(0, 0, List.of(holding), KeyspaceReport.Counts.NONE, List.of());
+
+    assertEquals(
+        List.of(
+            "Keyspace carts moves copies to server 2.",
+            "Server 4 leaves when it has delivered 3 hints to their copies."),
+        new Outlook(census(1, 2, 3, 4)).sentences());
   }
 
   @Test

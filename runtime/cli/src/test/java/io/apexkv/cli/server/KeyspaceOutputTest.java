@@ -1,0 +1,141 @@
+package io.apexkv.cli.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.local.KeyspaceSurvey;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceReport.Clock;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.ring.CopyMoves;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What the commands say of a keyspace whose copies are on servers 1 to 3 of 4. */
+class KeyspaceOutputTest {
+
+  private static final long NOW_MILLIS = 1_000_000;
+  private static final Holding.Steps STEPS = new Holding.Steps(true, false, 0, 0);
+
+  private final ClusterMap map =
+      ClusterMap.ofFounders(
+          IntStream.rangeClosed(1, 4).mapToObj(id -> new Member(id, "h:" + id)).toList(), 1);
+  private final Map<Integer, KeyspaceReport> reports = new TreeMap<>();
+
+  KeyspaceOutputTest() {
+    IntStream.rangeClosed(1, 3).forEach(server -> report(server, holding(10, 0, 7)));
+    report(4, holding(0, 0, 0));
+  }
+
+  @Test
+  void copiesAreEqualOnlyIfTheirDigestsAreAndNoHintWaits() {
+    assertEquals(
+        List.of("All copies of carts are equal, and no hint waits: 10 keys."),
+        verdict(true).sentences());
+
+    report(2, holding(10, 0, 8));
+    report(4, holding(0, 3, 0));
+    assertEquals(
+        List.of("Copies differ in 1 of 64 partitions.", "3 hints must still be delivered."),
+        verdict(true).sentences());
+    assertTrue(verdict(true).facts().json().contains("\"equal\":false,\"unequalPartitions\":[5]"));
+  }
+
+  @Test
+  void aSilentServerCountsIfItMayHaveACopyOrAHint() {
+    reports.remove(4);
+    assertTrue(verdict(false).isEqual());
+    assertEquals(List.of("No report from server 4."), verdict(true).problems());
+    reports.remove(3);
+    assertEquals(List.of("No report from server 3."), verdict(false).problems());
+  }
+
+  @Test
+  void theSummaryTellsOfHintsTombstonesAndMissingQuorums() {
+    assertEquals("no hints, no copies differ", state(false).summary());
+    long deleted = Stamp.time(NOW_MILLIS - 125_000);
+    report(1, new Holding(1, 1, STEPS, 10, 2, deleted, 1, 64, List.of()));
+    reports.remove(2);
+    reports.remove(3);
+    assertEquals("1 hint, 64 copies may differ, oldest tombstone 2m5s", state(true).summary());
+    assertTrue(state(false).summary().endsWith("no quorum answers for 64 of 64 partitions"));
+    assertEquals(10, state(true).keys());
+  }
+
+  @Test
+  void onlyTheClockThatDiffersFromMostIsNamed() {
+    report(1, holding(0, 0, 0), new Clock(2, 2500), new Clock(3, -2));
+    report(2, holding(0, 0, 0), new Clock(1, -2501), new Clock(3, -2502));
+    report(3, holding(0, 0, 0), new Clock(1, -1), new Clock(2, 2500));
+    assertEquals(
+        List.of("the clock of node 2 is 2.50 s ahead, so its writes can beat later ones; set it"),
+        new KeyspaceSurvey(List.of(), reports).clockRemarks("node"));
+  }
+
+  @Test
+  void aClusterIsNotAtRestWhileAServerLacksItsShareOfCopies() {
+    Keyspace uneven = state(false).keyspace();
+    Keyspace moving = new CopyMoves().next(map, uneven, _ -> Liveness.READY, _ -> null);
+    assertFalse(isAtRest(uneven));
+    assertFalse(isAtRest(moving));
+    assertTrue(isAtRest(moving.placed(moving.next(), moving.next())));
+  }
+
+  @Test
+  void wrongSettingsAreRefusedBeforeAnyNodeIsAsked() {
+    refused("one linearizable keyspace", "keyspace create a --kind linearizable");
+    refused("W + R must be more than the 3 copies", "keyspace create a --kind quorum --read 1");
+    refused("letters, digits", "cli --keyspace a/b GET k");
+  }
+
+  private static void refused(String words, String line) {
+    ApexRun run = ApexRun.of(List.of(line.split(" ", -1)));
+    assertEquals(ExitCodes.WRONG_USE, run.exitCode(), run::toString);
+    assertTrue(run.err().replaceAll("\\s+", " ").contains(words), run::toString);
+  }
+
+  private boolean isAtRest(Keyspace keyspace) {
+    return KeyspaceSurvey.isAtRest(
+        map.with(KeyspaceTable.NONE.with(keyspace)), _ -> Liveness.READY);
+  }
+
+  private KeyspaceVerdict verdict(boolean isSloppy) {
+    return new KeyspaceVerdict(state(isSloppy), map.servers());
+  }
+
+  private KeyspaceState state(boolean isSloppy) {
+    List<List<Integer>> copies = Collections.nCopies(Keyspace.PARTITIONS, List.of(1, 2, 3));
+    KeyspaceSettings settings = new KeyspaceSettings("carts", 3, 2, 2, isSloppy, 60_000);
+    return new KeyspaceState(Keyspace.unplaced(1, settings).placed(copies, copies), reports);
+  }
+
+  private void report(int server, Holding holding, Clock... clocks) {
+    reports.put(
+        server,
+        new KeyspaceReport(
+            NOW_MILLIS, 0, List.of(holding), KeyspaceReport.Counts.NONE, List.of(clocks)));
+  }
+
+  /** All keys are in partition 5. */
+  private static Holding holding(long keys, long hints, long digest) {
+    List<Long> digests = new ArrayList<>(Collections.nCopies(Keyspace.PARTITIONS, 0L));
+    digests.set(5, digest);
+    return new Holding(1, 1, STEPS, keys, 0, 0, hints, 0, digests);
+  }
+}
