@@ -32,8 +32,8 @@ public final class Stamped implements Outcome {
   }
 
   /** The stamp of this write, or of the write or deletion that this read has found. */
-  public WriteStamp stamp() {
-    return new WriteStamp(time, origin);
+  public QuorumStamp stamp() {
+    return new QuorumStamp(time, origin);
   }
 
   /**

@@ -50,8 +50,8 @@ final class CoordinatorsTest {
 
   @Test
   void theTimeOrdersStampsAndThenTheUnsignedOrigin() {
-    assertTrue(new WriteStamp(2, 0).compareTo(new WriteStamp(1, 9)) > 0);
-    assertTrue(new WriteStamp(1, 40_000 << 16).compareTo(new WriteStamp(1, 1 << 16)) > 0);
+    assertTrue(new QuorumStamp(2, 0).compareTo(new QuorumStamp(1, 9)) > 0);
+    assertTrue(new QuorumStamp(1, 40_000 << 16).compareTo(new QuorumStamp(1, 1 << 16)) > 0);
   }
 
   @Test

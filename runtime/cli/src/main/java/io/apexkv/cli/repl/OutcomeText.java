@@ -5,9 +5,9 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
+import io.apexkv.client.core.QuorumStamp;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.client.core.WriteStamp;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -114,7 +114,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
       case Stamped stamped -> {
         stamped.value().ifPresent(value -> ValueText.write("value", value, json));
         // A text that sorts as stamps do, because many parsers round large numbers.
-        WriteStamp stamp = stamped.stamp();
+        QuorumStamp stamp = stamped.stamp();
         json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
         if (stamp.server() != 0) {
           json.writeStringProperty("written", stamp.instant().toString());

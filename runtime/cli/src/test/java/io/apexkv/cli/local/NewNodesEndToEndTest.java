@@ -11,7 +11,7 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.QuorumKeyspace;
-import io.apexkv.client.core.WriteStamp;
+import io.apexkv.client.core.QuorumStamp;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.JoinFiles;
@@ -92,7 +92,7 @@ class NewNodesEndToEndTest {
       QuorumKeyspace carts = client.keyspace("carts");
       assertEquals(Optional.of("milk"), carts.get("a"));
       assertEquals(Optional.empty(), carts.get("b"));
-      WriteStamp written = carts.put("a", "").stamp();
+      QuorumStamp written = carts.put("a", "").stamp();
       assertEquals(written, carts.getStamped("a").stamp());
       assertEquals(Optional.of(""), carts.get("a"));
       assertTrue(carts.delete("a").stamp().compareTo(written) > 0);

@@ -8,7 +8,7 @@ import java.time.Instant;
  * @param time Unix milliseconds × 65,536 + a count
  * @param origin the server that took the write × 65,536 + a number of its own; unsigned
  */
-public record WriteStamp(long time, int origin) implements Comparable<WriteStamp> {
+public record QuorumStamp(long time, int origin) implements Comparable<QuorumStamp> {
 
   /** When the write was taken, by the clocks of the servers. They may be wrong. */
   public Instant instant() {
@@ -21,7 +21,7 @@ public record WriteStamp(long time, int origin) implements Comparable<WriteStamp
   }
 
   @Override
-  public int compareTo(WriteStamp other) {
+  public int compareTo(QuorumStamp other) {
     return time != other.time
         ? Long.compare(time, other.time)
         : Integer.compareUnsigned(origin, other.origin);
