@@ -15,7 +15,7 @@ from urllib.parse import unquote
 
 from cluster import Cluster
 
-TIMEOUT = "2.5"  # seconds that a client's request may take
+TIMEOUT = 2.5  # seconds that a client's request may take
 PATIENCE = 20  # seconds that an outcome, or a step that awaits something, may take
 AT_ONCE = 3  # dialogues; most of their time is waiting
 RELATIONS = {"==": operator.eq, ">=": operator.ge, "<=": operator.le}
@@ -61,7 +61,8 @@ async def expect(process, call, expected):
 
 async def converse(dialogue, cluster, process):
     if dialogue.get("together"):
-        process.stdin.write("".join("+%s\n" % call for call, _ in dialogue["calls"]).encode() + b"WAIT\n")
+        calls = [entry[0] for entry in dialogue["calls"] if not isinstance(entry, str)]
+        process.stdin.write("".join("+%s\n" % call for call in calls).encode() + b"WAIT\n")
     before = []
     for entry in dialogue["calls"]:
         if isinstance(entry, str):
@@ -99,7 +100,7 @@ async def play(dialogue, driver):
     await cluster.start()
     seeds = cluster.ports[: dialogue.get("seeds", len(cluster.ports))]
     process = await asyncio.create_subprocess_exec(
-        *driver, ",".join("127.0.0.1:%d" % port for port in seeds), TIMEOUT,
+        *driver, ",".join("127.0.0.1:%d" % port for port in seeds), str(dialogue.get("timeout", TIMEOUT)),
         stdin=asyncio.subprocess.PIPE, stdout=asyncio.subprocess.PIPE,
     )  # fmt: skip
     try:

@@ -16,10 +16,12 @@ type call struct {
 	isWrite  bool
 	readFrom ReadFrom
 
-	// Where it goes: to the group of a key, to one group, to one address, or else to any node.
-	key     string
-	group   *group
-	address string
+	// Where it goes: to the group of a key, to one group, to one address, to the node for a key of a quorum keyspace,
+	// or else to any node.
+	key       string
+	group     *group
+	address   string
+	quorumKey string
 
 	session    *session // of a write that has a number
 	number     uint64
@@ -105,7 +107,10 @@ func (c *cluster) pause(ctx context.Context, k *call) {
 }
 
 func (c *cluster) try(ctx context.Context, k *call) (step, error) {
-	if k.address != "" && c.needsSeed(k.address) {
+	if k.quorumKey != "" {
+		c.connectAll()
+	}
+	if k.quorumKey != "" || k.address != "" && c.needsSeed(k.address) {
 		if _, _, err := c.placed(ctx); err != nil {
 			return finish, err
 		}
@@ -140,8 +145,14 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 	}
 	k.inDoubt = k.inDoubt || k.isWrite && sent
 	k.trouble = n.trouble()
+	if !k.mayBeRepeated() && ctx.Err() == nil && c.life.Err() == nil { // else pursue tells why it ends
+		return finish, &UnknownOutcomeError{Message: "UNKNOWN: no answer came (" + k.trouble + ")"}
+	}
 	return retryLater, nil
 }
+
+// mayBeRepeated: a write in a quorum keyspace has no session. Sent again, it would get a new stamp.
+func (k *call) mayBeRepeated() bool { return k.quorumKey == "" || !k.inDoubt }
 
 // prepare finds the group of a call's key, and gives a write its number. The call is not in doubt.
 func (c *cluster) prepare(ctx context.Context, k *call) error {
@@ -173,6 +184,9 @@ func (c *cluster) send(ctx context.Context, k *call, n *connection) (a *answer, 
 	}
 	if k.isForwarded { // the node may wait for a leader before it answers
 		return n.ask(ctx, cmd, byte(k.readFrom), payload, 2*c.attemptTimeout)
+	}
+	if k.quorumKey != "" { // the node may wait for copies
+		return n.ask(ctx, cmd, flagDirect, payload, 2*c.attemptTimeout)
 	}
 	return n.ask(ctx, cmd, byte(k.readFrom)|flagDirect, payload, c.attemptTimeout)
 }
@@ -206,9 +220,11 @@ func (c *cluster) refused(k *call, message string) (step, error) {
 	k.trouble = message
 	switch firstWord(message) {
 	case "UNKNOWN":
-		k.inDoubt = k.isWrite
+		if k.inDoubt = k.isWrite; !k.mayBeRepeated() {
+			break
+		}
 		fallthrough
-	case "NO_LEADER", "RECOVERING", "STOPPING":
+	case "NO_LEADER", "NO_QUORUM", "RECOVERING", "STOPPING":
 		c.leadsNot(k.group, k.node)
 		return retryLater, nil
 	case "BUSY":

@@ -56,6 +56,9 @@ func TestInvalidArgumentsAreRefusedWithAReason(t *testing.T) {
 		"a window is 64 bytes":             errorOf(c.Watch(background, WatchKey("k").WithWindow(63))),
 		"100 ms to a day, not 1ms":         errorOf(c.Lease(background, "k", time.Millisecond)),
 		"100 ms to a day, not 25h":         errorOf(c.Lock(background, "k", 25*time.Hour)),
+		"name has 1 to 32 bytes, not 0":    errorOf(c.Keyspace("").Get(background, "k")),
+		"1 to 4090 bytes":                  errorOf(c.Keyspace("carts").Get(background, mebibyte[:4091])),
+		"can't check a fencing token":      errorOf(c.Fenced("lock", 1).Keyspace("carts").Del(background, "k")),
 		"such as 1:57,2:13":                errorOf(ParseWatchPosition("1:57,")),
 	} {
 		if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), reason) {

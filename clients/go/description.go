@@ -128,6 +128,10 @@ func hashTag(key string) (tag string, found bool) {
 
 // groupOf hashes with FNV-1a and a final mix, like every server and client.
 func (p placement) groupOf(key string) uint64 {
+	return p[partitionOf(key, len(p))]
+}
+
+func partitionOf(key string, partitions int) int {
 	if tag, found := hashTag(key); found {
 		key = tag
 	}
@@ -137,7 +141,7 @@ func (p placement) groupOf(key string) uint64 {
 	}
 	h = (h ^ h>>33) * 0xff51afd7ed558ccd
 	h = (h ^ h>>33) * 0xc4ceb9fe1a85ec53
-	return p[(h^h>>33)%uint64(len(p))]
+	return int((h ^ h>>33) % uint64(partitions))
 }
 
 // groupsOfPrefix lists the groups that can have keys with a prefix, ascending.

@@ -86,8 +86,12 @@ func firstError(errs ...error) error {
 }
 
 func checkKey(key string) error {
-	if len(key) < 1 || len(key) > maxKeyBytes {
-		return invalid("a key has 1 to %d bytes, not %d", maxKeyBytes, len(key))
+	return checkLength("a key", key, maxKeyBytes)
+}
+
+func checkLength(what, text string, mostBytes int) error {
+	if len(text) < 1 || len(text) > mostBytes {
+		return invalid("%s has 1 to %d bytes, not %d", what, mostBytes, len(text))
 	}
 	return nil
 }

@@ -39,6 +39,9 @@ func TestTheReadmeExamplesPrintWhatTheySay(t *testing.T) {
 	examples := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(readme, -1)
 	var functions string
 	for _, example := range examples[1:] {
+		if strings.Contains(example[1], `"carts"`) && os.Getenv("APEX_CARTS") == "" {
+			continue
+		}
 		functions += "func(ctx context.Context, client *apexkv.Client) error {\n" + example[1] + "},\n"
 	}
 

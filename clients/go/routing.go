@@ -54,6 +54,9 @@ func (c *cluster) choose(k *call) (to *node, isForwarded bool) {
 	if k.address != "" {
 		return c.nodeAt(k.address, false), false
 	}
+	if k.quorumKey != "" {
+		return c.coordinator(k), false
+	}
 	if k.readFrom != Leader && k.pauses == 0 && k.redirects == 0 {
 		if seed := c.nextSeed(); seed != nil {
 			return seed, false
@@ -72,6 +75,36 @@ func (c *cluster) choose(k *call) (to *node, isForwarded bool) {
 		return leader, false
 	}
 	return c.anyNode(k), false
+}
+
+// connectAll connects to all nodes at once, so that silent ones are found out together.
+func (c *cluster) connectAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.connectUsable()
+}
+
+func (c *cluster) connectUsable() {
+	for _, n := range c.nodes {
+		if n.isUsable() {
+			c.connect(n)
+		}
+	}
+}
+
+// coordinator is the node for a key of a quorum keyspace, and the next one after each pause. Failed nodes are left out.
+func (c *cluster) coordinator(k *call) *node {
+	c.connectUsable()
+	var sound []*node
+	for i, first := 0, partitionOf(k.quorumKey, len(c.nodes)); i < len(c.nodes); i++ {
+		if n := c.nodes[(first+i)%len(c.nodes)]; n.failures == 0 {
+			sound = append(sound, n)
+		}
+	}
+	if len(sound) == 0 {
+		return nil
+	}
+	return sound[k.pauses%len(sound)]
 }
 
 // nextSeed gives the seeds in turn. One that has failed is left out until it answers again.

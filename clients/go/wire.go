@@ -39,6 +39,7 @@ const (
 	cmdWatch        command = 0x42
 	cmdWatchMore    command = 0x43
 	cmdUnwatch      command = 0x44
+	cmdInKeyspace   command = 0x45
 )
 
 const (
@@ -55,6 +56,7 @@ const (
 	ansPage        = 0x1A
 	ansChanges     = 0x1B
 	ansHistoryGone = 0x1C
+	ansStamped     = 0x1D
 	ansDescription = 0x30
 	ansSession     = 0x31
 	ansIndex       = 0x32

@@ -3,6 +3,8 @@
 // Checks of arguments. Each returns the argument in the form that the client uses, or throws with the reason.
 
 const MAX_KEY_BYTES = 4096;
+const MAX_QUORUM_KEY_BYTES = 4090;
+const MAX_NAME_BYTES = 32;
 const MAX_VALUE_BYTES = 1 << 20;
 const MAX_TIME_TO_LIVE_MILLIS = 36_525 * 86_400_000;
 
@@ -82,6 +84,8 @@ module.exports = {
   address,
   options,
   key: (given) => bytes(given, 'a key', 1, MAX_KEY_BYTES),
+  quorumKey: (given) => bytes(given, 'a key', 1, MAX_QUORUM_KEY_BYTES),
+  keyspace: (given) => bytes(given, "a keyspace's name", 1, MAX_NAME_BYTES),
   value: (given) => bytes(given, 'a value', 0, MAX_VALUE_BYTES),
   bound: (given) => bytes(given, 'a prefix or bound', 0, MAX_KEY_BYTES),
 };

@@ -7,6 +7,7 @@ const requests = require('./core/requests');
 const { Flag } = require('./core/wire');
 const { closeOnDispose } = require('./dispose');
 const { UnknownOutcomeError } = require('./errors');
+const { QuorumKeyspace } = require('./keyspace');
 const { beginLease } = require('./lease');
 const { acquireLock } = require('./lock');
 const { UNFENCED } = require('./renewals');
@@ -51,6 +52,13 @@ class ApexClient {
   fenced(lock, token) {
     const fence = { lock: check.key(lock), token: check.whole(token, 'a token') };
     return this.#view(this.#replicaFlag, [...this.#fences, fence]);
+  }
+
+  keyspace(name) {
+    if (this.#isFenced) {
+      throw new TypeError("a quorum keyspace can't check a fencing token; use the client that is not fenced");
+    }
+    return new QuorumKeyspace(this.#core, name);
   }
 
   [UNFENCED]() {

@@ -1,5 +1,9 @@
 /// <reference types="node" />
 
+import type { QuorumKeyspace, Stamped, WriteStamp } from './keyspace.js';
+
+export type { QuorumKeyspace, Stamped, WriteStamp };
+
 /** Keys have 1 to 4,096 bytes, values at most 1 MiB. Strings are sent as UTF-8. */
 export type Bytes = string | Uint8Array;
 
@@ -56,6 +60,9 @@ export class ApexClient {
    * holds the lock when they are applied. The lock and their keys must be in one group. Its close does nothing.
    */
   fenced(lock: Bytes, token: number): ApexClient;
+
+  /** A quorum keyspace. It uses this client's connections. On a fenced client, this throws a TypeError. */
+  keyspace(name: string): QuorumKeyspace;
 
   /** The value of a key as text, or null if the key is absent. */
   get(key: Bytes, options?: RequestOptions): Promise<string | null>;

@@ -80,6 +80,9 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     );
     await assert.rejects(client.put('k', 'v', { timeToLiveMillis: 0 }), /1 ms to 100 years, not 0/);
     await assert.rejects(client.get('k', AbortSignal.abort()), /not a bare signal/);
+    assert.throws(() => client.keyspace(''), /a keyspace's name has 1 to 32 bytes, not 0/);
+    assert.throws(() => client.fenced('l', 1).keyspace('carts'), /can't check a fencing token/);
+    await assert.rejects(client.keyspace('carts').get('k'.repeat(4091)), /1 to 4090 bytes/);
     await assert.rejects(client.compareAndSet('k', undefined, 'v'), /not undefined/);
     await assert.rejects(client.compareAndSet('k', 0, 'v'), /a version is a whole number from 1, not 0/);
     await assert.rejects(client.compareAndSet('k', large, large), /a request has at most 2 MiB/);

@@ -51,7 +51,8 @@ describe('with a real cluster', { skip: servers === undefined && 'APEX_SERVERS n
   it('runs the examples of the README', async () => {
     const root = path.join(__dirname, '..');
     const readme = fs.readFileSync(path.join(root, 'README.md'), 'utf8');
-    const [first, ...others] = [...readme.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
+    const examples = [...readme.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
+    const [first, ...others] = examples.filter((code) => process.env.APEX_CARTS || !code.includes("'carts'"));
     const program = first
       .replace("'127.0.0.1', 7001", `'${servers}', { timeoutMillis: ${TIMEOUT_MILLIS} }`)
       .replaceAll("'key'", `'${freshKey()}'`) // the examples of other languages use this key too

@@ -68,6 +68,12 @@ const CALLS = {
     return item === null ? 'NOT_FOUND' : `ITEM ${encode(item.value)} ${item.version} ${item.created}`;
   },
 
+  async IN(name, operation, ...words) {
+    const method = { GET: 'getStamped', PUT: 'put', DEL: 'delete' }[operation];
+    const { stamp, sloppy, value: bytes } = await client.keyspace(name)[method](...words.map(decode));
+    return `STAMPED ${stamp.time} ${stamp.origin} ${sloppy ? 'SLOPPY' : 'QUORUM'} ${bytes === null ? '-' : encode(bytes)}`;
+  },
+
   async TTL(key) {
     const millis = await client.timeToLive(decode(key));
     return { null: 'NOT_FOUND', Infinity: 'FOREVER' }[millis] ?? `NUMBER ${millis}`;

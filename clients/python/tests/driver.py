@@ -20,7 +20,11 @@ class Driver:
 
     def begin(self, command, key, *rest):
         """Begins a call; returns a function that waits for its outcome."""
-        if command == "GET":
+        if command == "IN":
+            space = self.client.keyspace(key.decode())
+            methods = {b"GET": space.get_stamped_async, b"PUT": space.put_async, b"DEL": space.delete_async}
+            future, say = methods[rest[0]](*rest[1:]), stamped
+        elif command == "GET":
             future, say = self.client.get_async(key), value
         elif command == "PUT":
             future, say = self.client.put_async(key, *rest), found
@@ -34,7 +38,7 @@ class Driver:
         return lambda: say(future.result())
 
     def call(self, command, *words):
-        if command in ("GET", "PUT", "DEL", "CAS"):
+        if command in ("GET", "PUT", "DEL", "CAS", "IN"):
             return self.begin(command, *words)()
         return getattr(self, command.lower())(*words) or "OK"
 
@@ -159,6 +163,11 @@ def word(data):
 
 def value(data):
     return "NOT_FOUND" if data is None else "VALUE " + word(data)
+
+
+def stamped(answer):
+    said = "-" if answer.value is None else word(answer.value)
+    return "STAMPED %d %d %s %s" % (*answer.stamp, "SLOPPY" if answer.sloppy else "QUORUM", said)
 
 
 def found(is_found):

@@ -25,8 +25,10 @@ TIMEOUT = 30
 class ReadmeTest(unittest.TestCase):
     def test_each_example_prints_what_its_comments_say(self):
         examples = re.findall(r"```python\n(.*?)```", (PACKAGE / "README.md").read_text("utf-8"), re.DOTALL)
-        self.assertEqual(6, len(examples))
+        self.assertEqual(7, len(examples))
         for example in examples:
+            if '"carts"' in example and not os.environ.get("APEX_CARTS"):
+                continue
             example = example.replace('"127.0.0.1", 7001', "%r, timeout=%d" % (SERVERS, TIMEOUT))
             with self.subTest(example), ApexClient(SERVERS, timeout=TIMEOUT) as client:
                 with contextlib.redirect_stdout(io.StringIO()) as printed:

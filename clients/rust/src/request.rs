@@ -39,6 +39,8 @@ pub enum Target {
     Key(u64),
     Group(u64),
     AnyNode,
+    /// To the node for the key of a quorum keyspace that has this hash.
+    Coordinator(u64),
     /// To the node at this address.
     Node(String),
 }
@@ -77,8 +79,12 @@ pub fn index_in(answer: &Answer) -> Option<u64> {
 }
 
 pub fn check_key(key: &[u8]) -> Result<()> {
-    let bytes = key.len();
-    require((1..=MAX_KEY_BYTES).contains(&bytes), || format!("a key has 1 to {MAX_KEY_BYTES} bytes, not {bytes}"))
+    check_length("a key", key, MAX_KEY_BYTES)
+}
+
+pub fn check_length(what: &str, given: &[u8], most: usize) -> Result<()> {
+    let bytes = given.len();
+    require((1..=most).contains(&bytes), || format!("{what} has 1 to {most} bytes, not {bytes}"))
 }
 
 pub fn check_bound(bound: &[u8]) -> Result<()> {

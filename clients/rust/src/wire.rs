@@ -35,6 +35,7 @@ pub enum Command {
     Watch = 0x42,
     WatchMore = 0x43,
     Unwatch = 0x44,
+    InKeyspace = 0x45,
 }
 
 pub const OK: u8 = 0x10;
@@ -50,6 +51,7 @@ pub const RESULTS: u8 = 0x19;
 pub const PAGE: u8 = 0x1A;
 pub const CHANGES: u8 = 0x1B;
 pub const HISTORY_GONE: u8 = 0x1C;
+pub const STAMPED: u8 = 0x1D;
 pub const DESCRIPTION: u8 = 0x30;
 pub const SESSION: u8 = 0x31;
 pub const INDEX: u8 = 0x32;

@@ -42,10 +42,15 @@ fn number(client: &ApexClient, key: &str) -> Result<u64> {
 
 #[test]
 fn the_programs_of_the_readme_print_what_it_says() {
-    for (name, source) in
-        [("hello", include_str!("../examples/hello.rs")), ("tour", include_str!("../examples/tour.rs"))]
-    {
+    for (name, source) in [
+        ("hello", include_str!("../examples/hello.rs")),
+        ("tour", include_str!("../examples/tour.rs")),
+        ("carts", include_str!("../examples/carts.rs")),
+    ] {
         let (_, behind) = include_str!("../README.md").split_once(&format!("{source}```\n\n```text\n")).expect(name);
+        if name == "carts" && env::var("APEX_CARTS").is_err() {
+            continue;
+        }
         if let Ok(servers) = env::var("APEX_SERVERS") {
             let run = Command::new(common::example(name)).arg(servers).output().unwrap();
             assert!(run.status.success(), "{name}: {}", String::from_utf8_lossy(&run.stderr));

@@ -49,6 +49,9 @@ fn wrong_arguments_are_refused_with_a_reason() {
         (client.watch(WatchRequest::prefix("a").after(1)).err(), "needs a position"),
         (client.watch(WatchRequest::key("a").with_window(1)).err(), "64 bytes to 16 MiB"),
         (client.lease("l", Duration::from_millis(99)).err(), "100 ms to a day"),
+        (client.keyspace("").get("k").err(), "name has 1 to 32 bytes, not 0"),
+        (client.keyspace("carts").get([0; 4091]).err(), "1 to 4090 bytes"),
+        (client.fenced("lock", 1).keyspace("carts").delete("k").err(), "can't check a fencing token"),
         ("1:2,3".parse::<WatchPosition>().err(), "such as 1:57,2:13"),
     ] {
         let error = error.expect(reason);

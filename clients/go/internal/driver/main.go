@@ -115,6 +115,10 @@ func (d *driver) call(text string) (string, error) {
 		return d.transact(strings.Split(text, " ")[1:])
 	case "SCAN":
 		return d.scan(options(w[1:]))
+	case "IN":
+		s, err := inKeyspace(c.Keyspace(w[1]), w[2:])
+		kind, value := either(s.Sloppy, "SLOPPY", "QUORUM"), either(s.Found, word(s.Value), "-")
+		return line("STAMPED", s.Stamp.Time, s.Stamp.Origin, kind, value), err
 	case "METRICS":
 		m, err := c.Metrics()
 		return line("METRICS", m.Gets, m.Puts, m.P99Get.Microseconds(), m.P99Put.Microseconds()), err
@@ -154,6 +158,13 @@ func (d *driver) call(text string) (string, error) {
 		return "OK", d.held.Close()
 	}
 	panic("unknown call: " + text)
+}
+
+func inKeyspace(space *apexkv.QuorumKeyspace, w []string) (apexkv.Stamped, error) {
+	if w[0] == "PUT" {
+		return space.Put(ctx, w[1], w[2])
+	}
+	return either(w[0] == "GET", space.GetStamped, space.Del)(ctx, w[1])
 }
 
 func (d *driver) transact(clauses []string) (string, error) {

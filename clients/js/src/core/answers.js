@@ -10,8 +10,8 @@ const MOST_REDIRECTS = 4; // followed without a pause; two nodes may name each o
  * What the client does after an answer. An ERROR is only about the sending that it answers. So where this table says
  * "end", a write ends as UNKNOWN if an earlier sending is in doubt, and else as FAILED.
  *
- *     NO_LEADER RECOVERING STOPPING             try another node after a pause
- *     UNKNOWN                                   the same, but the call is in doubt now
+ *     NO_LEADER NO_QUORUM RECOVERING STOPPING   try another node after a pause
+ *     UNKNOWN                                   the same, but the call is in doubt now; a quorum write ends
  *     BUSY                                      try again after a pause
  *     LOG_FULL                                  end; in doubt try again, because the old answer may come
  *     MALFORMED TOO_LARGE UNSUPPORTED REFUSED   end
@@ -69,6 +69,7 @@ class Answers {
     const core = this.#core;
     switch (wordOf(message)) {
       case 'NO_LEADER':
+      case 'NO_QUORUM':
       case 'RECOVERING':
       case 'STOPPING':
         return this.#tryElsewhere(call, message);

@@ -59,9 +59,15 @@ class Call {
     return this.request.isWrite === true && (this.isInDoubt || this.isInFlight);
   }
 
-  /** A node that forwards may have to wait for a leader. */
+  /** A write in a quorum keyspace has no session. Sent again, it would get a new stamp. */
+  get mayBeRepeated() {
+    return this.request.quorumKey === undefined || !this.mayBeApplied;
+  }
+
+  /** A node that forwards may have to wait for a leader, and one that coordinates for copies. */
   get patienceMillis() {
-    return this.#core.settings.attemptTimeoutMillis * (this.isForwarded ? 2 : 1);
+    const waitsForOthers = this.isForwarded || this.request.quorumKey !== undefined;
+    return this.#core.settings.attemptTimeoutMillis * (waitsForOthers ? 2 : 1);
   }
 
   frame(sequence) {
@@ -82,7 +88,7 @@ class Call {
   lost(why, wasSent) {
     this.isInFlight = false;
     this.isInDoubt ||= wasSent;
-    if (!this.isEnded) this.#core.pause(this, why);
+    if (!this.isEnded) this.#core.pause(this, this.mayBeRepeated ? why : `UNKNOWN: no answer came (${why})`);
   }
 }
 

@@ -106,9 +106,13 @@ class Core {
 
   /** Sends a call on its way. A write with a number stays in its group: only that one knows if it was applied. */
   route(call) {
-    const { key, isWrite, address } = call.request;
+    const { key, isWrite, address, quorumKey } = call.request;
     const isForGroup = key !== undefined && call.session === null;
-    if (isForGroup ? this.topology.placement === null : !this.topology.canJudge(address)) {
+    if (quorumKey !== undefined && this.topology.placement === null) {
+      this.topology.connectAll();
+      this.#unrouted.add(call); // its node is chosen among the members
+      this.refresh();
+    } else if (isForGroup ? this.topology.placement === null : !this.topology.canJudge(address)) {
       this.#unrouted.add(call);
       this.refresh();
     } else if (!isForGroup) {
@@ -190,8 +194,12 @@ class Core {
 
   // Tries, and how they end.
 
-  /** Tries again after a while, longer each time. */
+  /** Tries again after a while, longer each time; or ends a write that must not be repeated. */
   pause(call, why) {
+    if (!call.mayBeRepeated) {
+      this.giveUp(call, why);
+      return;
+    }
     this.trouble = why;
     call.trouble = why;
     call.redirects = 0;

@@ -80,6 +80,11 @@ class Link {
     if (this.isOpen) this.#write(frame(command, Flag.DIRECT, this.#nextSequence(), ...fields));
   }
 
+  /** Connects in the background, unless it rests. */
+  open() {
+    if (this.isUsable) this.#connect();
+  }
+
   /** Connects in the background, but not too often. */
   probe() {
     if (this.#socket === null && this.isUsable && now() >= this.#probedAt + PROBE_MILLIS) {

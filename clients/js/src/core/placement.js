@@ -26,8 +26,12 @@ function hash64(bytes) {
   return hash ^ (hash >> 33n);
 }
 
+function partitionOf(key, partitions) {
+  return Number(hash64(hashTag(key) ?? key) % BigInt(partitions));
+}
+
 function groupOf(placement, key) {
-  return placement[Number(hash64(hashTag(key) ?? key) % BigInt(placement.length))];
+  return placement[partitionOf(key, placement.length)];
 }
 
 /** The groups that can have keys with a prefix, ascending. */
@@ -35,4 +39,4 @@ function groupsOfPrefix(placement, prefix) {
   return hashTag(prefix) ? [groupOf(placement, prefix)] : [...new Set(placement)].sort((a, b) => a - b);
 }
 
-module.exports = { hashTag, groupOf, groupsOfPrefix };
+module.exports = { hashTag, partitionOf, groupOf, groupsOfPrefix };

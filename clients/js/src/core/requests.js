@@ -8,6 +8,7 @@
 //     key                if the group of this key has to get it; or
 //     group              if this group has to get it; or
 //     address            if this node has to get it. Without all three, any node can answer
+//     quorumKey          in a quorum keyspace: the key, which decides the node
 //     replicaFlag        if a node that does not lead may answer it
 
 const { readDescription, readMetrics } = require('./description');

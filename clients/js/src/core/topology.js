@@ -1,6 +1,7 @@
 'use strict';
 
 const { Link } = require('./link');
+const { partitionOf } = require('./placement');
 
 /** What the client knows of the cluster, and so where a request goes. A wrong leader costs a REDIRECT. */
 class Topology {
@@ -83,7 +84,8 @@ class Topology {
 
   /** The link for the next sending of a call, or null if all rest; and whether its node has to forward the call. */
   choose(call) {
-    const { address, replicaFlag } = call.request;
+    const { address, replicaFlag, quorumKey } = call.request;
+    if (quorumKey !== undefined) return { link: this.#coordinator(quorumKey, call.pauses), forwards: false };
     if (address !== undefined) {
       const link = this.linkTo(address);
       return { link: link.isUsable ? link : null, forwards: false };
@@ -96,6 +98,20 @@ class Topology {
       return { link: this.#anyNode(call), forwards: true };
     }
     return { link: leader?.isUsable ? leader : this.#anyNode(call), forwards: false };
+  }
+
+  /** Connects to all nodes at once, so that silent ones are found out together. */
+  connectAll() {
+    for (const link of this.nodes) link.open();
+  }
+
+  /** The node for a key of a quorum keyspace, and the next one after each pause. Failed nodes are left out. */
+  #coordinator(key, pauses) {
+    this.connectAll();
+    const { nodes } = this;
+    const first = partitionOf(key, nodes.length);
+    const sound = [...nodes.slice(first), ...nodes.slice(0, first)].filter((link) => link.failures === 0);
+    return sound[pauses % sound.length] ?? null;
   }
 
   /** The seeds in turn. One that has failed is left out until it answers again. */

@@ -25,6 +25,7 @@ const Command = {
   WATCH: 0x42,
   WATCH_MORE: 0x43,
   UNWATCH: 0x44,
+  IN_KEYSPACE: 0x45,
 };
 
 const Answer = {
@@ -41,6 +42,7 @@ const Answer = {
   PAGE: 0x1a,
   CHANGES: 0x1b,
   HISTORY_GONE: 0x1c,
+  STAMPED: 0x1d,
   DESCRIPTION: 0x30,
   SESSION: 0x31,
   INDEX: 0x32,

@@ -2,8 +2,8 @@
 
 The modules, from the outside in:
 
-- on the caller's thread: ``client``, ``transaction``, ``scan``, ``watch``, ``lease``, ``lock``, ``arguments``,
-  ``runner``
+- on the caller's thread: ``client``, ``transaction``, ``scan``, ``watch``, ``lease``, ``lock``, ``keyspace``,
+  ``arguments``, ``runner``
 - on a thread for each lease and lock: ``renewals``
 - on the client's own thread: ``loop`` has the sockets and the clock. It drives ``core``, whose parts are ``links``
   (connections), ``writes`` (sessions) and ``streams`` (watches). ``wire`` has the bytes.
@@ -11,6 +11,7 @@ The modules, from the outside in:
 
 from .client import FOREVER, ApexClient, Item, ReadFrom
 from .errors import ApexError, FailedError, FencedError, HistoryGoneError, UnknownOutcomeError
+from .keyspace import QuorumKeyspace, Stamped, WriteStamp
 from .lease import Lease
 from .lock import Lock
 from .scan import KeyValue, Page, Scan
@@ -33,11 +34,14 @@ __all__ = [
     "Lock",
     "OperationResult",
     "Page",
+    "QuorumKeyspace",
     "ReadFrom",
     "Scan",
+    "Stamped",
     "Transaction",
     "TransactionResult",
     "UnknownOutcomeError",
     "Watch",
     "WatchEvent",
+    "WriteStamp",
 ]

@@ -11,6 +11,7 @@ Text = Union[str, bytes]
 
 MOST_SECONDS_TO_LIVE = 36_525 * 86_400
 MOST_NUMBER = 2**63 - 1
+MOST_NAME_BYTES = 32
 
 
 def address(text: str, port: Optional[int] = None) -> str:
@@ -21,11 +22,12 @@ def address(text: str, port: Optional[int] = None) -> str:
     return whole
 
 
-def key(text: Text) -> bytes:
-    data = _bytes(text, "key")
-    if not 1 <= len(data) <= wire.MAX_KEY_BYTES:
-        raise ValueError("a key has 1 to %d bytes, not %d" % (wire.MAX_KEY_BYTES, len(data)))
-    return data
+def key(text: Text, most_bytes: int = wire.MAX_KEY_BYTES) -> bytes:
+    return _not_empty(text, "key", most_bytes)
+
+
+def keyspace(name: str) -> bytes:
+    return _not_empty(name, "keyspace's name", MOST_NAME_BYTES)
 
 
 def bound(text: Text) -> bytes:
@@ -49,6 +51,13 @@ def millis(time_to_live: float) -> int:
     if not 0 < time_to_live <= MOST_SECONDS_TO_LIVE:
         raise ValueError("a time to live is in seconds, above 0 and up to 100 years, not %r" % time_to_live)
     return max(1, math.ceil(round(time_to_live * 1000, 6)))  # 4.009 * 1000 is a little more than 4009
+
+
+def _not_empty(text: Text, name: str, most_bytes: int) -> bytes:
+    data = _bytes(text, name)
+    if not 1 <= len(data) <= most_bytes:
+        raise ValueError("a %s has 1 to %d bytes, not %d" % (name, most_bytes, len(data)))
+    return data
 
 
 def _at_most(text: Text, name: str, most_bytes: int) -> bytes:

@@ -11,6 +11,7 @@ from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Opti
 
 from . import arguments, lock, scan, transaction, watch, wire
 from .arguments import Text
+from .keyspace import QuorumKeyspace
 from .lease import Lease
 from .lock import Lock
 from .runner import Runner
@@ -112,6 +113,12 @@ class ApexClient:
         view = copy.copy(self)
         view._fences = self._fences + [Transaction().while_holding(lock, token)]
         return view
+
+    def keyspace(self, name: str) -> QuorumKeyspace:
+        """A quorum keyspace. It uses this client's connections, and asks nothing before its first request."""
+        if self._fences:
+            raise ValueError("a quorum keyspace can't check a fencing token; use the client that is not fenced")
+        return QuorumKeyspace(self, name)
 
     def _unfenced(self) -> ApexClient:
         view = copy.copy(self)

@@ -92,7 +92,11 @@ class Core:
     def _route(self, call: Call) -> None:
         is_for_group = not call.group and (call.key is not None or call.named_group != 0)
         may_meet_stranger = call.address is not None and not self.links.is_seed(call.address)
-        if (is_for_group and not self._placement) or (may_meet_stranger and not self.cluster):
+        if call.quorum_key is not None and not self.cluster:
+            self.links.connect_all()
+            self._unrouted[call] = None  # its node is chosen among the members
+            self.describe()
+        elif (is_for_group and not self._placement) or (may_meet_stranger and not self.cluster):
             self._unrouted[call] = None  # only a seed can tell which cluster is the right one
             self.describe()
         elif not is_for_group:
@@ -116,6 +120,8 @@ class Core:
     def _choose(self, call: Call) -> Optional[Link]:
         """The leader of the call's group if it can be had, else a node that answers, else any that may."""
         now = self.timers.now
+        if call.quorum_key is not None:
+            return self.links.coordinator(call.quorum_key, call.tries)
         if call.address is not None:
             link = self.links.to(call.address)
             return link if link.is_usable(now) else None
@@ -163,6 +169,7 @@ class Core:
             self._describing.ended = True
             self._describing = None
         links = {node: self.links.to(address) for node, address in description.members.items()}
+        self.links.members = list(links.values())
         for number, group in self.groups.items():
             group.leader = group.leader or links.get(description.leaders.get(number, 0))
         self.links.open(link)
@@ -245,7 +252,7 @@ class Core:
     def _refused(self, call: Call, link: Link, message: str) -> None:
         """What follows from an error, by its word (docs/wire-protocol.md, Errors)."""
         word = word_of(message)
-        if word in ("NO_LEADER", "RECOVERING", "STOPPING", "UNKNOWN"):
+        if word in ("NO_LEADER", "NO_QUORUM", "RECOVERING", "STOPPING", "UNKNOWN"):
             call.doubt |= word == "UNKNOWN"
             self._leads_not(call, link)
             self._pause(call, message)
@@ -294,10 +301,13 @@ class Core:
             if not call.ended:
                 call.doubt |= call.may_be_applied
                 call.sent_at = call.link = None
-                self._pause(call, why)
+                self._pause(call, why if call.may_be_repeated else "UNKNOWN: no answer came (%s)" % why)
 
     def _pause(self, call: Call, why: str) -> None:
-        """Tries again after a while, longer each time."""
+        """Tries again after a while, longer each time; or ends a write that must not be repeated."""
+        if not call.may_be_repeated:
+            self._give_up(call, why)
+            return
         if call.own and not self._is_wanted(call):
             return
         self._trouble = call.trouble = why

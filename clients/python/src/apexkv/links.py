@@ -25,6 +25,7 @@ class Links:
         self._numbers = itertools.count(1)
         self._sequences = itertools.count(1)
         self._seeds = list(self._by_address.values())
+        self.members: List[Link] = []
 
     def to(self, address: str) -> Link:
         return self._by_address.setdefault(address, Link(address))
@@ -39,6 +40,21 @@ class Links:
         """Each in turn."""
         self._seeds.append(self._seeds.pop(0))
         return self._seeds[-1]
+
+    def connect_all(self) -> List[Link]:
+        """Connects to seeds and members at once, so that silent ones are found out together. Returns them all."""
+        nodes = [link for link in self._by_address.values() if link.is_seed or link in self.members]
+        for link in nodes:
+            if link.is_usable(self._timers.now):
+                self.connect(link)
+        return nodes
+
+    def coordinator(self, key: bytes, tries: int) -> Optional[Link]:
+        """The node for a key of a quorum keyspace, and the next one with each try. Failed nodes are left out."""
+        nodes = self.connect_all()
+        first = wire.partition(key, len(nodes))
+        sound = [link for link in nodes[first:] + nodes[:first] if not link.failures]
+        return sound[tries % len(sound)] if sound else None
 
     # What the transport tells.
 
@@ -143,8 +159,9 @@ class Links:
         call.sent_at = self._timers.now
         if call.first_sent_at is None:
             call.first_sent_at = call.sent_at
-        is_forwarded = self._core.is_forwarded(call)  # then its node may have to wait for a leader
-        call.patience = self._core.settings.attempt_timeout * (2 if is_forwarded else 1)
+        is_forwarded = self._core.is_forwarded(call)
+        waits_for_others = is_forwarded or call.quorum_key is not None  # its node does: for a leader, or for copies
+        call.patience = self._core.settings.attempt_timeout * (2 if waits_for_others else 1)
         if not link.in_flight:
             self._timers.set(link, call.sent_at + call.patience, self._silent)
         command = wire.COMMAND if call.session is not None else call.command

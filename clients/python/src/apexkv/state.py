@@ -55,6 +55,7 @@ class Call:
         self.named_group = named_group  # of a request that is for a group, not for a key
         self.read_flag = read_flag  # lets a node answer that does not lead
         self.address: Optional[str] = None  # of the one node that shall answer
+        self.quorum_key: Optional[bytes] = None  # of a request in a quorum keyspace; decides its node
         self.future: Future[Any] = Future()
         self.own = False  # whether the client asks for itself
         self.deadline = NEVER
@@ -74,6 +75,11 @@ class Call:
     @property
     def may_be_applied(self) -> bool:
         return self.is_write and (self.doubt or self.sent_at is not None)
+
+    @property
+    def may_be_repeated(self) -> bool:
+        """A write in a quorum keyspace has no session. Sent again, it would get a new stamp."""
+        return self.quorum_key is None or not self.may_be_applied
 
     def payload(self) -> bytes:
         session = self.session

@@ -9,6 +9,7 @@ MAGIC = 0xA9ECBD10
 HEADER = struct.Struct(">IBBHII")  # magic, command, flags, sender, payload bytes, sequence
 
 MAX_KEY_BYTES = 4096
+MAX_QUORUM_KEY_BYTES = 4090
 MAX_VALUE_BYTES = 1 << 20
 MAX_PAYLOAD_BYTES = 2 << 20
 COMMAND_HEAD = struct.Struct(">QQQQB")  # group, session, number, lowest unanswered, operation
@@ -17,11 +18,13 @@ COMMAND_HEAD = struct.Struct(">QQQQB")  # group, session, number, lowest unanswe
 GET, PUT, DEL, PING, METRICS = 0x01, 0x02, 0x03, 0x04, 0x05
 DESCRIBE, OPEN_SESSION, COMMAND, CLOSE_SESSION, CAS = 0x20, 0x21, 0x22, 0x23, 0x24
 GET_ITEM, READ_INDEX, TXN, SCAN, WATCH, WATCH_MORE, UNWATCH = 0x25, 0x26, 0x40, 0x41, 0x42, 0x43, 0x44
+IN_KEYSPACE = 0x45
 
 # Answers.
 OK, VALUE, NOT_FOUND, ERROR, REDIRECT = 0x10, 0x11, 0x12, 0x13, 0x14
 PONG, METRICS_RESPONSE, CAS_FAILED, DESCRIPTION, SESSION = 0x15, 0x16, 0x17, 0x30, 0x31
 ITEM, RESULTS, PAGE, CHANGES, HISTORY_GONE, INDEX = 0x18, 0x19, 0x1A, 0x1B, 0x1C, 0x32
+STAMPED = 0x1D
 
 #: The definite answers to each command.
 FITTING = {
@@ -33,6 +36,7 @@ FITTING = {
     TXN: (RESULTS,),
     SCAN: (PAGE,),
     READ_INDEX: (INDEX,),
+    IN_KEYSPACE: (STAMPED,),
     PING: (PONG,),
     METRICS: (METRICS_RESPONSE,),
 }

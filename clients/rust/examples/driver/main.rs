@@ -5,7 +5,7 @@ mod words;
 use apexkv::{ApexClient, Lease, Lock, Pending, ReadFrom, Result, Watch, FOREVER};
 use std::io::{self, BufRead};
 use std::time::Duration;
-use words::{bytes, either, encoded, millis, number, said, value};
+use words::{bytes, either, encoded, millis, number, said, stamped, value};
 
 /// Waits for a call, and returns its line.
 type Outcome = Box<dyn FnOnce() -> Result<String>>;
@@ -51,6 +51,9 @@ impl Driver {
             ["GET", key] => outcome(client.begin_get(bytes(key))?, value),
             ["PUT", key, value] => outcome(client.begin_put(bytes(key), bytes(value))?, ok),
             ["DEL", key] => outcome(client.begin_delete(bytes(key))?, found),
+            ["IN", name, "GET", key] => outcome(client.keyspace(name).begin_get_stamped(bytes(key))?, stamped),
+            ["IN", name, "PUT", key, new] => outcome(client.keyspace(name).begin_put(bytes(key), bytes(new))?, stamped),
+            ["IN", name, "DEL", key] => outcome(client.keyspace(name).begin_delete(bytes(key))?, stamped),
             ["CAS", key, expected, value] => {
                 let expected = (expected != "-").then(|| bytes(expected));
                 outcome(client.begin_compare_and_set(bytes(key), expected.as_deref(), bytes(value))?, matched)

@@ -1,6 +1,6 @@
 //! How the dialogues spell arguments and outcomes.
 
-use apexkv::{Error, OperationResult, Result, Scan, Transaction, TransactionResult, WatchEvent, WatchRequest};
+use apexkv::{Error, OperationResult, Result, Scan, Stamped, Transaction, TransactionResult, WatchEvent, WatchRequest};
 use std::str::FromStr;
 use std::time::Duration;
 
@@ -77,6 +77,11 @@ pub fn either(is_first: bool, first: &str, second: &str) -> String {
 
 pub fn value(value: Option<Vec<u8>>) -> String {
     value.map_or("NOT_FOUND".into(), |value| format!("VALUE {}", encoded(&value)))
+}
+
+pub fn stamped(Stamped { stamp, sloppy, value }: Stamped) -> String {
+    let value = value.as_deref().map_or("-".into(), encoded);
+    format!("STAMPED {} {} {} {value}", stamp.time, stamp.origin, either(sloppy, "SLOPPY", "QUORUM"))
 }
 
 pub fn results(done: &TransactionResult) -> String {

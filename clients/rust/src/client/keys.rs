@@ -153,7 +153,7 @@ impl ApexClient {
     }
 
     /// Only a transaction can carry a token.
-    fn is_fenced(&self) -> bool {
+    pub(crate) fn is_fenced(&self) -> bool {
         !self.fences.is_empty()
     }
 

@@ -81,7 +81,7 @@ impl Core {
     fn refused(&mut self, id: u64, link: usize, message: &str) {
         let call = self.call(id);
         match word_of(message) {
-            "NO_LEADER" | "RECOVERING" | "STOPPING" => {
+            "NO_LEADER" | "NO_QUORUM" | "RECOVERING" | "STOPPING" => {
                 self.try_another_node(id, link, message);
                 self.look_elsewhere();
             }

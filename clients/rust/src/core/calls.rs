@@ -49,6 +49,11 @@ impl Call {
         self.request.is_write && (self.doubt || self.in_flight)
     }
 
+    /// A write in a quorum keyspace has no session. Sent again, it would get a new stamp.
+    pub fn may_be_repeated(&self) -> bool {
+        !(matches!(self.request.target, Target::Coordinator(_)) && self.may_be_applied())
+    }
+
     /// What it ends with if it ends now, without a definite answer.
     pub fn error(&self, message: &str) -> Error {
         if self.may_be_applied() {
@@ -96,8 +101,11 @@ impl Core {
 
     /// Finds the group of a call, and sends it on its way.
     pub(super) fn route(&mut self, id: u64) {
+        if matches!(self.calls[&id].request.target, Target::Coordinator(_)) {
+            self.connect_all();
+        }
         let group = match (&self.calls[&id].request.target, &self.topology.placement) {
-            (Target::AnyNode, _) => 0,
+            (Target::AnyNode, _) | (Target::Coordinator(_), Some(_)) => 0,
             (Target::Node(address), _) if !self.topology.needs_seed(address) => 0,
             (Target::Key(hash), Some(placement)) => placement.group_of_hash(*hash),
             (Target::Group(group), Some(_)) => *group,
@@ -107,7 +115,7 @@ impl Core {
             }
         };
         self.call(id).group = group;
-        if self.call(id).request.is_write {
+        if group > 0 && self.call(id).request.is_write {
             self.enqueue(id);
         } else {
             self.dispatch(id);
@@ -117,11 +125,12 @@ impl Core {
     /// Chooses a node for a call, and sends it there.
     pub(super) fn dispatch(&mut self, id: u64) {
         let call = self.call(id);
-        let group = call.group;
-        let is_for_a_seed = call.request.read_from != ReadFrom::Leader && call.pauses == 0 && call.redirects == 0;
+        let (group, pauses) = (call.group, call.pauses);
+        let is_for_a_seed = call.request.read_from != ReadFrom::Leader && pauses == 0 && call.redirects == 0;
         let seed = if is_for_a_seed { self.next_seed() } else { None };
         let chosen = seed.or_else(|| match &self.calls[&id].request.target {
             Target::AnyNode => self.topology.any(self.now),
+            Target::Coordinator(hash) => self.topology.coordinator(*hash, pauses),
             Target::Node(address) => self.topology.usable(address, self.now),
             Target::Key(_) | Target::Group(_) => self.topology.choose(group, self.now),
         });
@@ -140,10 +149,10 @@ impl Core {
         }
     }
 
-    /// Tries again after a while, longer each time.
+    /// Tries again after a while, longer each time; or ends a call that must not be repeated.
     pub(super) fn pause(&mut self, id: u64, why: &str) {
         let call = self.call(id);
-        if matches!(call.owner, Owner::Greeting | Owner::Stream(_)) {
+        if matches!(call.owner, Owner::Greeting | Owner::Stream(_)) || !call.may_be_repeated() {
             return self.give_up(id, why);
         }
         call.trouble = Some(why.into());

@@ -88,6 +88,11 @@ impl Core {
         }
     }
 
+    /// Connects to all nodes at once, so that silent ones are found out together.
+    pub(super) fn connect_all(&mut self) {
+        self.topology.nodes().into_iter().for_each(|link| self.connect(link));
+    }
+
     /// The seeds in turn. One that has failed is connected again, and left out until it answers.
     pub(super) fn next_seed(&mut self) -> Option<usize> {
         let seeds = self.topology.links.iter().take_while(|link| link.is_seed).count();

@@ -149,9 +149,10 @@ impl Core {
         };
         call.in_flight = true;
         call.first_sent_at.get_or_insert(self.now);
-        let Request { command, payload, read_from, .. } = &call.request;
-        // A node that forwards may wait for a leader, so it gets more time.
-        let (flags, attempts) = if call.is_forwarded { (0, 2) } else { (wire::FLAG_DIRECT, 1) };
+        let Request { command, payload, read_from, target, .. } = &call.request;
+        // A node that forwards may wait for a leader, and one that coordinates for copies. So they get more time.
+        let attempts = if call.is_forwarded || matches!(target, Target::Coordinator(_)) { 2 } else { 1 };
+        let flags = if call.is_forwarded { 0 } else { wire::FLAG_DIRECT };
         let sequence = match &call.numbered {
             Some(numbered) => {
                 to.write(Command::UnderSession, flags, &[&numbered.head(call.group, *command).0, payload])
@@ -228,7 +229,11 @@ impl Core {
         if let Some(call) = self.calls.get_mut(&id) {
             call.in_flight = false;
             call.doubt |= was_sent && call.request.is_write;
-            self.pause(id, why);
+            if call.may_be_repeated() {
+                self.pause(id, why);
+            } else {
+                self.give_up(id, &format!("UNKNOWN: no answer came ({why})"));
+            }
         }
     }
 }

@@ -152,6 +152,11 @@ impl Topology {
         self.members.values().any(|&member| member == link)
     }
 
+    /// The seeds and members.
+    pub fn nodes(&self) -> Vec<usize> {
+        (0..self.links.len()).filter(|&link| self.links[link].is_seed || self.is_member(link)).collect()
+    }
+
     pub fn leader(&self, group: u64) -> Option<usize> {
         self.routes.get(&group)?.leader
     }
@@ -180,6 +185,15 @@ impl Topology {
         let link = usable.min_by_key(|&link| !self.links[link].is_open)?;
         self.turn = link + 1;
         Some(link)
+    }
+
+    /// The node for a key of a quorum keyspace, and the next one after each pause. Failed nodes are left out.
+    pub fn coordinator(&self, hash: u64, pauses: u32) -> Option<usize> {
+        let mut nodes = self.nodes();
+        let first = hash % nodes.len() as u64;
+        nodes.rotate_left(first as usize);
+        nodes.retain(|&link| self.links[link].failures == 0);
+        (pauses as usize).checked_rem(nodes.len()).map(|place| nodes[place])
     }
 
     /// The leader of a group, or a node that may know it, or one that forwards.

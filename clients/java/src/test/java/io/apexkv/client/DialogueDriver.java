@@ -9,6 +9,7 @@ import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.Scan;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchEvent;
@@ -92,11 +93,23 @@ public final class DialogueDriver {
       case "GET" -> client.getAsync(key).thenApply(DialogueDriver::value);
       case "PUT" -> client.putAsync(key, bytes(words[2])).thenApply(done -> "OK");
       case "DEL" -> client.deleteAsync(key).thenApply(DialogueDriver::found);
+      case "IN" -> inKeyspace(words).thenApply(DialogueDriver::stamped);
       case "CAS" ->
           client
               .compareAndSetAsync(key, expected(words[2]), bytes(words[3]))
               .thenApply(DialogueDriver::compared);
       default -> throw new IllegalArgumentException("unknown call: " + words[0]);
+    };
+  }
+
+  private CompletableFuture<Stamped> inKeyspace(String[] words) {
+    QuorumKeyspace keyspace = client.keyspace(words[1]);
+    byte[] key = bytes(words[3]);
+    return switch (words[2]) {
+      case "GET" -> keyspace.getStampedAsync(key);
+      case "PUT" -> keyspace.putAsync(key, bytes(words[4]));
+      case "DEL" -> keyspace.deleteAsync(key);
+      default -> throw new IllegalArgumentException("unknown operation: " + words[2]);
     };
   }
 
@@ -225,6 +238,12 @@ public final class DialogueDriver {
     String value = event.kind() == WatchEvent.Kind.PUT ? word(event.value()) : "-";
     String previous = event.previous() == null ? "-" : word(event.previous());
     return line(event.kind(), word(event.key()), value, event.version(), previous);
+  }
+
+  private static String stamped(Stamped answer) {
+    String value = answer.value().map(DialogueDriver::word).orElse("-");
+    String kind = answer.isSloppy() ? "SLOPPY" : "QUORUM";
+    return line("STAMPED", answer.stamp().time(), answer.stamp().origin(), kind, value);
   }
 
   private static String metrics(NodeMetrics of) {

@@ -1,0 +1,61 @@
+'use strict';
+
+const check = require('./checks');
+const { Command, Answer, u8, string } = require('./core/wire');
+
+// Flags of STAMPED.
+const FOUND = 1;
+const SLOPPY = 2;
+
+const ANSWERS = { [Answer.STAMPED]: (payload) => new Stamped(payload) };
+
+/** An answer of a quorum keyspace. */
+class Stamped {
+  constructor(payload) {
+    this.stamp = { time: payload.i64(), origin: payload.u32() };
+    const [flags, value] = [payload.u8(), payload.string()];
+    this.sloppy = (flags & SLOPPY) !== 0;
+    this.value = flags & FOUND ? value : null;
+  }
+
+  get text() {
+    return this.value?.toString() ?? null;
+  }
+}
+
+/** A quorum keyspace. keyspace.d.ts describes each public method. */
+class QuorumKeyspace {
+  #core;
+  #name;
+
+  constructor(core, name) {
+    this.#core = core;
+    this.#name = string(check.keyspace(name));
+  }
+
+  async get(key, options) {
+    return (await this.getStamped(key, options)).text;
+  }
+
+  async getStamped(key, options) {
+    return this.#submit(Command.GET, key, [], options);
+  }
+
+  async put(key, value, options) {
+    return this.#submit(Command.PUT, key, [string(check.value(value))], options);
+  }
+
+  async delete(key, options) {
+    return this.#submit(Command.DEL, key, [], options);
+  }
+
+  #submit(operation, key, rest, options) {
+    const quorumKey = check.quorumKey(key);
+    const payload = Buffer.concat([this.#name, u8(operation), string(quorumKey), ...rest]);
+    const isWrite = operation !== Command.GET;
+    const request = { command: Command.IN_KEYSPACE, payload, answers: ANSWERS, isWrite, quorumKey };
+    return this.#core.submit(request, check.options(options, 'signal').signal);
+  }
+}
+
+module.exports = { QuorumKeyspace };
