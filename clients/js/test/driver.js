@@ -71,7 +71,8 @@ const CALLS = {
   async IN(name, operation, ...words) {
     const method = { GET: 'getStamped', PUT: 'put', DEL: 'delete' }[operation];
     const { stamp, sloppy, value: bytes } = await client.keyspace(name)[method](...words.map(decode));
-    return `STAMPED ${stamp.time} ${stamp.origin} ${sloppy ? 'SLOPPY' : 'QUORUM'} ${bytes === null ? '-' : encode(bytes)}`;
+    const kind = sloppy ? 'SLOPPY' : 'QUORUM';
+    return `STAMPED ${stamp.time} ${stamp.origin} ${kind} ${bytes === null ? '-' : encode(bytes)}`;
   },
 
   async TTL(key) {
