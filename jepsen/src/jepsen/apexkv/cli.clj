@@ -1,5 +1,6 @@
 (ns jepsen.apexkv.cli
-  "The command line: `test` runs one workload, `test-all` all of them, `analyze` judges a stored history again, `serve` shows results."
+  "The command line: `test` runs one workload, `test-all` all that suit the faults, `analyze` judges a stored history again,
+  `serve` shows results."
   (:require [clojure.java.io :as io]
             [jepsen [checker :as checker]
                     [cli :as cli]
@@ -12,6 +13,7 @@
                            [nemesis :as nemesis]
                            [options :as options]]
             [jepsen.apexkv.workload [counter :as counter]
+                                    [keyspace :as keyspace]
                                     [list-append :as list-append]
                                     [lock :as lock]
                                     [register :as register]
@@ -23,26 +25,29 @@
   (:gen-class))
 
 (def workloads
-  "By name; each makes {:client, :generator, :final-generator, :key-of, :checker} of the options."
+  "By name; each makes {:client, :generator, :final-generator, :key-of, :checker} of the options. It may add a :first-generator,
+  and set the :time-limit and the :rest-seconds after the faults."
   {"register"    register/workload
    "set"         set/workload
    "counter"     counter/workload
    "unique-ids"  unique-ids/workload
    "list-append" list-append/workload
    "lock"        lock/workload
-   "watch"       watch/workload})
+   "watch"       watch/workload
+   "keyspace"    keyspace/workload})
 
 (defn- generator
   "Clients and faults at once; then the faults end, nodes get time to find each other, and clients read what is there."
   [{:keys [rate time-limit]} workload nemesis]
   (gen/phases
+    (gen/clients (:first-generator workload))
     (->> (:generator workload)
          (gen/stagger (/ rate))
-         (gen/nemesis (gen/phases (gen/sleep 3) (:generator nemesis)))
-         (gen/time-limit time-limit))
+         (gen/nemesis (gen/phases (gen/sleep options/calm-seconds) (:generator nemesis)))
+         (gen/time-limit (:time-limit workload time-limit)))
     (gen/log "the faults end")
     (gen/nemesis (:final-generator nemesis))
-    (gen/sleep 5)
+    (gen/sleep (:rest-seconds workload 5))
     (gen/log "final reads")
     (gen/clients (:final-generator workload))))
 
@@ -83,7 +88,8 @@
                                          :opt-spec (into options/common options/one-workload)
                                          :opt-fn   checked})
                    (cli/test-all-cmd {:tests-fn (fn [opts]
-                                                  (for [workload (keys options/workloads)]
+                                                  (for [workload (keys options/workloads)
+                                                        :when (options/suits? workload (:nemesis opts))]
                                                     (apexkv-test (assoc opts :workload workload))))
                                       :opt-spec options/common
                                       :opt-fn   checked})

@@ -54,13 +54,16 @@
                          (assoc op :value packets))))
   (teardown! [_ test] (net/heal! (:net test) test)))
 
-(defn- partition-package [{:keys [db nemesis-interval partitions]}]
+(defn- partition-package
+  "Partitions that come and go; for the workload `keyspace`, one cut that lasts."
+  [{:keys [db nemesis-interval partitions workload]}]
   (let [shapes (vec partitions)
+        start  (fn [shape] {:type :info, :f :start-partition, :value shape})
         heal   {:type :info, :f :stop-partition, :value nil}]
     {:nemesis         (->Partitioner db)
-     :generator       (flip-flop nemesis-interval
-                                 (fn [_ _] {:type :info, :f :start-partition, :value (rand-nth shapes)})
-                                 heal)
+     :generator       (if (= "keyspace" workload)
+                        (start :halves)
+                        (flip-flop nemesis-interval (fn [_ _] (start (rand-nth shapes))) heal))
      :final-generator heal
      :perf            #{{:name "partition", :start #{:start-partition}, :stop #{:stop-partition}, :color "#E9DCA0"}}}))
 

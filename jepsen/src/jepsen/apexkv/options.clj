@@ -12,7 +12,10 @@
     "unique-ids"  "ids drawn from a counter: is none given out twice?"
     "list-append" "appends to lists and reads of them: is the history strictly serializable?"
     "lock"        "a counter that a lock protects: one holder at a time, and no write with an old token?"
-    "watch"       "writes under a watched prefix: does every change come, in order and once?"))
+    "watch"       "writes under a watched prefix: does every change come, in order and once?"
+    "keyspace"    "a sloppy keyspace that is cut in two: do both sides take writes, and do the copies end with the newest?"))
+
+(def calm-seconds "Clients run for so long before the first fault." 3)
 
 (def faults
   "Kinds of faults, for --nemesis."
@@ -78,7 +81,7 @@
     :default 1500 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
    [nil "--per-key-limit N" "Operations on one register, or appends to one list, about; then another one is begun."
     :default 120 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
-   [nil "--keys N" "How many counters, sets or lists there are at a time."
+   [nil "--keys N" "How many counters, sets, lists or hot keys there are at a time."
     :default 4 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
    [nil "--election-timeout MILLIS" "Of the nodes."
     :default 300 :parse-fn whole :validate [positive? "Must be a positive whole number"]]
@@ -99,6 +102,12 @@
   [archive]
   (boolean (re-find #"^(https?|file)://" archive)))
 
+(defn suits?
+  "Whether a workload can be judged under these faults."
+  [workload faults]
+  (or (not= "keyspace" workload)
+      (and (contains? faults :partition) (every? #{:partition :kill :pause} faults))))
+
 (defn problems
   "What is wrong with the options of a command taken together, as sentences. `file?` says whether there is a file of a name."
   [{:keys [archive client-bug local nemesis nodes workload]} file?]
@@ -107,8 +116,10 @@
     (conj (str "--archive names no file: " archive "; ./apex dist makes one"))
     (nil? archive)
     (conj "--archive is missing: ./apex dist makes one")
-    (and client-bug (#{"list-append" "lock" "watch"} workload))
+    (and client-bug (#{"keyspace" "list-append" "lock" "watch"} workload))
     (conj (str "--client-bug needs a workload that writes by compare-and-set, which " workload " does not"))
+    (not (suits? workload nemesis))
+    (conj "--workload keyspace needs --nemesis partition; you can add kill and pause, but no other fault")
     (and local (:host-clock nemesis))
     (conj "--nemesis host-clock steps the clock of whole machines; hosts made by local/up share one")
     (and (:membership nemesis) (:absence nemesis))

@@ -49,6 +49,13 @@
     (is (str/includes? (first (problems ["n1" "n2" "n3"] :membership)) "at least 4 nodes"))
     (is (str/includes? (first (problems ["n1" "n2" "n3" "n4"] :membership :absence)) "absence"))))
 
+(deftest a-keyspace-is-cut-and-its-nodes-may-be-killed-or-paused
+  (let [problems (fn [& faults] (options/problems {:archive "a.tar.gz", :workload "keyspace", :nemesis (set faults)} #{"a.tar.gz"}))]
+    (is (empty? (problems :partition)))
+    (is (empty? (problems :partition :kill :pause)))
+    (is (str/includes? (first (problems :kill)) "--nemesis partition"))
+    (is (str/includes? (first (problems :partition :clock)) "no other fault"))))
+
 (deftest archives-are-loaded-by-nodes-if-they-have-a-scheme
   (is (options/url? "https://example.org/apexkv.tar.gz"))
   (is (options/url? "file:///tmp/apexkv.tar.gz"))
