@@ -8,26 +8,32 @@
                            [convergence :as convergence]
                            [hosts :as hosts]
                            [options :as options]
-                           [outcomes :as outcomes]]
-            [jepsen.apexkv.workload.finals :as finals])
+                           [outcomes :as outcomes]])
   (:import (java.net InetSocketAddress)))
 
 (def ^:private old-keys "So many keys are written before the cut." 200)
 
 (def ^:private survey-seconds "How long a round waits until nothing remains." 120)
 
+(def ^:private read-seconds "How long a round may take to read all keys. A long cut leaves thousands, so all clients read." 240)
+
 (defn- reach [test node]
   {:address (InetSocketAddress. ^String (client/address test node) (int hosts/port)), :timeout-ms (:client-timeout test)})
 
-(defn- await-survey
-  "The outcome of the first survey in which nothing remains, or else of the last one."
-  [test round]
-  (let [deadline (+ (System/nanoTime) (* survey-seconds 1e9))]
+(defn- repeat-until
+  "The first result of f that is good, or else the last one after so many seconds."
+  [good? seconds f]
+  (let [deadline (+ (System/nanoTime) (* seconds 1e9))]
     (loop []
-      (let [[kind survey :as outcome] (apex-keyspace/survey (map (partial reach test) (:nodes test)))]
-        (if (or (and (= :ok kind) (empty? (convergence/remains round survey))) (< deadline (System/nanoTime)))
-          outcome
+      (let [result (f)]
+        (if (or (good? result) (< deadline (System/nanoTime)))
+          result
           (do (Thread/sleep 100) (recur)))))))
+
+(defn- await-survey [test round]
+  (repeat-until (fn [[kind survey]] (and (= :ok kind) (empty? (convergence/remains round survey))))
+                survey-seconds
+                #(apex-keyspace/survey (map (partial reach test) (:nodes test)))))
 
 (defn- access
   "The completion of an operation on a key. A sloppy read proves nothing, so it fails."
@@ -49,6 +55,7 @@
       :create (let [tries (map #(apex-keyspace/create (reach test %)) (:nodes test))]
                 (outcomes/completion op (or (some #(when (= :ok (first %)) %) tries) (last tries)) identity))
       :survey (outcomes/completion op (await-survey test (:round op)) identity)
+      :read   (repeat-until #(= :ok (:type %)) 10 #(access test node op))
       (do (swap! touched conj (:key op))
           (access test node op))))
 
@@ -75,7 +82,7 @@
   (let [touched (atom #{})
         round   (fn [round]
                   (gen/phases {:f :survey, :round round, :final? true}
-                              (finals/generator (fn [k] {:f :read, :key k, :round round}) #(deref touched))))]
+                              (gen/time-limit read-seconds (delay (for [k @touched] {:f :read, :key k, :round round, :final? true})))))]
     {:client          (->KeyspaceClient touched nil)
      :first-generator (gen/phases (gen/on-threads #{0} (gen/until-ok (gen/delay 1 (gen/repeat 30 {:f :create}))))
                                   {:f :survey, :round :created}
