@@ -3,6 +3,7 @@ package io.apexkv.server.meter;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import java.nio.ByteBuffer;
 
 /** How a request ended. */
@@ -18,15 +19,20 @@ public enum AnswerKind {
 
   private static final ErrorWord[] WORDS = ErrorWord.values();
   private static final int MESSAGE_OFFSET = ClientFrame.HEADER_BYTES + Integer.BYTES;
+  private static final int FLAGS_OFFSET = ClientFrame.HEADER_BYTES + KeyspaceFrames.FLAGS_AT;
 
   /** Whether the request was carried out, whatever it found. */
   public boolean isServed() {
     return this == OK || this == NOT_FOUND || this == CAS_FAILED;
   }
 
-  static AnswerKind of(ByteBuffer frame, int offset, int length) {
+  static AnswerKind of(boolean isToGet, ByteBuffer frame, int offset, int length) {
     return switch (ClientFrame.command(frame, offset)) {
       case ClientAnswer.NOT_FOUND -> NOT_FOUND;
+      case ClientAnswer.STAMPED ->
+          isToGet && (frame.get(offset + FLAGS_OFFSET) & KeyspaceFrames.FOUND) == 0
+              ? NOT_FOUND
+              : OK;
       case ClientAnswer.CAS_FAILED -> CAS_FAILED;
       case ClientAnswer.REDIRECT -> REDIRECT;
       case ClientAnswer.ERROR -> ofError(frame, offset + MESSAGE_OFFSET, offset + length);

@@ -4,7 +4,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 
-/** What a client asks for, with or without a session. */
+/** What a client asks for, with or without a session, in any keyspace. */
 public enum RequestKind {
   GET,
   PUT,
@@ -19,11 +19,19 @@ public enum RequestKind {
   /** In a COMMAND, four u64 come before the code of the operation. */
   private static final int OPERATION_OFFSET = ClientFrame.HEADER_BYTES + 32;
 
+  /** In an IN_KEYSPACE, a name comes before that code. */
+  private static final int NAME_OFFSET = ClientFrame.HEADER_BYTES + Integer.BYTES;
+
   /** The frame is whole, but nobody has validated its payload. */
   static RequestKind of(ByteBuffer frame, int offset, int length) {
     int code = ClientFrame.command(frame, offset);
     if (code == ClientCommand.COMMAND && length > OPERATION_OFFSET) {
       code = frame.get(offset + OPERATION_OFFSET);
+    } else if (code == ClientCommand.IN_KEYSPACE && length > NAME_OFFSET) {
+      int nameBytes = frame.getInt(offset + ClientFrame.HEADER_BYTES);
+      if (nameBytes >= 0 && nameBytes < length - NAME_OFFSET) {
+        code = frame.get(offset + NAME_OFFSET + nameBytes);
+      }
     }
     return switch (code) {
       case ClientCommand.GET, ClientCommand.GET_ITEM -> GET;

@@ -68,7 +68,8 @@ public final class RequestTimes {
       int slot = slot(key, i);
       if (keys[slot] == key) {
         keys[slot] = 0;
-        int outcome = AnswerKind.of(frame, offset, length).ordinal();
+        boolean isToGet = kinds[slot] == RequestKind.GET.ordinal();
+        int outcome = AnswerKind.of(isToGet, frame, offset, length).ordinal();
         times[kinds[slot] * OUTCOMES + outcome].record(nowNanos - beganNanos[slot]);
         return;
       }

@@ -51,6 +51,23 @@ class RequestTimesTest {
   }
 
   @Test
+  void aRequestInAKeyspaceCountsAsItsOperation() {
+    String carts = "\0\0\0\5carts";
+    ask(0, 1, 1, ClientCommand.IN_KEYSPACE, carts + (char) ClientCommand.GET);
+    ask(0, 1, 2, ClientCommand.IN_KEYSPACE, carts + (char) ClientCommand.PUT);
+    ask(0, 1, 3, ClientCommand.IN_KEYSPACE, carts + (char) ClientCommand.DEL);
+    ask(0, 1, 4, ClientCommand.IN_KEYSPACE, carts);
+    answer(0, 1, 1, ClientAnswer.STAMPED, "\0".repeat(13));
+    answer(0, 1, 2, ClientAnswer.STAMPED, "\0".repeat(13));
+    answer(0, 1, 3, ClientAnswer.ERROR, "NO_QUORUM: too few");
+    answer(0, 1, 4, ClientAnswer.ERROR, "MALFORMED: too short");
+    assertEquals(1, times.of(RequestKind.GET, AnswerKind.NOT_FOUND).count());
+    assertEquals(1, times.of(RequestKind.PUT, AnswerKind.OK).count());
+    assertEquals(1, times.of(RequestKind.DEL, AnswerKind.FAILED).count());
+    assertEquals(1, times.of(RequestKind.OTHER, AnswerKind.FAILED).count());
+  }
+
+  @Test
   void aFullTableCountsWhatItMissesAndForgetsAbandonedRequests() {
     for (int sequence = 0; sequence < RequestTimes.SLOTS; sequence++) {
       ask(0, 1, sequence, ClientCommand.PUT, "");
