@@ -3,13 +3,14 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Reads an answer of the kernel as a list of results. RESULTS has one for each operation that ran.
- * OK, VALUE, ITEM and NOT_FOUND have one each. One instance is used again and again.
+ * OK, VALUE, ITEM, STAMPED and NOT_FOUND have one each. One instance is used again and again.
  */
 final class AnswerReader {
 
@@ -49,6 +50,10 @@ final class AnswerReader {
   /** Where the payload begins in the {@link #buffer}. */
   int payload() {
     return payload;
+  }
+
+  int payloadBytes() {
+    return end - payload;
   }
 
   /** Whether it is an ERROR, or a transaction that an INCR has stopped. Then it has no results. */
@@ -118,6 +123,10 @@ final class AnswerReader {
     if (code == ClientAnswer.ITEM) {
       readResult(ResultCodes.ITEM);
     } else if (code == ClientAnswer.VALUE) {
+      readValue();
+    } else if (code == ClientAnswer.STAMPED) {
+      isFound = (buffer.get(payload + KeyspaceFrames.FLAGS_AT) & KeyspaceFrames.FOUND) != 0;
+      at = payload + KeyspaceFrames.VALUE_LENGTH_AT;
       readValue();
     }
   }

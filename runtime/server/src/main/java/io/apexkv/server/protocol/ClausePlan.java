@@ -3,7 +3,6 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Placement;
 import java.util.Arrays;
 
@@ -219,7 +218,7 @@ final class ClausePlan {
       bytes += Clauses.FIXED_BYTES + commands[i].length(keys[i]);
       bytes += values[i] == NO_VALUE ? 0 : commands[i].length(values[i]);
     }
-    if (bytes > ClientFrame.MAX_PAYLOAD_BYTES) {
+    if (bytes > RequestFrame.MOST_PAYLOAD_BYTES) {
       throw RedisError.failed("TOO_LARGE: the keys and values have " + bytes + " bytes; split it");
     }
     if (!isInOneGroup()) {

@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.util.Objects;
 
 /** The state of one Redis or text connection, and its way to the kernel. */
@@ -16,6 +17,9 @@ final class Conversation {
 
   /** Of CLIENT SETNAME; empty if there is none. */
   String name = "";
+
+  /** Of SELECT; null for the default keyspace. */
+  @Nullable String keyspace;
 
   /** The last cursor that it got. Other clients can't push this one out. */
   ScanCursors.@Nullable Cursor lastCursor;
@@ -44,16 +48,36 @@ final class Conversation {
     return Objects.requireNonNull(sink);
   }
 
-  /** Sends the port's frame. Its answer will become a reply of this form. */
+  boolean isInQuorumKeyspace() {
+    return keyspace != null;
+  }
+
+  /**
+   * Sends the port's frame. Its answer will become a reply of this form. All requests about keys
+   * pass here, so none can reach another keyspace than the selected one.
+   */
   void request(ReplyForm form) {
-    owed++;
-    int count = ++requests & ((1 << COUNT_BITS) - 1);
-    port.frame.send(form.ordinal() << COUNT_BITS | count, sink());
+    if (keyspace != null) {
+      port.frame.wrapIn(keyspace);
+    }
+    send(form);
   }
 
   /** Sends the port's frame for an errand, which reads the answer itself. */
   void request() {
     request(ReplyForm.OK);
+  }
+
+  /** Asks for the node's map, for an errand. */
+  void requestMap() {
+    port.frame.begin(ClientCommand.GET_MAP);
+    send(ReplyForm.OK);
+  }
+
+  private void send(ReplyForm form) {
+    owed++;
+    int count = ++requests & ((1 << COUNT_BITS) - 1);
+    port.frame.send(form.ordinal() << COUNT_BITS | count, sink());
   }
 
   /** Counts the answer with this sequence, and returns the form that its request named. */
@@ -94,6 +118,14 @@ final class Conversation {
       account.give(errandBytes);
       errandBytes = 0;
     }
+  }
+
+  /** RESET: the connection is like a new one. */
+  void reset() {
+    multi.discard();
+    isResp3 = false;
+    name = "";
+    keyspace = null;
   }
 
   /** The connection ends. */

@@ -3,8 +3,8 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClientCommand;
 
 /**
- * One request for each key: an MGET, EXISTS or DEL that does not fit into a transaction. The values
- * of MGET go to the client as they come, so they take no memory here.
+ * One request for each key: an MGET, EXISTS or DEL that does not fit into a transaction, or is in a
+ * quorum keyspace. The values of MGET go to the client as they come, so they take no memory here.
  */
 final class KeyByKey implements Errand {
 
@@ -28,7 +28,7 @@ final class KeyByKey implements Errand {
     this.talk = talk;
     this.command = command;
     this.words = words;
-    request = command.family == RedisCommand.Family.WRITE ? ClientCommand.DEL : ClientCommand.GET;
+    request = command.isDeletion() ? ClientCommand.DEL : ClientCommand.GET;
   }
 
   /**
@@ -63,7 +63,8 @@ final class KeyByKey implements Errand {
       throw request == ClientCommand.DEL ? partly(answer.failure()) : answer.failure();
     }
     answer.next();
-    found += answer.isFound() ? 1 : 0;
+    boolean isBlind = command.isDeletion() && talk.isInQuorumKeyspace();
+    found += isBlind || answer.isFound() ? 1 : 0;
     if (answered == words.count()) {
       talk.port.out.integer(found);
     }

@@ -20,7 +20,10 @@ final class LocalCommands {
       case PING -> ping(words, out);
       case ECHO -> out.bulk(words.buffer(), words.offset(1), words.length(1));
       case HELLO -> hello(words, talk);
-      case SELECT -> select(words, out);
+      case SELECT -> {
+        talk.keyspace = null; // only SELECT of the default keyspace comes here, from EXEC
+        out.ok();
+      }
       case CLIENT -> client(words, talk);
       case UNWATCH -> {
         talk.multi.discard();
@@ -41,13 +44,6 @@ final class LocalCommands {
       case 2 -> out.bulk(words.buffer(), words.offset(1), words.length(1));
       default -> throw RedisError.wrongNumberOfArguments("ping");
     }
-  }
-
-  private static void select(RedisWords words, RespWriter out) {
-    if (words.number(1) != 0) {
-      throw RedisError.failed("DB index is out of range");
-    }
-    out.ok();
   }
 
   /** {@code HELLO [2 | 3 [SETNAME name]]}. */

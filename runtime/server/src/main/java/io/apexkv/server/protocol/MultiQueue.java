@@ -59,6 +59,9 @@ final class MultiQueue {
     if (command.family == RedisCommand.Family.WALK) {
       throw RedisError.failed("Command not allowed inside a transaction");
     }
+    if (command == RedisCommand.SELECT && !SelectErrand.isOfDefault(words)) {
+      throw KeyspaceCommands.refusal("transactions");
+    }
     if (commands.size() == Clauses.MOST) {
       throw ClausePlan.tooMany();
     }

@@ -138,7 +138,9 @@ final class RedisCodec implements Codec {
       port.out.textLine("PONG");
       return null;
     }
-    return TextCommands.keys(words, talk);
+    return TextCommands.isSelect(words)
+        ? SelectErrand.begin(words, talk, /* isText= */ true)
+        : TextCommands.keys(words, talk);
   }
 
   private boolean step(Errand current) {

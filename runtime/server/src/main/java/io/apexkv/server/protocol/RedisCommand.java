@@ -43,6 +43,7 @@ enum RedisCommand {
   DISCARD(1, Family.CONTROL),
   WATCH(-2, Family.CONTROL, 1),
   QUIT(-1, Family.CONTROL),
+  RESET(1, Family.CONTROL),
   UNWATCH(1, Family.LOCAL),
   PING(-1, Family.LOCAL),
   ECHO(2, Family.LOCAL),
@@ -64,7 +65,7 @@ enum RedisCommand {
     WALK,
     /** It runs at once, also after MULTI. */
     CONTROL,
-    /** {@link LocalCommands}, without the kernel. */
+    /** {@link LocalCommands}, without the kernel. Only a {@link SelectErrand} asks it. */
     LOCAL
   }
 
@@ -136,6 +137,10 @@ enum RedisCommand {
   /** Whether {@link KeyCommands} has it. */
   boolean isAboutKeys() {
     return family == Family.READ || family == Family.WRITE;
+  }
+
+  boolean isDeletion() {
+    return this == DEL || this == UNLINK;
   }
 
   /** Whether it runs key by key if its keys do not fit into one transaction. */

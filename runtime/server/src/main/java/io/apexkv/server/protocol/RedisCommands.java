@@ -15,22 +15,37 @@ final class RedisCommands {
    */
   static boolean request(RedisWords words, Conversation talk) {
     try {
-      RedisCommand command = RedisCommand.of(words);
+      RedisCommand command = allowed(words, talk);
       if (!command.isAboutKeys() || command == RedisCommand.MGET) {
         return false;
       }
       RedisPort port = talk.port;
       port.plan.beginAlone();
       ReplyForm form = port.keyCommands.add(command, words);
-      if (port.plan.mayBeOutgrown() || !port.plan.isOneTransaction()) {
+      if (port.plan.mayBeOutgrown() || !isOneRequest(talk)) {
         return false;
       }
       port.plan.build(port.frame);
-      talk.request(form);
+      // A deletion in a quorum keyspace does not look at the key.
+      boolean isBlind = talk.isInQuorumKeyspace() && command.isDeletion();
+      talk.request(isBlind ? ReplyForm.ONE_IF_RAN : form);
       return true;
     } catch (RedisError invalid) {
       return false;
     }
+  }
+
+  /** The command of these words, if the connection's keyspace has it. */
+  private static RedisCommand allowed(RedisWords words, Conversation talk) {
+    RedisCommand command = RedisCommand.of(words);
+    KeyspaceCommands.require(command, words, talk);
+    return command;
+  }
+
+  /** Whether the port's plan fits into one request. */
+  private static boolean isOneRequest(Conversation talk) {
+    ClausePlan plan = talk.port.plan;
+    return talk.isInQuorumKeyspace() ? plan.operations() == 1 : plan.isOneTransaction();
   }
 
   /**
@@ -40,9 +55,12 @@ final class RedisCommands {
    * @throws RedisError with its reply
    */
   static @Nullable Errand begin(RedisWords words, Conversation talk) {
-    RedisCommand command = talk.multi.isOpen() ? queue(words, talk) : RedisCommand.of(words);
+    RedisCommand command = talk.multi.isOpen() ? queue(words, talk) : allowed(words, talk);
     if (command == null) {
       return null;
+    }
+    if (command == RedisCommand.SELECT) {
+      return SelectErrand.begin(words, talk, /* isText= */ false);
     }
     return switch (command.family) {
       case READ, WRITE -> aboutKeys(command, words, talk);
@@ -58,7 +76,7 @@ final class RedisCommands {
   /** Queues a command after MULTI and returns null, unless the command runs at once. */
   private static @Nullable RedisCommand queue(RedisWords words, Conversation talk) {
     try {
-      RedisCommand command = RedisCommand.of(words);
+      RedisCommand command = allowed(words, talk);
       if (command.family == RedisCommand.Family.CONTROL) {
         return command;
       }
@@ -74,7 +92,7 @@ final class RedisCommands {
   private static Errand aboutKeys(RedisCommand command, RedisWords words, Conversation talk) {
     talk.port.plan.beginAlone();
     talk.port.keyCommands.add(command, words);
-    return command.maySplit() && !talk.port.plan.isOneTransaction()
+    return command.maySplit() && !isOneRequest(talk)
         ? new KeyByKey(talk, command, talk.keep(words))
         : new LoneCommand(talk, command, words);
   }
@@ -107,6 +125,11 @@ final class RedisCommands {
       case DISCARD -> {
         require(multi.isOpen(), "DISCARD without MULTI");
         multi.discard();
+      }
+      case RESET -> {
+        talk.reset();
+        talk.port.out.status("RESET");
+        return null;
       }
       default -> talk.sink().end();
     }

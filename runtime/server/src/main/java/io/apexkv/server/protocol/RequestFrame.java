@@ -9,10 +9,17 @@ import java.nio.ByteBuffer;
 /** Builds a request to the kernel, without flags. All connections share one. */
 final class RequestFrame {
 
-  private final ByteBuffer buffer =
-      ByteBuffer.allocateDirect(ClientFrame.HEADER_BYTES + ClientFrame.MAX_PAYLOAD_BYTES);
+  /** Room for what IN_KEYSPACE puts before a payload: a name and the operation. */
+  private static final int KEYSPACE_BYTES = Integer.BYTES + SelectErrand.MOST_NAME_BYTES + 1;
+
+  static final int MOST_PAYLOAD_BYTES = ClientFrame.MAX_PAYLOAD_BYTES - KEYSPACE_BYTES;
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES + KEYSPACE_BYTES;
+
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(PAYLOAD + MOST_PAYLOAD_BYTES);
 
   private int command;
+  private int start;
   private int end;
 
   /**
@@ -26,10 +33,11 @@ final class RequestFrame {
     }
   }
 
-  /** Begins a payload, which must not exceed {@link ClientFrame#MAX_PAYLOAD_BYTES}. */
+  /** Begins a payload, which must not exceed {@link #MOST_PAYLOAD_BYTES}. */
   RequestFrame begin(int clientCommand) {
     command = clientCommand;
-    end = ClientFrame.HEADER_BYTES;
+    start = PAYLOAD;
+    end = PAYLOAD;
     return this;
   }
 
@@ -70,8 +78,20 @@ final class RequestFrame {
     return this;
   }
 
+  /** Makes the whole request the operation of an IN_KEYSPACE. */
+  void wrapIn(String keyspace) {
+    start = PAYLOAD - 1 - keyspace.length() - Integer.BYTES;
+    buffer.putInt(start, keyspace.length());
+    for (int i = 0; i < keyspace.length(); i++) {
+      buffer.put(start + Integer.BYTES + i, (byte) keyspace.charAt(i));
+    }
+    buffer.put(PAYLOAD - 1, (byte) command);
+    command = ClientCommand.IN_KEYSPACE;
+  }
+
   void send(int sequence, Codec.RequestSink to) {
-    ClientFrame.header(buffer, 0, command, 0, 0, end - ClientFrame.HEADER_BYTES, sequence);
-    to.request(buffer, 0, end);
+    int frame = start - ClientFrame.HEADER_BYTES;
+    ClientFrame.header(buffer, frame, command, 0, 0, end - start, sequence);
+    to.request(buffer, frame, end - frame);
   }
 }

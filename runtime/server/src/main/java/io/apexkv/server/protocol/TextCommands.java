@@ -3,7 +3,10 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 
-/** The text protocol: PING, GET, SET, DEL and KEYS, in lines that end with a line feed alone. */
+/**
+ * The text protocol: PING, GET, SET, DEL, KEYS and SELECT, in lines that end with a line feed
+ * alone.
+ */
 final class TextCommands {
 
   private TextCommands() {}
@@ -52,7 +55,7 @@ final class TextCommands {
       talk.request(ReplyForm.TEXT_OK);
     } else if (words.count() == 2 && words.is(0, "DEL")) {
       frame.begin(ClientCommand.DEL).putString(words, 1);
-      talk.request(ReplyForm.TEXT_DELETED);
+      talk.request(talk.isInQuorumKeyspace() ? ReplyForm.TEXT_OK : ReplyForm.TEXT_DELETED);
     } else {
       return false;
     }
@@ -63,6 +66,10 @@ final class TextCommands {
     return words.count() == 1 && words.is(0, "PING");
   }
 
+  static boolean isSelect(RedisWords words) {
+    return words.count() == 2 && words.is(0, "SELECT");
+  }
+
   /**
    * The errand of KEYS, the only command that is left.
    *
@@ -71,9 +78,10 @@ final class TextCommands {
   static Errand keys(RedisWords words, Conversation talk) {
     if (words.count() > 2 || !words.is(0, "KEYS")) {
       throw RedisError.failed(
-          "expected PING, GET key, SET key value, DEL key or KEYS [prefix]; for a command of Redis,"
-              + " end the line with CR LF");
+          "expected PING, GET key, SET key value, DEL key, KEYS [prefix] or SELECT keyspace; for a"
+              + " command of Redis, end the line with CR LF");
     }
+    KeyspaceCommands.require(RedisCommand.KEYS, words, talk);
     return KeyListing.text(talk, words.count() == 2 ? words.bytes(1) : new byte[0]);
   }
 }

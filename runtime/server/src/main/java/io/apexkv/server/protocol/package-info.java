@@ -19,6 +19,8 @@
  *   <li>Answers to bytes: {@code AnswerReader}, {@code ReplyForm}, {@code RespWriter}.
  *   <li>An <em>errand</em> is a command of several requests: {@code LoneCommand}, {@code KeyByKey},
  *       {@code WatchErrand}, {@code ExecErrand}, and those of a {@code KeyWalk}.
+ *   <li>Quorum keyspaces: {@code SelectErrand} chooses one, {@code KeyspaceCommands} says what it
+ *       allows.
  *   <li>Without the kernel: {@code LocalCommands}, {@code ServerFacts}.
  *   <li>State: {@code Conversation} and {@code MultiQueue} for a connection; {@code RedisPort},
  *       {@code HeldMemory} and {@code ScanCursors} for the node.

@@ -1,5 +1,7 @@
 package io.apexkv.server.node;
 
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -61,6 +63,16 @@ public final class KeyValueClient implements AutoCloseable {
       case ClientAnswer.NOT_FOUND -> "absent";
       default -> throw new IOException("GET was answered " + answer.text());
     };
+  }
+
+  public void change(MapChange change) throws IOException, InterruptedException {
+    ByteBuffer encoded = MapCodec.encode(change);
+    byte[] payload = new byte[encoded.remaining()];
+    encoded.get(payload);
+    RawSocketClient.Answer answer = call(ClientCommand.CHANGE_MAP, payload);
+    if (answer.code() != ClientAnswer.OK) {
+      throw new IOException("CHANGE_MAP was answered " + answer.text());
+    }
   }
 
   /** Sends and does not wait; returns the sequence. */

@@ -34,6 +34,7 @@ class RedisClusterTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws Exception {
     nodes = new RedisNodes(folder, 3, 4);
+    nodes.createKeyspace("1");
   }
 
   @AfterAll
@@ -65,6 +66,75 @@ class RedisClusterTest {
     assertEquals(":3", client.call("EXISTS k0 k1 k2 k3 k4 k5"));
     assertEquals(":3", client.call("DEL k0 k1 k2 k3 k4 k5"));
     assertEquals(":6", client.call("DBSIZE"));
+  }
+
+  /** Sends all commands at once. Each line is {@code command => beginning of the reply}. */
+  private void assertPipeline(String script) throws IOException {
+    client.send(script.replaceAll(" => .*", "\r"));
+    for (String line : script.lines().toList()) {
+      String reply = client.reply();
+      assertTrue(reply.startsWith(line.split(" => ", 2)[1]), line + ", but got " + reply);
+    }
+  }
+
+  @Test
+  void eachCommandOfAPipelineRunsInTheKeyspaceThatWasSelectedBeforeIt() throws IOException {
+    assertPipeline(
+        """
+        SET a linearizable => +OK
+        SELECT 1 => +OK
+        GET a => $-1
+        SET a quorum => +OK
+        SET b "" => +OK
+        MGET a b c => *["quorum", "", $-1]
+        MGET a => *["quorum"]
+        EXISTS a b c => :2
+        EXISTS c => :0
+        STRLEN a => :6
+        TYPE a => +string
+        SELECT default => +OK
+        MGET a b => *["linearizable", $-1]
+        SELECT 1 => +OK
+        DEL c => :1
+        UNLINK a b c => :3
+        EXISTS a b => :0
+        RESET => +RESET
+        GET a => "linearizable"
+        """);
+  }
+
+  @Test
+  void aPipelineChangesNothingBehindARefusedSelectOrInATransaction() throws IOException {
+    assertPipeline(
+        """
+        SELECT 2 => -ERR this node knows no keyspace '2'; see 'apex keyspace list'
+        SET lost 1 => -ERR REFUSED: this node knows no quorum keyspace '2'
+        SELECT "" => -ERR this node knows no keyspace ''
+        SET lost 1 => -ERR MALFORMED
+        SELECT 1234567890123456789012345678901234567890 => -ERR this node knows no keyspace
+        SET lost 1 => -ERR MALFORMED
+        SELECT 1 => +OK
+        MULTI => +OK
+        SET lost 1 => -ERR UNSUPPORTED: a quorum keyspace has no transactions.
+        EXEC => -EXECABORT
+        GET lost => $-1
+        SELECT 0 => +OK
+        MULTI => +OK
+        SELECT 1 => -ERR UNSUPPORTED: a quorum keyspace has no transactions.
+        SET lost 1 => +QUEUED
+        EXEC => -EXECABORT
+        DBSIZE => :0
+        """);
+  }
+
+  @Test
+  void textSelectsAKeyspaceToo() throws IOException {
+    client.send("SELECT 1\nSET t a b\nGET t\nSELECT 0\nGET t\nSELECT 1\nDEL t\nGET t\nKEYS\n");
+    for (String reply :
+        List.of("OK", "OK", "VALUE a b", "OK", "NOT_FOUND", "OK", "OK", "NOT_FOUND")) {
+      assertEquals(reply, client.line());
+    }
+    assertTrue(client.line().startsWith("ERROR UNSUPPORTED: a quorum keyspace has no KEYS."));
   }
 
   @Test

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
@@ -48,6 +51,23 @@ final class RedisNodes implements AutoCloseable {
 
   RedisSocket connect(int node) throws IOException {
     return new RedisSocket(port(node));
+  }
+
+  /** Makes a quorum keyspace with N = 3 and R = W = 2, and waits until each node serves it. */
+  void createKeyspace(String name) throws Exception {
+    try (KeyValueClient admin = new KeyValueClient(port(1))) {
+      admin.change(
+          new MapChange.CreateKeyspace(new KeyspaceSettings(name, 3, 2, 2, false, 60_000)));
+    }
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    for (int node = 1; node <= nodes.size(); node++) {
+      try (RedisSocket client = connect(node)) {
+        while (!client.call("SELECT " + name).equals("+OK")
+            || !client.call("GET k").equals("$-1")) {
+          assertTrue(System.nanoTime() - end < 0, "the keyspace serves");
+        }
+      }
+    }
   }
 
   /** Sets keys that end with the numbers from 0 on. */
