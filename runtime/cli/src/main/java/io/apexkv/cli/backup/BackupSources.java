@@ -2,10 +2,10 @@ package io.apexkv.cli.backup;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.NodeConnection;
-import io.apexkv.cli.local.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import java.io.IOException;

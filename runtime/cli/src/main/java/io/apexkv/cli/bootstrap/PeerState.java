@@ -1,7 +1,7 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;

@@ -1,7 +1,8 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.local.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.io.IOException;

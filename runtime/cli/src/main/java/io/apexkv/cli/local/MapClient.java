@@ -2,8 +2,9 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.NodeConnection.AnswerFrame;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;

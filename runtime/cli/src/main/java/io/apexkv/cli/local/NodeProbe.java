@@ -1,6 +1,7 @@
 package io.apexkv.cli.local;
 
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapReport;

@@ -10,6 +10,7 @@ import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.cli.local.Reachable;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.server;
 
 import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.NodeConnection;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;

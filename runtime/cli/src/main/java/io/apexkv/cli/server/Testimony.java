@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.local.NodeConnection;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.wire.ClientAnswer;

@@ -1,4 +1,4 @@
-package io.apexkv.cli.local;
+package io.apexkv.http;
 
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
