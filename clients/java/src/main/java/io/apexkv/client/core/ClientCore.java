@@ -210,7 +210,7 @@ public final class ClientCore {
 
   /** Sends a call where it belongs, as soon as this is known. */
   private void route(Call call) {
-    if (call.request.isInKeyspace()) {
+    if (call.request.isInKeyspace() && call.request.address() == null) {
       coordinators.dispatch(call, nowNanos);
     } else if (!call.request.isOperation()) {
       dispatch(call);

@@ -216,6 +216,22 @@ public final class ClientRequest {
   }
 
   /**
+   * This request of a quorum keyspace, but only the node at an address may coordinate it. Submit
+   * the result in its place. It fails at once after NO_QUORUM.
+   *
+   * @throws IllegalStateException if it is for the default keyspace, or was submitted
+   */
+  public ClientRequest through(String coordinator) {
+    Address.parse(coordinator);
+    if (!isInKeyspace() || !submit()) {
+      throw new IllegalStateException("expected a new request of a quorum keyspace");
+    }
+    ClientRequest request = new ClientRequest(code, coordinator, frame, 0);
+    request.hasWrites = hasWrites;
+    return request;
+  }
+
+  /**
    * Checks that a quorum keyspace can have this name.
    *
    * @throws IllegalArgumentException with a sentence for the user if it can't

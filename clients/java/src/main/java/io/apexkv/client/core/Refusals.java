@@ -63,7 +63,14 @@ final class Refusals {
         core.pause(call, message);
         topology.lookElsewhere(nowNanos);
       }
-      case BUSY, NO_QUORUM -> core.pause(call, message);
+      case BUSY -> core.pause(call, message);
+      case NO_QUORUM -> {
+        if (call.request.address() == null) {
+          core.pause(call, message);
+        } else { // that node has waited for its copies, and no other one may be asked
+          conclude(call, message);
+        }
+      }
       case LOG_FULL -> {
         if (call.doubt) {
           core.pause(call, message);

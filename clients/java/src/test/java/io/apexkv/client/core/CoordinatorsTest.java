@@ -60,6 +60,14 @@ final class CoordinatorsTest {
   }
 
   @Test
+  void aRequestThroughOneNodeGoesOnlyThere() {
+    for (int i = 0; i < 20; i++) {
+      world.submit(ClientRequest.deleteIn("carts", bytes("k" + i)).through(N1));
+      assertEquals(N1, next().address());
+    }
+  }
+
+  @Test
   void aNodeThatIsOutOfReachDelaysNothing() {
     world.silent.add(N1);
     assertEquals(Set.of(N2, N3), nodesOfManyWrites());
