@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ClusterSurvey {
 
   /** Below a second, which is how long health checks usually wait. */
-  private static final Duration PATIENCE = Duration.ofMillis(700);
+  static final Duration PATIENCE = Duration.ofMillis(700);
 
   private final ServedNode node;
 
@@ -60,7 +60,8 @@ final class ClusterSurvey {
         .handle((told, failure) -> Optional.ofNullable(told).filter(one -> isFrom(id, one)));
   }
 
-  private boolean isFrom(int id, ClusterDescription told) {
+  /** Whether a description is that of this server, and of this cluster. */
+  boolean isFrom(int id, ClusterDescription told) {
     return told.node() == id
         && told.clusterHigh() == node.cluster().high()
         && told.clusterLow() == node.cluster().low();

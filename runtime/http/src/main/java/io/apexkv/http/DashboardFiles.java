@@ -20,6 +20,7 @@ final class DashboardFiles {
           "icon.svg",
           "main.js",
           "cluster.js",
+          "keyspaces.js",
           "ring.js",
           "charts.js",
           "rates.js",

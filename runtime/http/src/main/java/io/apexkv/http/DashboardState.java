@@ -30,12 +30,15 @@ final class DashboardState {
   private final HttpSettings settings;
   private final ServedNode node;
   private final ClusterSurvey survey;
+  private final KeyspaceSurvey keyspaces;
   private final BrieflyKept<JsonNode> all;
 
-  DashboardState(HttpSettings settings, ServedNode node, ClusterSurvey survey) {
+  DashboardState(
+      HttpSettings settings, ServedNode node, ClusterSurvey survey, KeyspaceSurvey keyspaces) {
     this.settings = settings;
     this.node = node;
     this.survey = survey;
+    this.keyspaces = keyspaces;
     this.all = new BrieflyKept<>(this::collect);
   }
 
@@ -83,6 +86,7 @@ final class DashboardState {
                 member ->
                     CompletableFuture.supplyAsync(() -> ask(member), Thread::startVirtualThread))
             .toList();
+    var quorum = CompletableFuture.supplyAsync(keyspaces::all, Thread::startVirtualThread);
     ObjectNode json = node.identity().put("admin", settings.admin());
     JsonNode nodes = survey.cluster().get("nodes");
     json.set("nodes", nodes);
@@ -91,6 +95,7 @@ final class DashboardState {
         "boundsSeconds", Arrays.copyOf(DurationCounts.boundsSeconds(), DurationCounts.BUCKETS - 1));
     ArrayNode details = json.putArray("details");
     asked.forEach(answer -> answer.join().ifPresent(details::add));
+    quorum.join().ifPresent(told -> json.set("quorum", told));
     return json;
   }
 

@@ -35,7 +35,7 @@ record HealthEndpoint(ServedNode node, ClusterSurvey survey) {
     return node.identity().put("status", "ready");
   }
 
-  private static HttpRefusal notReady(String reason) {
+  static HttpRefusal notReady(String reason) {
     return new HttpRefusal(
         503, "NOT_READY", "This node " + reason + ". Try again later, or ask another node.");
   }

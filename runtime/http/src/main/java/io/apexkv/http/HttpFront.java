@@ -19,8 +19,8 @@ public final class HttpFront implements AutoCloseable {
   /** The listener, three selectors, and those by which virtual threads wait. */
   private static final int OWN_FILES = 16;
 
-  /** For keys, for descriptions, and for the dashboard. */
-  private static final int FILES_A_MEMBER = 3;
+  /** For keys, for descriptions, for keyspaces, and for the dashboard. */
+  private static final int FILES_A_MEMBER = 4;
 
   /** Holds the prefix and both bounds of a list with all bytes escaped, and a browser's headers. */
   private static final int HEADER_BYTES = 48 << 10;

@@ -57,11 +57,24 @@ final class HttpRefusal extends Exception {
 
   /** For a key, or the first bytes of one. */
   static HttpRefusal tooLong(String what, int bytes) {
+    return tooLong(what, bytes, Limits.MAX_KEY_BYTES);
+  }
+
+  static HttpRefusal tooLong(String what, int bytes, int mostBytes) {
     return new HttpRefusal(
         414,
         "TOO_LARGE",
         "%s has %s bytes, expected at most %s. Use a shorter one."
-            .formatted(what, bytes, Limits.MAX_KEY_BYTES));
+            .formatted(what, bytes, mostBytes));
+  }
+
+  static HttpRefusal onlyInDefaultKeyspace(String what) {
+    return new HttpRefusal(
+        400,
+        "UNSUPPORTED",
+        "A quorum keyspace has only plain GET, PUT and DELETE of one key. For "
+            + what
+            + ", use the default keyspace.");
   }
 
   static HttpRefusal conditionFailed() {
@@ -70,7 +83,7 @@ final class HttpRefusal extends Exception {
   }
 
   /** The client's messages are "WORD: sentence". */
-  private static HttpRefusal told(int status, String message, String advice) {
+  static HttpRefusal told(int status, String message, String advice) {
     String[] parts = message.split(": ", 2);
     return new HttpRefusal(status, parts[0], parts[parts.length - 1] + ". " + advice);
   }

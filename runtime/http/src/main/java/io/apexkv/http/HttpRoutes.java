@@ -22,6 +22,7 @@ final class HttpRoutes {
   private final ListEndpoint lists;
   private final WatchEndpoint watches;
   private final ClusterSurvey survey;
+  private final KeyspaceSurvey keyspaces;
   private final HealthEndpoint health;
   private final OnFirstUse<MetricsPage> metrics;
   private final OnFirstUse<DashboardFiles> files = new OnFirstUse<>(DashboardFiles::new);
@@ -30,13 +31,14 @@ final class HttpRoutes {
   HttpRoutes(HttpSettings settings, ServedNode node, int mostWatches) {
     guard = new BrowserGuard(settings, node.settings());
     client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));
-    keys = new KeyEndpoint(client);
+    keys = new KeyEndpoint(client, node.localAddress());
     lists = new ListEndpoint(client);
     watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
+    keyspaces = new KeyspaceSurvey(node, survey);
     health = new HealthEndpoint(node, survey);
-    metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey));
-    dashboard = new DashboardState(settings, node, survey);
+    metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey, keyspaces));
+    dashboard = new DashboardState(settings, node, survey, keyspaces);
   }
 
   /** An IOException must reach the JDK's server: only then it frees the connection's place. */
@@ -85,6 +87,7 @@ final class HttpRoutes {
       case "/health/live" -> call -> call.send(200, health.live());
       case "/health/ready" -> call -> call.send(200, health.ready());
       case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
+      case KeyspaceSurvey.PATH -> within(reports, keyspaces::answer);
       case "/metrics" -> within(reports, call -> metrics.get().answer(call));
       case "/dashboard/state" -> within(polls, call -> call.send(200, dashboard.ofCluster()));
       case DashboardState.NODE_PATH -> call -> call.send(200, dashboard.ofNode());
@@ -106,8 +109,8 @@ final class HttpRoutes {
         404,
         "NO_SUCH_PATH",
         "There is no such path. Use /v1/kv/{key}, /v1/kv?prefix=, /v1/watch/{key},"
-            + " /v1/watch?prefix=, /v1/cluster, /health/live, /health/ready, /metrics, or / for the"
-            + " dashboard.");
+            + " /v1/watch?prefix=, /v1/keyspaces, /v1/cluster, /health/live, /health/ready,"
+            + " /metrics, or / for the dashboard.");
   }
 
   void close() {

@@ -5,6 +5,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
+import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.base.Nullable;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * {@code /v1/kv/{key}}. Each connection may hold a small value. Only a few may hold a large one, so
@@ -25,6 +27,8 @@ final class KeyEndpoint {
 
   static final String PREFIX = "/v1/kv/";
 
+  private static final String METHODS = "GET, HEAD, PUT, DELETE";
+  private static final String VALUE_TYPE = "application/octet-stream";
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MOST_BYTES = ClientRequest.MAX_VALUE_BYTES;
 
@@ -35,22 +39,66 @@ final class KeyEndpoint {
   /** Any read may bring a large value. */
   private final Quota reads = new Quota(16, "reads");
 
-  private final Supplier<ApexClient> client;
+  /** Without a leader, waiting reads of the default keyspace take all the places above. */
+  private final Quota quorumReads = new Quota(16, "reads of quorum keyspaces");
 
-  KeyEndpoint(Supplier<ApexClient> client) {
+  private final Supplier<ApexClient> client;
+  private final QuorumKeys quorumKeys;
+
+  KeyEndpoint(Supplier<ApexClient> client, String ownAddress) {
     this.client = client;
+    quorumKeys = new QuorumKeys(client, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
     byte[] key = call.keyAfter(PREFIX);
-    Precondition condition = Precondition.of(call);
     try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim()) {
-      switch (call.method()) {
-        case "GET", "HEAD" -> send(call, condition, read(key, readFrom(call), large));
-        case "PUT" -> put(call, key, condition, large);
-        case "DELETE" -> delete(call, key, condition);
-        default -> throw call.wrongMethod("GET, HEAD, PUT, DELETE");
+      if (QueryString.namesQuorumKeyspace(call)) {
+        answerInQuorumKeyspace(call, key, large);
+      } else {
+        answerInDefaultKeyspace(call, key, large);
       }
+    }
+  }
+
+  private void answerInDefaultKeyspace(HttpCall call, byte[] key, Quota.Claim large)
+      throws IOException, HttpRefusal {
+    Precondition condition = Precondition.of(call);
+    switch (call.method()) {
+      case "GET", "HEAD" -> {
+        ReadFrom from = readFrom(call);
+        send(
+            call,
+            condition,
+            read(reads, () -> item(key, from), item -> item.value().length, large));
+      }
+      case "PUT" -> put(call, key, condition, large);
+      case "DELETE" -> delete(call, key, condition);
+      default -> throw call.wrongMethod(METHODS);
+    }
+  }
+
+  private void answerInQuorumKeyspace(HttpCall call, byte[] key, Quota.Claim large)
+      throws IOException, HttpRefusal {
+    String keyspace = QuorumKeys.check(call, key);
+    Stamped answer =
+        switch (call.method()) {
+          case "GET", "HEAD" ->
+              read(
+                  quorumReads,
+                  () -> quorumKeys.ask(ClientRequest.getIn(keyspace, key)),
+                  found -> found.value().map(value -> value.length).orElse(0),
+                  large);
+          case "PUT" -> quorumKeys.ask(ClientRequest.putIn(keyspace, key, body(call, large)));
+          case "DELETE" -> quorumKeys.ask(ClientRequest.deleteIn(keyspace, key));
+          default -> throw call.wrongMethod(METHODS);
+        };
+    QuorumKeys.setHeaders(call, answer);
+    if (call.isRead()) {
+      byte[] value = answer.value().orElseThrow(() -> HttpRefusal.of(new Outcome.NotFound()));
+      call.send(200, VALUE_TYPE, value);
+    } else {
+      call.send(204);
     }
   }
 
@@ -66,25 +114,36 @@ final class KeyEndpoint {
     return isAtReplica ? ReadFrom.ANY_REPLICA : ReadFrom.LEADER;
   }
 
-  /** If there is no room to keep the value, this waits without it, and then reads again. */
-  private Outcome.Item read(byte[] key, ReadFrom from, Quota.Claim large) throws HttpRefusal {
-    Outcome.Item item = readIfRoom(key, from, large);
-    if (item != null) {
-      return item;
+  private Outcome.Item item(byte[] key, ReadFrom from) throws HttpRefusal {
+    Outcome outcome = ask(client.get(), ClientRequest.getItem(key, from)).join();
+    if (!(outcome instanceof Outcome.Item item)) {
+      throw HttpRefusal.of(outcome);
     }
-    large.take();
-    return Objects.requireNonNull(readIfRoom(key, from, large));
+    return item;
   }
 
-  private Outcome.@Nullable Item readIfRoom(byte[] key, ReadFrom from, Quota.Claim large)
+  /** Asks the cluster for a value. */
+  private interface Fetch<T> {
+    T get() throws HttpRefusal;
+  }
+
+  /** If there is no room to keep the value, this waits without it, and then reads again. */
+  private <T> T read(Quota places, Fetch<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
       throws HttpRefusal {
-    try (Quota.Claim read = reads.claim()) {
+    T found = readIfRoom(places, fetch, bytes, large);
+    if (found != null) {
+      return found;
+    }
+    large.take();
+    return Objects.requireNonNull(readIfRoom(places, fetch, bytes, large));
+  }
+
+  private <T> @Nullable T readIfRoom(
+      Quota places, Fetch<T> fetch, ToIntFunction<T> bytes, Quota.Claim large) throws HttpRefusal {
+    try (Quota.Claim read = places.claim()) {
       read.take();
-      Outcome outcome = ask(client.get(), ClientRequest.getItem(key, from)).join();
-      if (!(outcome instanceof Outcome.Item item)) {
-        throw HttpRefusal.of(outcome);
-      }
-      return item.value().length <= SMALL_BYTES || large.tryTake() ? item : null;
+      T found = fetch.get();
+      return bytes.applyAsInt(found) <= SMALL_BYTES || large.tryTake() ? found : null;
     }
   }
 
@@ -97,7 +156,7 @@ final class KeyEndpoint {
       case Precondition.UnlessVersion(long version) when version == item.version() ->
           call.send(304);
       case Precondition.IfAbsent() -> call.send(304);
-      default -> call.send(200, "application/octet-stream", item.value());
+      default -> call.send(200, VALUE_TYPE, item.value());
     }
   }
 

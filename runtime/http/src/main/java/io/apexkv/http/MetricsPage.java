@@ -31,14 +31,14 @@ final class MetricsPage {
 
   private final BrieflyKept<byte[]> text;
 
-  MetricsPage(ServedNode node, ClusterSurvey survey) {
-    OnFirstUse<PrometheusRegistry> registry = new OnFirstUse<>(() -> registry(node, survey));
+  MetricsPage(ServedNode node, ClusterSurvey survey, KeyspaceSurvey keyspaces) {
+    MultiCollector collector = () -> NodeScrape.of(node, survey.own(), keyspaces::own);
+    OnFirstUse<PrometheusRegistry> registry = new OnFirstUse<>(() -> registry(collector));
     text = new BrieflyKept<>(() -> scrape(registry.get()));
   }
 
-  private PrometheusRegistry registry(ServedNode node, ClusterSurvey survey) {
+  private PrometheusRegistry registry(MultiCollector collector) {
     PrometheusRegistry registry = new PrometheusRegistry();
-    MultiCollector collector = () -> NodeScrape.of(node, survey.own());
     registry.register(collector);
     registry.register(keyRequests);
     JvmMemoryMetrics.builder().register(registry);

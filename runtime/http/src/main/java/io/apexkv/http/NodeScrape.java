@@ -30,19 +30,27 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The metrics of a node at one moment: from its meters, and from its description. */
 final class NodeScrape {
 
-  private static final String PREFIX = "apexkv_";
+  static final String PREFIX = "apexkv_";
 
   private final List<MetricSnapshot> metrics = new ArrayList<>();
 
   private NodeScrape() {}
 
-  /** If the node gave no description, those metrics are left out. */
-  static MetricSnapshots of(ServedNode node, Optional<ClusterDescription> description) {
+  /**
+   * If the node gave no description, those metrics are left out.
+   *
+   * @param keyspaces is asked last, so that its connection is not counted
+   */
+  static MetricSnapshots of(
+      ServedNode node,
+      Optional<ClusterDescription> description,
+      Supplier<Optional<KeyspaceState>> keyspaces) {
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());
@@ -51,6 +59,9 @@ final class NodeScrape {
     scrape.resources(node);
     description.ifPresent(scrape::state);
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
+    description
+        .flatMap(_ -> keyspaces.get())
+        .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
     return new MetricSnapshots(scrape.metrics);
   }
 
@@ -191,7 +202,8 @@ final class NodeScrape {
   private void byGroup(
       List<GroupStatus> groups, String name, String help, ToLongFunction<GroupStatus> value) {
     var gauge = GaugeSnapshot.builder().name(PREFIX + "group_" + name).help(help);
-    groups.forEach(group -> gauge.dataPoint(level(labels(group), value.applyAsLong(group))));
+    groups.forEach(
+        group -> gauge.dataPoint(level(labels(group), (double) value.applyAsLong(group))));
     metrics.add(gauge.build());
   }
 
@@ -200,25 +212,28 @@ final class NodeScrape {
         GaugeSnapshot.builder()
             .name(PREFIX + name)
             .help(help)
-            .dataPoint(level(Labels.EMPTY, value))
+            .dataPoint(level(Labels.EMPTY, (double) value))
             .build());
   }
 
   private void counter(String name, String help, long value) {
-    metrics.add(
-        CounterSnapshot.builder()
-            .name(PREFIX + name)
-            .help(help)
-            .dataPoint(count(Labels.EMPTY, value))
-            .build());
+    metrics.add(counterOf(name, help, value));
+  }
+
+  static MetricSnapshot counterOf(String name, String help, long value) {
+    return CounterSnapshot.builder()
+        .name(PREFIX + name)
+        .help(help)
+        .dataPoint(count(Labels.EMPTY, value))
+        .build();
   }
 
   private static Labels labels(GroupStatus group) {
     return Labels.of("group", Long.toString(group.group()));
   }
 
-  private static GaugeDataPointSnapshot level(Labels labels, long value) {
-    return GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build();
+  static GaugeDataPointSnapshot level(Labels labels, double value) {
+    return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
   }
 
   private static CounterDataPointSnapshot count(Labels labels, long value) {

@@ -2,8 +2,10 @@ package io.apexkv.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apexkv.client.core.ClientRequest;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -15,20 +17,25 @@ import java.util.StringJoiner;
 /** The parameters of a request. ISO 8859-1 leaves every byte of their values as it is. */
 final class QueryString {
 
+  static final String KEYSPACE = "keyspace";
+
   private final Map<String, String> values = new LinkedHashMap<>();
 
-  /** Refuses what it does not know: a mistyped parameter must not be ignored. */
+  /**
+   * Refuses what it does not know: a mistyped parameter must not be ignored. Only {@code
+   * keyspace=default} is known everywhere.
+   */
   QueryString(HttpCall call, String... known) throws HttpRefusal {
     URI uri = call.exchange().getRequestURI();
     if (uri.getRawFragment() != null) {
       throw HttpRefusal.malformed("The URL has a #. In a key, write it as %23.");
     }
-    if (uri.getRawQuery() == null) {
-      return;
+    if (namesQuorumKeyspace(call) && !List.of(known).contains(KEYSPACE)) {
+      throw HttpRefusal.onlyInDefaultKeyspace("lists and watches");
     }
-    for (String parameter : uri.getRawQuery().split("&", -1)) {
+    for (String parameter : parameters(call)) {
       String[] parts = parameter.split("=", 2);
-      if (!List.of(known).contains(parts[0])) {
+      if (!List.of(known).contains(parts[0]) && !parts[0].equals(KEYSPACE)) {
         throw HttpRefusal.malformed(
             "The parameter '%s' is unknown here, expected %s. In a key, write ? as %%3F and & as %%26."
                 .formatted(parts[0], known.length == 0 ? "none" : String.join(", ", known)));
@@ -38,6 +45,29 @@ final class QueryString {
         throw HttpRefusal.malformed("The parameter " + parts[0] + " is repeated. Give it once.");
       }
     }
+  }
+
+  private static List<String> parameters(HttpCall call) {
+    String query = call.exchange().getRequestURI().getRawQuery();
+    return query == null ? List.of() : List.of(query.split("&", -1));
+  }
+
+  /** Whether a request names any keyspace but the default one. */
+  static boolean namesQuorumKeyspace(HttpCall call) {
+    return parameters(call).stream()
+        .filter(parameter -> parameter.split("=", 2)[0].equals(KEYSPACE))
+        .anyMatch(parameter -> !parameter.equals(KEYSPACE + "=" + KeyspaceSettings.DEFAULT_NAME));
+  }
+
+  /** The name of the quorum keyspace. */
+  String keyspace() throws HttpRefusal {
+    String name = values.getOrDefault(KEYSPACE, "");
+    try {
+      ClientRequest.checkKeyspace(name);
+    } catch (IllegalArgumentException noName) {
+      throw invalid(KEYSPACE, "1 to 32 ASCII letters, digits, '-' and '_'");
+    }
+    return name;
   }
 
   boolean has(String name) {

@@ -9,6 +9,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.quorum.Stamp;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -53,6 +61,25 @@ class MetricsPageTest {
         Thread.sleep(100L * tries);
       }
     }
+    assertFalse(text.contains("apexkv_quorum_"), "this cluster has no quorum keyspace");
+    text += ofKeyspaces();
+  }
+
+  /** The metrics of a node with a keyspace and a peer. Each number is another one. */
+  private static String ofKeyspaces() throws IOException {
+    Keyspace carts = Keyspace.unplaced(7, new KeyspaceSettings("carts", 3, 2, 2, true, 60_000));
+    Holding.Steps steps = new Holding.Steps(false, false, 0, 0);
+    KeyspaceReport report =
+        new KeyspaceReport(
+            90_000,
+            0,
+            List.of(new Holding(7, 1, steps, 11, 12, Stamp.time(76_500), 14, 15, List.of())),
+            new KeyspaceReport.Counts(21, 22, 23, 24, 25),
+            List.of(new KeyspaceReport.Clock(2, -250)));
+    KeyspaceScrape scrape = new KeyspaceScrape(new KeyspaceState(1, List.of(carts), report));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(scrape.metrics()));
+    return out.toString(UTF_8);
   }
 
   private double value(String series) {
@@ -81,6 +108,21 @@ class MetricsPageTest {
     assertTrue(value("disk_duration_seconds_count{file='wal',operation='write'}") >= 4);
     assertTrue(value("memory_taken_bytes") > 0);
     assertTrue(value("memory_taken_bytes") < value("memory_budget_bytes") / 2);
+  }
+
+  @Test
+  void keyspacesAndClocksAreReported() {
+    assertEquals(11, value("keyspace_keys{keyspace='carts'}"));
+    assertEquals(12, value("keyspace_tombstones{keyspace='carts'}"));
+    assertEquals(13.5, value("keyspace_oldest_tombstone_seconds{keyspace='carts'}"));
+    assertEquals(14, value("keyspace_hints{keyspace='carts'}"));
+    assertEquals(15, value("keyspace_differing_copies{keyspace='carts'}"));
+    assertEquals(21, value("quorum_reads_total"));
+    assertEquals(22, value("quorum_writes_total"));
+    assertEquals(23, value("quorum_sloppy_total"));
+    assertEquals(24, value("quorum_read_repairs_total"));
+    assertEquals(25, value("quorum_failures_total"));
+    assertEquals(-0.25, value("peer_clock_ahead_seconds{peer='2'}"));
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Node 1 of a cluster, in this process. The other nodes do not run. */
+/** Node 1 of a cluster, in this process. {@code start} runs no other node. */
 record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
     implements AutoCloseable {
 
@@ -30,6 +30,10 @@ record NodeWithHttp(RunningNode running, ServedNode served, HttpFront front)
         client.put("first", "by the binary protocol");
       }
     }
+    return around(running, settings);
+  }
+
+  static NodeWithHttp around(RunningNode running, NodeSettings settings) throws IOException {
     ServedNode served =
         new ServedNode(settings, RunningNode.CLUSTER, running.node.meters(), List::of);
     return new NodeWithHttp(running, served, HttpFront.open(SETTINGS, served));

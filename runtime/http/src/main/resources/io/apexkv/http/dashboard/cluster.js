@@ -1,7 +1,7 @@
 // Shows nodes, leaders, the ring and logs.
 import { detailOf } from "./rates.js";
 import { ringLegend, ringPicture } from "./ring.js";
-import { byId, bytes, clock, count, duration, element, sum, whole } from "./text.js";
+import { byId, bytes, clock, count, duration, element, fill, sum, whole } from "./text.js";
 
 const TONES = { WARN: "warning", ERROR: "bad" };
 
@@ -71,14 +71,6 @@ const messageLine = (message) => element("li", "",
   element("span", "quiet", clock(message.time)),
   element("span", "quiet", `node ${message.node}`),
   element("span", TONES[message.level] ?? "", message.text));
-
-/** Leaves unchanged content alone, so that selected text stays selected. */
-function fill(id, children) {
-  const old = byId(id).children;
-  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
-    byId(id).replaceChildren(...children);
-  }
-}
 
 function showHealth(text, tone) {
   Object.assign(byId("health"), { textContent: text, className: `badge ${tone}` });

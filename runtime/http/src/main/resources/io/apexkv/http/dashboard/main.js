@@ -2,6 +2,7 @@
 import { Chart, LINEAR, LOGARITHMIC } from "./charts.js";
 import { showCluster, showLoss } from "./cluster.js";
 import { allowWrites, startConsole } from "./console.js";
+import { showKeyspaces } from "./keyspaces.js";
 import { percentile, rate } from "./rates.js";
 import { byId, count, duration, short } from "./text.js";
 
@@ -48,6 +49,7 @@ async function follow(before) {
   setTimeout(follow, Math.max(LEAST_PAUSE_MILLIS, began + PERIOD_MILLIS - performance.now()), now ?? before);
   if (now) {
     showCluster(now);
+    showKeyspaces(now);
     allowWrites(now.admin);
     byId("measured").textContent = `measured inside ${now.details.length} of ${count(now.nodes.length, "node")}`;
   } else {

@@ -9,6 +9,14 @@ export function element(tag, className, ...children) {
   return made;
 }
 
+/** Leaves unchanged content alone, so that selected text stays selected. */
+export function fill(id, children) {
+  const old = byId(id).children;
+  if (old.length !== children.length || children.some((child, i) => !child.isEqualNode(old[i]))) {
+    byId(id).replaceChildren(...children);
+  }
+}
+
 export const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 export const whole = new Intl.NumberFormat("en").format;
 export const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 }).format;

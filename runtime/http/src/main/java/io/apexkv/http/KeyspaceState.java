@@ -1,0 +1,22 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.quorum.Stamp;
+import java.util.List;
+
+/**
+ * What one node says about quorum keyspaces.
+ *
+ * @param keyspaces those in its map
+ */
+record KeyspaceState(int node, List<Keyspace> keyspaces, KeyspaceReport report) {
+
+  /** No tombstone of a holding is older than this; 0 if it has none. */
+  long oldestTombstoneMillis(Holding holding) {
+    return holding.oldestTombstone() == 0
+        ? 0
+        : Math.max(0, report.wallMillis() - Stamp.millis(holding.oldestTombstone()));
+  }
+}

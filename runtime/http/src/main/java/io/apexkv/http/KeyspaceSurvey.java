@@ -1,0 +1,126 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Asks the nodes about their quorum keyspaces. That needs no leader. */
+final class KeyspaceSurvey {
+
+  static final String PATH = "/v1/keyspaces";
+
+  private final ServedNode node;
+  private final ClusterSurvey cluster;
+  private final BrieflyKept<Optional<KeyspaceState>> own;
+  private final BrieflyKept<Optional<ObjectNode>> all;
+
+  KeyspaceSurvey(ServedNode node, ClusterSurvey cluster) {
+    this.node = node;
+    this.cluster = cluster;
+    own = new BrieflyKept<>(() -> ask(node.settings().node(), node.localAddress()));
+    all = new BrieflyKept<>(() -> own().map(this::askAll));
+  }
+
+  /** What this node says. Empty if it does not answer. */
+  Optional<KeyspaceState> own() {
+    return own.get();
+  }
+
+  /** What all nodes say. Empty if this one does not answer. The caller must not change it. */
+  Optional<ObjectNode> all() {
+    return all.get();
+  }
+
+  void answer(HttpCall call) throws IOException, HttpRefusal {
+    call.send(200, all().orElseThrow(() -> HealthEndpoint.notReady("does not tell its map now")));
+  }
+
+  private Optional<KeyspaceState> ask(int id, String address) {
+    try (NodeConnection connection = new NodeConnection(address, ClusterSurvey.PATIENCE)) {
+      if (id != node.settings().node() && !cluster.isFrom(id, connection.describe())) {
+        return Optional.empty();
+      }
+      List<Keyspace> keyspaces = connection.map().map().keyspaces().rows();
+      return Optional.of(new KeyspaceState(id, keyspaces, connection.keyspaces()));
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
+  }
+
+  private CompletableFuture<Optional<KeyspaceState>> askSoon(Member member) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            member.node() == node.settings().node() ? own() : ask(member.node(), member.address()),
+        Thread::startVirtualThread);
+  }
+
+  private ObjectNode askAll(KeyspaceState here) {
+    List<Member> members = here.keyspaces().isEmpty() ? List.of() : cluster.members();
+    var asked = members.stream().map(this::askSoon).toList();
+    var states = asked.stream().flatMap(answer -> answer.join().stream()).toList();
+
+    ObjectNode json = node.identity();
+    ArrayNode keyspaces = json.putArray("keyspaces");
+    keyspaces.addObject().put("name", KeyspaceSettings.DEFAULT_NAME).put("kind", "linearizable");
+    here.keyspaces().forEach(keyspace -> describe(keyspaces.addObject(), keyspace, states));
+    ArrayNode nodes = json.putArray("nodes");
+    states.forEach(state -> describe(nodes.addObject(), state, here));
+    return json;
+  }
+
+  private static void describe(ObjectNode json, Keyspace keyspace, List<KeyspaceState> states) {
+    KeyspaceSettings settings = keyspace.settings();
+    json.put("name", settings.name())
+        .put("kind", "quorum")
+        .put("copies", settings.copies())
+        .put("read", settings.read())
+        .put("write", settings.write())
+        .put("sloppy", settings.isSloppy());
+    ArrayNode nodes = json.putArray("nodes");
+    for (KeyspaceState state : states) {
+      Holding holding = state.report().holding(keyspace.id());
+      if (holding != null) {
+        nodes
+            .addObject()
+            .put("node", state.node())
+            .put("keys", holding.keys())
+            .put("tombstones", holding.tombstones())
+            .put("oldestTombstoneMillis", state.oldestTombstoneMillis(holding))
+            .put("hints", holding.hints())
+            .put("differingCopies", holding.differing());
+      }
+    }
+  }
+
+  private static void describe(ObjectNode json, KeyspaceState state, KeyspaceState here) {
+    KeyspaceReport.Counts counts = state.report().counts();
+    json.put("node", state.node())
+        .put("reads", counts.reads())
+        .put("writes", counts.writes())
+        .put("sloppy", counts.sloppy())
+        .put("readRepairs", counts.repairs())
+        .put("failed", counts.failed())
+        .put("clockAheadMillis", aheadMillis(state.node(), here));
+  }
+
+  /** Null if this node does not hear that server. */
+  private static @Nullable Long aheadMillis(int server, KeyspaceState here) {
+    if (server == here.node()) {
+      return 0L;
+    }
+    return here.report().clocks().stream()
+        .filter(clock -> clock.server() == server)
+        .map(KeyspaceReport.Clock::aheadMillis)
+        .findAny()
+        .orElse(null);
+  }
+}

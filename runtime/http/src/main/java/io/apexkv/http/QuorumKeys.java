@@ -1,0 +1,75 @@
+package io.apexkv.http;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Stamped;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.KeyspaceFrames;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** What the {@link KeyEndpoint} does differently with {@code ?keyspace=}. */
+final class QuorumKeys {
+
+  private static final List<String> CONDITIONS =
+      List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
+
+  private final Supplier<ApexClient> client;
+  private final String ownAddress;
+
+  QuorumKeys(Supplier<ApexClient> client, String ownAddress) {
+    this.client = client;
+    this.ownAddress = ownAddress;
+  }
+
+  /** Refuses what a quorum keyspace can't do, and returns the keyspace's name. */
+  static String check(HttpCall call, byte[] key) throws HttpRefusal {
+    QueryString query = new QueryString(call, QueryString.KEYSPACE, "ttl", "replica", "stale");
+    for (String parameter : List.of("ttl", "replica", "stale")) {
+      if (query.has(parameter)) {
+        throw HttpRefusal.onlyInDefaultKeyspace("the parameter " + parameter);
+      }
+    }
+    for (String header : CONDITIONS) {
+      if (call.header(header) != null) {
+        throw HttpRefusal.onlyInDefaultKeyspace("the condition " + header);
+      }
+    }
+    if (key.length > KeyspaceFrames.MAX_KEY_BYTES) {
+      throw HttpRefusal.tooLong("The key", key.length, KeyspaceFrames.MAX_KEY_BYTES);
+    }
+    return query.keyspace();
+  }
+
+  /**
+   * Lets this node coordinate a request. A write through another node would end as unknown if that
+   * one had just been cut off.
+   */
+  Stamped ask(ClientRequest request) throws HttpRefusal {
+    return switch (KeyEndpoint.ask(client.get(), request.through(ownAddress)).join()) {
+      case Stamped stamped -> stamped;
+      case Outcome.Failed(String message) when ErrorWord.of(message) == ErrorWord.REFUSED ->
+          throw new HttpRefusal( // not 404, which clients take for an absent key
+              400,
+              "NO_SUCH_KEYSPACE",
+              "This node knows no such keyspace. GET " + KeyspaceSurvey.PATH + " lists them.");
+      case Outcome.Failed(String message) ->
+          throw HttpRefusal.told(503, message, "Nothing was changed.");
+      case Outcome.Unknown(String message) ->
+          throw HttpRefusal.told(
+              504, message, "If you repeat it, it gets a new stamp and may replace a later write.");
+      case Outcome other -> throw HttpRefusal.of(other);
+    };
+  }
+
+  /** The stamp has a fixed width, so the higher one is also higher as text. */
+  static void setHeaders(HttpCall call, Stamped answer) {
+    HexFormat hex = HexFormat.of();
+    call.setHeader(
+        "Apex-Stamp",
+        hex.toHexDigits(answer.stamp().time()) + "-" + hex.toHexDigits(answer.stamp().origin()));
+    call.setHeader("Apex-Sloppy", Boolean.toString(answer.isSloppy()));
+  }
+}

@@ -1,0 +1,148 @@
+package io.apexkv.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.KeyValueClient;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Node 1 of three, after the others have stopped. So it is a minority, and has no leader. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(60)
+class QuorumKeysTest {
+
+  private NodeWithHttp node;
+
+  @BeforeAll
+  @Timeout(120)
+  void start(@TempDir Path folder) throws Exception {
+    List<Member> members = RunningNode.members(3);
+    List<RunningNode> others = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      Path directory = folder.resolve("node" + id);
+      DataDirectory.format(directory, RunningNode.CLUSTER, id, 1);
+      NodeSettings settings = RunningNode.settings(id, members, directory);
+      RunningNode running = RunningNode.start(settings);
+      if (id == 1) {
+        node = NodeWithHttp.around(running, settings);
+      } else {
+        others.add(running);
+      }
+    }
+    try (KeyValueClient admin = KeyValueClient.await(node.served().settings().port())) {
+      admin.change(keyspace("all", 3, 1, 3, false));
+      admin.change(keyspace("carts", 1, 1, 1, true));
+      await(() -> node.put("k?keyspace=all", "v").status() == 204);
+      await(() -> node.ask("GET /v1/kv/k?keyspace=carts").status() == 404);
+      await(() -> keyspaces().at("/keyspaces/2/nodes").size() == 3);
+    } finally {
+      for (RunningNode other : others) {
+        other.close();
+      }
+    }
+    await(() -> node.ask("GET /health/ready").status() == 503);
+  }
+
+  private static MapChange keyspace(String name, int copies, int read, int write, boolean sloppy) {
+    return new MapChange.CreateKeyspace(
+        new KeyspaceSettings(name, copies, read, write, sloppy, 60_000));
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (!condition.call()) {
+      Thread.sleep(50);
+    }
+  }
+
+  private JsonNode keyspaces() throws IOException {
+    return node.ask("GET /v1/keyspaces").json();
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    node.close();
+  }
+
+  @Test
+  void aMinorityWritesAndReadsAndTellsWhatIsSloppy() throws Exception {
+    String large = "v".repeat(20_000);
+    List<String> sloppy = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      String key = "cart" + i + "?keyspace=carts";
+      RawAnswer put = node.put(key, large);
+      assertEquals(204, put.status(), put.body());
+      RawAnswer got = node.ask("GET /v1/kv/" + key);
+      assertEquals(large, got.body());
+      assertEquals(put.header("Apex-Stamp"), got.header("Apex-Stamp"));
+      sloppy.add(put.header("Apex-Sloppy"));
+
+      RawAnswer deleted = node.ask("DELETE /v1/kv/" + key);
+      assertEquals(204, deleted.status());
+      assertTrue(deleted.header("Apex-Stamp").compareTo(put.header("Apex-Stamp")) > 0);
+      got = node.ask("GET /v1/kv/" + key);
+      got.assertRefused(404, "NOT_FOUND");
+      assertEquals(deleted.header("Apex-Stamp"), got.header("Apex-Stamp"));
+    }
+    assertTrue(sloppy.containsAll(List.of("true", "false")), "it has a third of the copies");
+
+    long hints = sloppy.stream().filter("true"::equals).count();
+    await(() -> keyspaces().at("/keyspaces/2/nodes/0/hints").asLong(0) == hints);
+    String series = "apexkv_keyspace_hints{keyspace=\"carts\"} " + hints + ".0";
+    await(() -> node.ask("GET /metrics").body().contains(series));
+  }
+
+  @Test
+  void aWriteWithoutAQuorumIsNotApplied() throws IOException {
+    RawAnswer answer = node.put("k?keyspace=all", "other");
+    answer.assertRefused(503, "NO_QUORUM");
+    assertTrue(answer.body().contains("needs 3 of 3 copies"), answer.body());
+    assertEquals("v", node.ask("GET /v1/kv/k?keyspace=all").body());
+  }
+
+  @Test
+  void whatOnlyTheDefaultKeyspaceHasIsRefused() throws IOException {
+    for (String condition : List.of("If-Match: *", "If-None-Match: *", "If-Unmodified-Since: x")) {
+      node.put("a?keyspace=carts", "v", condition).assertRefused(400, "UNSUPPORTED");
+    }
+    node.put("a?keyspace=carts&ttl=5", "v").assertRefused(400, "UNSUPPORTED");
+    for (String path : List.of("kv/a?stale&", "kv/a?replica&", "kv?", "watch?", "watch/a?")) {
+      node.ask("GET /v1/" + path + "keyspace=carts").assertRefused(400, "UNSUPPORTED");
+    }
+  }
+
+  @Test
+  void anInvalidKeyspaceIsNeverTakenForTheDefaultOne() throws IOException {
+    node.put("a?keyspace=cards", "v").assertRefused(400, "NO_SUCH_KEYSPACE");
+    for (String query : List.of("keyspace", "keyspace=a+b", "keyspace=default&keyspace=carts")) {
+      node.put("a?" + query, "v").assertRefused(400, "MALFORMED");
+    }
+    node.put("a".repeat(4091) + "?keyspace=carts", "v").assertRefused(414, "TOO_LARGE");
+    node.ask("GET /v1/kv/k?keyspace=default&stale").assertRefused(404, "NOT_FOUND");
+  }
+
+  @Test
+  void theListAndTheDashboardHaveAllKeyspaces() throws Exception {
+    JsonNode list = keyspaces().get("keyspaces");
+    assertEquals(List.of("default", "all", "carts"), list.findValuesAsString("name"));
+    assertEquals(3, list.at("/1/write").asInt());
+    assertEquals(1, list.at("/1/nodes/0/keys").asInt());
+    await(() -> node.ask("GET /dashboard/state").json().at("/quorum/keyspaces").size() == 3);
+  }
+}
