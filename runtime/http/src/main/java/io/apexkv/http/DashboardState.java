@@ -30,11 +30,11 @@ final class DashboardState {
   private final HttpSettings settings;
   private final ServedNode node;
   private final ClusterSurvey survey;
-  private final KeyspaceSurvey keyspaces;
+  private final KeyspacesEndpoint keyspaces;
   private final BrieflyKept<JsonNode> all;
 
   DashboardState(
-      HttpSettings settings, ServedNode node, ClusterSurvey survey, KeyspaceSurvey keyspaces) {
+      HttpSettings settings, ServedNode node, ClusterSurvey survey, KeyspacesEndpoint keyspaces) {
     this.settings = settings;
     this.node = node;
     this.survey = survey;

@@ -22,7 +22,7 @@ final class HttpRoutes {
   private final ListEndpoint lists;
   private final WatchEndpoint watches;
   private final ClusterSurvey survey;
-  private final KeyspaceSurvey keyspaces;
+  private final KeyspacesEndpoint keyspaces;
   private final HealthEndpoint health;
   private final OnFirstUse<MetricsPage> metrics;
   private final OnFirstUse<DashboardFiles> files = new OnFirstUse<>(DashboardFiles::new);
@@ -35,7 +35,7 @@ final class HttpRoutes {
     lists = new ListEndpoint(client);
     watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
-    keyspaces = new KeyspaceSurvey(node, survey);
+    keyspaces = new KeyspacesEndpoint(node, survey);
     health = new HealthEndpoint(node, survey);
     metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey, keyspaces));
     dashboard = new DashboardState(settings, node, survey, keyspaces);
@@ -87,7 +87,7 @@ final class HttpRoutes {
       case "/health/live" -> call -> call.send(200, health.live());
       case "/health/ready" -> call -> call.send(200, health.ready());
       case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
-      case KeyspaceSurvey.PATH -> within(reports, keyspaces::answer);
+      case KeyspacesEndpoint.PATH -> within(reports, keyspaces::answer);
       case "/metrics" -> within(reports, call -> metrics.get().answer(call));
       case "/dashboard/state" -> within(polls, call -> call.send(200, dashboard.ofCluster()));
       case DashboardState.NODE_PATH -> call -> call.send(200, dashboard.ofNode());

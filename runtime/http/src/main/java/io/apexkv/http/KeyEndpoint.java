@@ -123,12 +123,12 @@ final class KeyEndpoint {
   }
 
   /** Asks the cluster for a value. */
-  private interface Fetch<T> {
+  private interface ValueLookup<T> {
     T get() throws HttpRefusal;
   }
 
   /** If there is no room to keep the value, this waits without it, and then reads again. */
-  private <T> T read(Quota places, Fetch<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
+  private <T> T read(Quota places, ValueLookup<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
       throws HttpRefusal {
     T found = readIfRoom(places, fetch, bytes, large);
     if (found != null) {
@@ -139,7 +139,8 @@ final class KeyEndpoint {
   }
 
   private <T> @Nullable T readIfRoom(
-      Quota places, Fetch<T> fetch, ToIntFunction<T> bytes, Quota.Claim large) throws HttpRefusal {
+      Quota places, ValueLookup<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
+      throws HttpRefusal {
     try (Quota.Claim read = places.claim()) {
       read.take();
       T found = fetch.get();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of a node's quorum keyspaces at one moment. */
-record KeyspaceScrape(KeyspaceState state) {
+record KeyspaceScrape(NodeKeyspaces state) {
 
   /** None if the cluster has no quorum keyspace. */
   List<MetricSnapshot> metrics() {

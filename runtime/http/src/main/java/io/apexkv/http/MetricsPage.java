@@ -31,7 +31,7 @@ final class MetricsPage {
 
   private final BrieflyKept<byte[]> text;
 
-  MetricsPage(ServedNode node, ClusterSurvey survey, KeyspaceSurvey keyspaces) {
+  MetricsPage(ServedNode node, ClusterSurvey survey, KeyspacesEndpoint keyspaces) {
     MultiCollector collector = () -> NodeScrape.of(node, survey.own(), keyspaces::own);
     OnFirstUse<PrometheusRegistry> registry = new OnFirstUse<>(() -> registry(collector));
     text = new BrieflyKept<>(() -> scrape(registry.get()));

@@ -50,7 +50,7 @@ final class NodeScrape {
   static MetricSnapshots of(
       ServedNode node,
       Optional<ClusterDescription> description,
-      Supplier<Optional<KeyspaceState>> keyspaces) {
+      Supplier<Optional<NodeKeyspaces>> keyspaces) {
     NodeScrape scrape = new NodeScrape();
     scrape.requests(node.meters().requests());
     scrape.disk(node.meters().disk());

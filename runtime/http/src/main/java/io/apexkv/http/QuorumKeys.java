@@ -54,7 +54,7 @@ final class QuorumKeys {
           throw new HttpRefusal( // not 404, which clients take for an absent key
               400,
               "NO_SUCH_KEYSPACE",
-              "This node knows no such keyspace. GET " + KeyspaceSurvey.PATH + " lists them.");
+              "This node knows no such keyspace. GET " + KeyspacesEndpoint.PATH + " lists them.");
       case Outcome.Failed(String message) ->
           throw HttpRefusal.told(503, message, "Nothing was changed.");
       case Outcome.Unknown(String message) ->

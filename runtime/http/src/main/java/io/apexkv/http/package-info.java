@@ -13,7 +13,7 @@
  *     WatchEndpoint     /v1/watch
  *     HealthEndpoint    /health/live, /health/ready
  *     ClusterSurvey     /v1/cluster
- *     KeyspaceSurvey    /v1/keyspaces; it asks by NodeConnection, as the command line does
+ *     KeyspacesEndpoint /v1/keyspaces; it asks by NodeConnection, as the command line does
  *     MetricsPage       /metrics
  *     DashboardFiles    /, and DashboardState for what it shows
  * </pre>

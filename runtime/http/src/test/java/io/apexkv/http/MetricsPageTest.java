@@ -76,7 +76,7 @@ class MetricsPageTest {
             List.of(new Holding(7, 1, steps, 11, 12, Stamp.time(76_500), 14, 15, List.of())),
             new KeyspaceReport.Counts(21, 22, 23, 24, 25),
             List.of(new KeyspaceReport.Clock(2, -250)));
-    KeyspaceScrape scrape = new KeyspaceScrape(new KeyspaceState(1, List.of(carts), report));
+    KeyspaceScrape scrape = new KeyspaceScrape(new NodeKeyspaces(1, List.of(carts), report));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(out, new MetricSnapshots(scrape.metrics()));
     return out.toString(UTF_8);

@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param keyspaces those in its map
  */
-record KeyspaceState(int node, List<Keyspace> keyspaces, KeyspaceReport report) {
+record NodeKeyspaces(int node, List<Keyspace> keyspaces, KeyspaceReport report) {
 
   /** No tombstone of a holding is older than this; 0 if it has none. */
   long oldestTombstoneMillis(Holding holding) {

@@ -13,17 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks the nodes about their quorum keyspaces. That needs no leader. */
-final class KeyspaceSurvey {
+/** {@code /v1/keyspaces}. It asks the nodes, and that needs no leader. */
+final class KeyspacesEndpoint {
 
   static final String PATH = "/v1/keyspaces";
 
   private final ServedNode node;
   private final ClusterSurvey cluster;
-  private final BrieflyKept<Optional<KeyspaceState>> own;
+  private final BrieflyKept<Optional<NodeKeyspaces>> own;
   private final BrieflyKept<Optional<ObjectNode>> all;
 
-  KeyspaceSurvey(ServedNode node, ClusterSurvey cluster) {
+  KeyspacesEndpoint(ServedNode node, ClusterSurvey cluster) {
     this.node = node;
     this.cluster = cluster;
     own = new BrieflyKept<>(() -> ask(node.settings().node(), node.localAddress()));
@@ -31,7 +31,7 @@ final class KeyspaceSurvey {
   }
 
   /** What this node says. Empty if it does not answer. */
-  Optional<KeyspaceState> own() {
+  Optional<NodeKeyspaces> own() {
     return own.get();
   }
 
@@ -44,26 +44,26 @@ final class KeyspaceSurvey {
     call.send(200, all().orElseThrow(() -> HealthEndpoint.notReady("does not tell its map now")));
   }
 
-  private Optional<KeyspaceState> ask(int id, String address) {
+  private Optional<NodeKeyspaces> ask(int id, String address) {
     try (NodeConnection connection = new NodeConnection(address, ClusterSurvey.PATIENCE)) {
       if (id != node.settings().node() && !cluster.isFrom(id, connection.describe())) {
         return Optional.empty();
       }
       List<Keyspace> keyspaces = connection.map().map().keyspaces().rows();
-      return Optional.of(new KeyspaceState(id, keyspaces, connection.keyspaces()));
+      return Optional.of(new NodeKeyspaces(id, keyspaces, connection.keyspaces()));
     } catch (IOException silent) {
       return Optional.empty();
     }
   }
 
-  private CompletableFuture<Optional<KeyspaceState>> askSoon(Member member) {
+  private CompletableFuture<Optional<NodeKeyspaces>> askSoon(Member member) {
     return CompletableFuture.supplyAsync(
         () ->
             member.node() == node.settings().node() ? own() : ask(member.node(), member.address()),
         Thread::startVirtualThread);
   }
 
-  private ObjectNode askAll(KeyspaceState here) {
+  private ObjectNode askAll(NodeKeyspaces here) {
     List<Member> members = here.keyspaces().isEmpty() ? List.of() : cluster.members();
     var asked = members.stream().map(this::askSoon).toList();
     var states = asked.stream().flatMap(answer -> answer.join().stream()).toList();
@@ -77,7 +77,7 @@ final class KeyspaceSurvey {
     return json;
   }
 
-  private static void describe(ObjectNode json, Keyspace keyspace, List<KeyspaceState> states) {
+  private static void describe(ObjectNode json, Keyspace keyspace, List<NodeKeyspaces> states) {
     KeyspaceSettings settings = keyspace.settings();
     json.put("name", settings.name())
         .put("kind", "quorum")
@@ -86,7 +86,7 @@ final class KeyspaceSurvey {
         .put("write", settings.write())
         .put("sloppy", settings.isSloppy());
     ArrayNode nodes = json.putArray("nodes");
-    for (KeyspaceState state : states) {
+    for (NodeKeyspaces state : states) {
       Holding holding = state.report().holding(keyspace.id());
       if (holding != null) {
         nodes
@@ -101,7 +101,7 @@ final class KeyspaceSurvey {
     }
   }
 
-  private static void describe(ObjectNode json, KeyspaceState state, KeyspaceState here) {
+  private static void describe(ObjectNode json, NodeKeyspaces state, NodeKeyspaces here) {
     KeyspaceReport.Counts counts = state.report().counts();
     json.put("node", state.node())
         .put("reads", counts.reads())
@@ -113,7 +113,7 @@ final class KeyspaceSurvey {
   }
 
   /** Null if this node does not hear that server. */
-  private static @Nullable Long aheadMillis(int server, KeyspaceState here) {
+  private static @Nullable Long aheadMillis(int server, NodeKeyspaces here) {
     if (server == here.node()) {
       return 0L;
     }
