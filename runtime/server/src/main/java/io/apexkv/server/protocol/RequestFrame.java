@@ -2,6 +2,7 @@ package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.nio.ByteBuffer;
 final class RequestFrame {
 
   /** Room for what IN_KEYSPACE puts before a payload: a name and the operation. */
-  private static final int KEYSPACE_BYTES = Integer.BYTES + SelectErrand.MOST_NAME_BYTES + 1;
+  private static final int KEYSPACE_BYTES = Integer.BYTES + KeyspaceSettings.MAX_NAME_LENGTH + 1;
 
   static final int MOST_PAYLOAD_BYTES = ClientFrame.MAX_PAYLOAD_BYTES - KEYSPACE_BYTES;
 

@@ -14,8 +14,8 @@ import java.util.Objects;
  */
 final class SelectErrand implements Errand {
 
-  /** No keyspace has so long a name, so a name that is cut here is still unknown. */
-  static final int MOST_NAME_BYTES = KeyspaceSettings.MAX_NAME_LENGTH + 1;
+  /** Stands for a name that is empty or too long for a request. No keyspace has it either. */
+  private static final String NO_NAME = "?";
 
   private final Conversation talk;
   private final String name;
@@ -30,7 +30,7 @@ final class SelectErrand implements Errand {
 
   /** Whether a SELECT names the default keyspace. */
   static boolean isOfDefault(RedisWords words) {
-    String name = words.text(1, MOST_NAME_BYTES);
+    String name = words.text(1, RedisCommand.QUOTED_BYTES);
     return name.equals("0") || name.equals(KeyspaceSettings.DEFAULT_NAME);
   }
 
@@ -45,8 +45,9 @@ final class SelectErrand implements Errand {
       writeOk(isText, talk.port.out);
       return null;
     }
-    String name = words.text(1, MOST_NAME_BYTES);
-    talk.keyspace = name;
+    String name = words.text(1, RedisCommand.QUOTED_BYTES);
+    boolean fits = !name.isEmpty() && name.length() <= KeyspaceSettings.MAX_NAME_LENGTH;
+    talk.keyspace = fits ? name : NO_NAME;
     return new SelectErrand(talk, name, isText);
   }
 

@@ -70,9 +70,20 @@ public final class KeyValueClient implements AutoCloseable {
     byte[] payload = new byte[encoded.remaining()];
     encoded.get(payload);
     RawSocketClient.Answer answer = call(ClientCommand.CHANGE_MAP, payload);
+    long until = System.nanoTime() + PATIENCE_NANOS;
+    while (isWorthRepeating(answer) && System.nanoTime() < until) {
+      TimeUnit.MILLISECONDS.sleep(20);
+      answer = call(ClientCommand.CHANGE_MAP, payload);
+    }
     if (answer.code() != ClientAnswer.OK) {
       throw new IOException("CHANGE_MAP was answered " + answer.text());
     }
+  }
+
+  /** A change of the map can be repeated, also if its outcome is unknown. */
+  private static boolean isWorthRepeating(RawSocketClient.Answer answer) {
+    return answer.code() == ClientAnswer.ERROR
+        && (answer.text().startsWith("BUSY") || answer.text().startsWith("UNKNOWN"));
   }
 
   /** Sends and does not wait; returns the sequence. */

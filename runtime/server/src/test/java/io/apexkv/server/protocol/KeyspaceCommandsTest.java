@@ -76,7 +76,7 @@ class KeyspaceCommandsTest {
   @Test
   void theLongestCommandLeavesRoomForTheLongestName() {
     ScriptedConnection client = new ScriptedConnection(port);
-    client.receive("SELECT " + "n".repeat(40) + "\r\n");
+    client.receive("SELECT " + "n".repeat(32) + "\r\n");
     client.error("RECOVERING: not yet");
     client.receive(array("SET", "a", "v".repeat(ClientFrame.MAX_PAYLOAD_BYTES - 40)));
     assertTrue(client.replies().contains("-ERR TOO_LARGE"));

@@ -110,9 +110,9 @@ class RedisClusterTest {
         SELECT 2 => -ERR this node knows no keyspace '2'; see 'apex keyspace list'
         SET lost 1 => -ERR REFUSED: this node knows no quorum keyspace '2'
         SELECT "" => -ERR this node knows no keyspace ''
-        SET lost 1 => -ERR MALFORMED
+        SET lost 1 => -ERR REFUSED
         SELECT 1234567890123456789012345678901234567890 => -ERR this node knows no keyspace
-        SET lost 1 => -ERR MALFORMED
+        SET lost 1 => -ERR REFUSED
         SELECT 1 => +OK
         MULTI => +OK
         SET lost 1 => -ERR UNSUPPORTED: a quorum keyspace has no transactions.
