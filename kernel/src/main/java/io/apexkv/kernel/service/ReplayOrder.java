@@ -75,6 +75,9 @@ public final class ReplayOrder {
       lastIndexes = Arrays.copyOf(lastIndexes, 2 * place);
       snapshotIndexes = Arrays.copyOf(snapshotIndexes, 2 * place);
       snapshotBytes = Arrays.copyOf(snapshotBytes, 2 * place);
+      for (int left = stretches.size(); left > 0; left--) {
+        stretches.addLast(Arrays.copyOf(stretches.removeFirst(), 2 * place));
+      }
     }
     groups[place] = group;
     lastIndexes[place] = 0;
@@ -89,9 +92,7 @@ public final class ReplayOrder {
     }
     groups[place] = null;
     for (long[] stretch : stretches) {
-      if (place < stretch.length) {
-        stretch[place] = Long.MAX_VALUE;
-      }
+      stretch[place] = Long.MAX_VALUE;
     }
   }
 
@@ -170,7 +171,7 @@ public final class ReplayOrder {
   /** The last entry that the group at a place may apply now. */
   long lastIndex(int place) {
     long[] first = stretches.peekFirst();
-    return first == null || !has(place) || place >= first.length ? Long.MAX_VALUE : first[place];
+    return first == null || !has(place) ? Long.MAX_VALUE : first[place];
   }
 
   /**

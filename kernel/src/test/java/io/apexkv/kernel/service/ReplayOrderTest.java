@@ -79,6 +79,18 @@ final class ReplayOrderTest {
     assertFalse(order.goesOn(true, NOW));
   }
 
+  /** As the local group does, whose first entry may stand anywhere in the log. */
+  @Test
+  void aGroupThatBeginsLateInTheLogHasItsPlaceInTheOrder() {
+    order.entries(0, 5, 4 * HeapMemory.CHUNK_BYTES);
+    order.entries(1, 2, HeapMemory.CHUNK_BYTES);
+    order.add(2, new Replica().view());
+    order.begins(2, 1);
+    order.entries(2, 3, HeapMemory.CHUNK_BYTES);
+    order.recovered();
+    assertEquals(0, order.lastIndex(2));
+  }
+
   @Test
   void aStretchBeginsWhenAllHaveFinishedTheOneBefore() {
     recover();
