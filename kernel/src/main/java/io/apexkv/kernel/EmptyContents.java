@@ -6,7 +6,6 @@ import io.apexkv.kernel.quorum.RegisterOp;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.service.Service;
 import io.apexkv.kernel.store.EngineFactory;
-import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 
 /** Gives each new group an empty engine. */
@@ -31,9 +30,9 @@ final class EmptyContents {
     long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
     if (id == Config.LOCAL_GROUP) {
       int storedBytes = RegisterOp.ORIGIN_BYTES + maxValueBytes;
-      service.createLocal(group, new MemoryEngine(slabs, storedBytes, hashSeed));
+      service.createLocal(group, engines.createInMemory(id, slabs, storedBytes, hashSeed));
     } else if (id == ClusterMap.GROUP) {
-      service.create(group, new MemoryEngine(slabs, maxValueBytes, hashSeed));
+      service.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
     } else {
       service.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
     }

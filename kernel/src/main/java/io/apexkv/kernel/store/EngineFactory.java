@@ -27,4 +27,9 @@ public interface EngineFactory {
   /** Engines in memory. */
   EngineFactory MEMORY =
       (group, slabs, maxValueBytes, hashSeed) -> new MemoryEngine(slabs, maxValueBytes, hashSeed);
+
+  /** The same for a group that is read at any moment, and so must be in memory. */
+  default Engine createInMemory(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
+    return new MemoryEngine(slabs, maxValueBytes, hashSeed);
+  }
 }

@@ -267,6 +267,7 @@ final class Reports {
     boolean hasFeatures =
         plan.workload().transactionClients() > usual.workload().transactionClients();
     return (plan.changesCluster() && !usual.changesCluster() ? " --membership" : "")
-        + (hasFeatures ? " --features" : "");
+        + (hasFeatures ? " --features" : "")
+        + (plan.keyspaces().isEmpty() ? "" : " --keyspaces");
   }
 }

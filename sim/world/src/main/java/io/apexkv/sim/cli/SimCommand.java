@@ -7,6 +7,7 @@ import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.KernelSubject;
@@ -61,6 +62,7 @@ public final class SimCommand implements Callable<Integer> {
   private static final String SEED = "--seed";
   private static final String MEMBERSHIP = "--membership";
   private static final String FEATURES = "--features";
+  private static final String KEYSPACES = "--keyspaces";
   private static final String JSON = "--json";
   private static final String JOBS = "--jobs";
 
@@ -93,6 +95,11 @@ public final class SimCommand implements Callable<Integer> {
           "Adds clients of transactions, expiry, scans, watches, leases and locks to every seed."
               + " Default: to every sixth seed.")
   private boolean features;
+
+  @Option(
+      names = KEYSPACES,
+      description = "Adds quorum keyspaces and their clients to every seed. Default: to none.")
+  private boolean keyspaces;
 
   @Mixin private ShrinkOptions shrink = new ShrinkOptions();
 
@@ -138,6 +145,7 @@ public final class SimCommand implements Callable<Integer> {
     WrongUse.alone(line, SEED, JOBS);
     WrongUse.alone(line, MEMBERSHIP, PageOptions.MUTANT);
     WrongUse.alone(line, FEATURES, PageOptions.MUTANT);
+    WrongUse.alone(line, KEYSPACES, PageOptions.MUTANT);
     WrongUse.alone(line, JSON, ShrinkOptions.SHRINK, PageOptions.MUTANT);
     if (shrink.isWanted() && page.isMutantWanted()) {
       throw WrongUse.found(
@@ -199,7 +207,8 @@ public final class SimCommand implements Callable<Integer> {
 
   private Plan plan(long number) {
     Plan plan = membership ? Planner.withMembership(number) : Planner.plan(number);
-    return features ? Planner.withFeatures(plan) : plan;
+    plan = features ? Planner.withFeatures(plan) : plan;
+    return keyspaces ? KeyspacePlanner.withKeyspaces(plan) : plan;
   }
 
   /** A verdict that is unknown is none. */

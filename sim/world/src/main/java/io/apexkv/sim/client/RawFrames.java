@@ -75,7 +75,7 @@ final class RawFrames {
     };
   }
 
-  private static void string(ByteBuffer frame, byte[] bytes) {
+  static void string(ByteBuffer frame, byte[] bytes) {
     frame.putInt(bytes.length).put(bytes);
   }
 }

@@ -65,7 +65,9 @@ public enum Purpose {
   /** What the client of scans does. */
   SCANS,
   /** What a watching client does. */
-  WATCHES;
+  WATCHES,
+  /** What a client of quorum keyspaces does. */
+  KEYSPACES;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

@@ -4,6 +4,7 @@ import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedKeyspace;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -112,6 +113,16 @@ final class Needs {
   /** Servers that leave. */
   static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
 
+  /** Quorum keyspaces. */
+  static final Predicate<Plan> KEYSPACES = plan -> !plan.keyspaces().isEmpty();
+
+  /** Copies that may miss writes. */
+  static final Predicate<Plan> COPIES_APART =
+      CHANGES.and(plan -> plan.keyspaces().stream().anyMatch(each -> each.settings().copies() > 1));
+
+  /** Servers that may stand in for copies. */
+  static final Predicate<Plan> STAND_INS = CHANGES.and(Needs::hasStandIns);
+
   private Needs() {}
 
   /** Faults of a kind. */
@@ -127,5 +138,11 @@ final class Needs {
       }
     }
     return false;
+  }
+
+  private static boolean hasStandIns(Plan plan) {
+    return plan.keyspaces().stream()
+        .map(PlannedKeyspace::settings)
+        .anyMatch(each -> each.isSloppy() && each.copies() < plan.cluster().nodes());
   }
 }

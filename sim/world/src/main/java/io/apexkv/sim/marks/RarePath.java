@@ -300,7 +300,26 @@ public enum RarePath implements Mark {
       "a client moved its watch away from a node that lagged or was cut off",
       Needs.TRANSACTIONS.and(Needs.CHANGES)),
   GONE_SERVER_HALTED(
-      "a server that was removed from the map learned it, and halted", Needs.LEAVERS);
+      "a server that was removed from the map learned it, and halted", Needs.LEAVERS),
+  HINTS_DELIVERED("copies got the writes that a stand-in had kept for them", Needs.STAND_INS),
+  SLOPPY_ANSWER("a client got an answer that had counted a stand-in", Needs.STAND_INS),
+  COPIES_REPAIRED("a comparison brought writes that a copy lacked", Needs.COPIES_APART),
+  READ_REPAIR("a read wrote its result back to a copy that lacked it", Needs.COPIES_APART),
+  TOMBSTONES_FORGOTTEN("a server removed tombstones that all copies have had", Needs.KEYSPACES),
+  STAMP_SEALED(
+      "a write came so late that its time was sealed, and was refused", Needs.COPIES_APART, 100),
+  STAMP_AHEAD(
+      "a copy refused a stamp that was more than a minute ahead",
+      Needs.COPIES_APART.and(Needs.any(FaultKind.CLOCK_STEP)),
+      60),
+  COPIES_MOVED(
+      "all new copies of a keyspace were filled, and took over", Needs.KEYSPACES.and(Needs.MOVES)),
+  MOVE_CHANGED(
+      "a move of copies got another goal before it had ended", Needs.KEYSPACES.and(Needs.LEAVERS)),
+  EPOCH_REFUSED("a copy refused a request of another epoch", Needs.KEYSPACES.and(Needs.MOVES)),
+  COPIES_LOADED(
+      "a process began with a snapshot of its copies and hints",
+      Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH));
 
   /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
   private static final int USUAL_SEEDS = 25;

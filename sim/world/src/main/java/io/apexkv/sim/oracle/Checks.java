@@ -15,14 +15,20 @@ public final class Checks {
           "death-seen",
           "determinism",
           "durability",
+          "equal-copies",
           "equal-maps",
           "exactly-once",
           "false-death",
+          "forgotten",
           "hosting",
+          "key-order",
           "leader-completeness",
           "linearizable",
           "log-matching",
           "never-back",
+          "newest",
+          "no-going-back",
+          "no-return",
           "one-leader-a-term",
           "placement",
           "scan-pages",
@@ -30,7 +36,8 @@ public final class Checks {
           "sessions-in-use",
           "snapshot-image",
           "state-digest",
-          "watches");
+          "watches",
+          "written");
 
   private Checks() {}
 }

@@ -69,6 +69,13 @@ public final class Convergence implements Oracle {
     }
   }
 
+  /** Judges the last requests to a quorum keyspace at a node, by their error: there is none. */
+  public void coordinated(int node, String error) {
+    if (!error.isEmpty()) {
+      throw violation("node " + node + " does not serve a keyspace, though healed: " + error);
+    }
+  }
+
   /** Judges how the core served: most of the operations that it owed must be OK. */
   public void served(long ok, long all) {
     if (3 * ok < all) {

@@ -1,6 +1,7 @@
 package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.disk.DurableImage;
@@ -27,6 +28,10 @@ final class DiskLog {
   private static final int DIRECTORY_ROW_BYTES = 32;
   private static final int RECORD_HEADER_BYTES = 16;
   private static final int ENTRY_HEADER_BYTES = 24;
+
+  /** The local group has no replicas to compare with. Its keyspaces have their own checks. */
+  private static final int IGNORED = 0;
+
   private static final int ENTRIES = 1;
   private static final int HARD_STATE = 2;
   private static final int TRUNCATE = 3;
@@ -204,7 +209,7 @@ final class DiskLog {
     while (at < end) {
       int body = at + RECORD_HEADER_BYTES;
       int group = (int) payload.getLong(at + 8);
-      switch (payload.get(at)) {
+      switch (group == Config.LOCAL_GROUP ? IGNORED : payload.get(at)) {
         case ENTRIES -> entries(group, body);
         case TRUNCATE -> cut(group, payload.getLong(body), payload.getLong(body + 8));
         case LOG_START -> begin(group, payload.getLong(body) - 1, payload.getLong(body + 8));

@@ -1,5 +1,6 @@
 package io.apexkv.sim.oracle;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
@@ -401,6 +402,9 @@ public final class Oracles implements WorldObserver {
   public void becameDurable(SimNode node, FileId file, long offset, int length) {
     if (node.isOutdated()) {
       return; // the right disk lies in a drawer, and keeps what it has
+    }
+    if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == Config.LOCAL_GROUP) {
+      return;
     }
     durability.becameDurable(node.id(), file, offset);
     if (file.kind() == FileId.Kind.SUPERBLOCK && durability.hasForgotten(node.id())) {

@@ -1,5 +1,6 @@
 package io.apexkv.sim.oracle;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -61,7 +62,7 @@ public final class WatchObserver implements WorldObserver {
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     KeptHistory history = histories[node.id()];
-    if (history != null && event == Trace.SNAPSHOT_LOADED) {
+    if (history != null && event == Trace.SNAPSHOT_LOADED && group != Config.LOCAL_GROUP) {
       history.loaded((int) group, first);
     } else if (history != null
         && (event == Trace.REPLICA_CREATED || event == Trace.REPLICA_DROPPED)) {

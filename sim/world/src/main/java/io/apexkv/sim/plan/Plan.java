@@ -73,6 +73,11 @@ public record Plan(
     return changesCluster();
   }
 
+  /** The quorum keyspaces that its clients use. */
+  public List<PlannedKeyspace> keyspaces() {
+    return KeyspacePlanner.keyspaces(this);
+  }
+
   /** The same plan but for these. */
   private Plan with(
       Shapes newShapes,
@@ -132,11 +137,15 @@ public record Plan(
   }
 
   Plan withTransactionClients(int count) {
+    return with(cluster, workload.withTransactionClients(count));
+  }
+
+  Plan with(Cluster newCluster, Workload newWorkload) {
     return new Plan(
         seed,
-        cluster,
+        newCluster,
         shapes,
-        workload.withTransactionClients(count),
+        newWorkload,
         enabled,
         faults,
         safetyNanos,
@@ -176,6 +185,7 @@ public record Plan(
     sections.limits(cluster.limits());
     sections.shapes(shapes);
     sections.workload(workload);
+    keyspaces().forEach(keyspace -> line(text, "keyspace", keyspace));
     StringBuilder kinds = new StringBuilder();
     for (FaultKind kind : enabled) {
       kinds.append(kinds.isEmpty() ? "" : ", ").append(kind.label());

@@ -56,6 +56,9 @@ final class PlanText {
     if (workload.transactionClients() > 0) {
       row("transaction clients", Integer.toString(workload.transactionClients()));
     }
+    if (workload.keyspaceClients() > 0) {
+      row("keyspace clients", Integer.toString(workload.keyspaceClients()));
+    }
     row("window", workload.window() + " operations");
     row("keys", workload.keys() + ", " + word(workload.keyShape()));
     row("time to think", duration(workload.thinkNanos()) + ", " + word(workload.arrival()));

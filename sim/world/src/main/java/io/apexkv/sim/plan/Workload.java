@@ -20,6 +20,7 @@ package io.apexkv.sim.plan;
  * @param arrival when a client asks for the next thing
  * @param valueShape how long values are
  * @param transactionClients further clients, which make transactions on keys of their own
+ * @param keyspaceClients further clients, which use {@linkplain Plan#keyspaces quorum keyspaces}
  */
 public record Workload(
     int sessionClients,
@@ -37,9 +38,10 @@ public record Workload(
     KeyShape keyShape,
     Arrival arrival,
     ValueShape valueShape,
-    int transactionClients) {
+    int transactionClients,
+    int keyspaceClients) {
 
-  /** A workload without transactions. */
+  /** A workload without transactions and keyspaces. */
   public Workload(
       int sessionClients,
       int rawClients,
@@ -72,18 +74,28 @@ public record Workload(
         keyShape,
         arrival,
         valueShape,
+        0,
         0);
   }
 
   /** The same with so many clients of transactions. */
   public Workload withTransactionClients(int count) {
+    return with(thinkNanos, count, keyspaceClients);
+  }
+
+  /** The same with so many clients of keyspaces, while the others are so many times slower. */
+  Workload withKeyspaceClients(int count, int slower) {
+    return with(slower * thinkNanos, transactionClients, count);
+  }
+
+  private Workload with(long newThinkNanos, int newTransactionClients, int newKeyspaceClients) {
     return new Workload(
         sessionClients,
         rawClients,
         readers,
         window,
         keys,
-        thinkNanos,
+        newThinkNanos,
         getPercent,
         putPercent,
         delPercent,
@@ -93,10 +105,11 @@ public record Workload(
         keyShape,
         arrival,
         valueShape,
-        count);
+        newTransactionClients,
+        newKeyspaceClients);
   }
 
-  /** All clients but those of transactions. */
+  /** All clients but those of transactions and keyspaces. */
   public int clients() {
     return sessionClients + rawClients;
   }

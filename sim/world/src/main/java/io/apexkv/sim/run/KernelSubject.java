@@ -15,6 +15,7 @@ import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import java.nio.ByteBuffer;
@@ -87,6 +88,16 @@ public final class KernelSubject implements Subject {
   @Override
   public void observeChanges(Consumer<AppliedChange> listener) {
     observed.observe(listener, group -> kernel.view(group).appliedIndex());
+  }
+
+  @Override
+  public void observeWrites(Consumer<StoredWrite> listener) {
+    observed.observeWrites(listener);
+  }
+
+  @Override
+  public List<StoredWrite> writes() {
+    return observed.writes();
   }
 
   @Override

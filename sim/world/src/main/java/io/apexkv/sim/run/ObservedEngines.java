@@ -2,6 +2,7 @@ package io.apexkv.sim.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
@@ -11,7 +12,9 @@ import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.sim.world.AppliedChange;
+import io.apexkv.sim.world.StoredWrite;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
@@ -23,6 +26,8 @@ final class ObservedEngines implements EngineFactory {
   private final EngineFactory factory;
   private @Nullable Consumer<AppliedChange> listener;
   private LongUnaryOperator appliedOfGroup = group -> 0;
+  private Consumer<StoredWrite> writeListener = write -> {};
+  private @Nullable LocalEngine local;
 
   ObservedEngines(EngineFactory factory) {
     this.factory = factory;
@@ -34,9 +39,29 @@ final class ObservedEngines implements EngineFactory {
     appliedOfGroup = applied;
   }
 
+  /** The same for the local group. */
+  void observeWrites(Consumer<StoredWrite> newListener) {
+    writeListener = newListener;
+  }
+
+  /** What the local group has. */
+  List<StoredWrite> writes() {
+    return local == null ? List.of() : local.writes();
+  }
+
   @Override
   public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
     return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed));
+  }
+
+  @Override
+  public Engine createInMemory(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
+    Engine engine = factory.createInMemory(group, slabs, maxValueBytes, hashSeed);
+    if (group != Config.LOCAL_GROUP) {
+      return engine;
+    }
+    local = new LocalEngine(engine, write -> writeListener.accept(write));
+    return local;
   }
 
   @Override

@@ -34,6 +34,7 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +80,8 @@ public final class Run {
   private final List<SimClient> clients = new ArrayList<>();
   private final FeatureClients features;
   private final WatchClients watchClients;
+  private final KeyspaceRun keyspaces;
+  private final WorldObserver observer;
   private final LastClient lastClient;
   private Linearizable linearizable = new Linearizable();
   private boolean undecided;
@@ -97,7 +100,9 @@ public final class Run {
     }
     this.oracles = new Oracles(plan, images, off);
     watchClients = new WatchClients(world, oracles, off);
-    world.observe(watchClients.observer());
+    keyspaces = new KeyspaceRun(world, this.off);
+    observer = keyspaces.besides(watchClients.observer());
+    world.observe(observer);
     this.privateKeys = new PrivateKeys(plan.workload());
     this.order =
         new ConnectionOrder(
@@ -125,6 +130,7 @@ public final class Run {
     features = new FeatureClients(world, oracles.sessions());
     clients.addAll(features.all());
     clients.add(watchClients);
+    clients.add(keyspaces);
   }
 
   /** The world that it runs in, for those who listen. */
@@ -145,7 +151,7 @@ public final class Run {
   /** Lets somebody watch besides the oracles; to be called before the run. */
   public void watch(Watcher watcher) {
     watcher.begins(world);
-    world.observe(new BothObservers(watcher, watchClients.observer()));
+    world.observe(new BothObservers(watcher, observer));
     world.observeFrames(watcher);
     journal.listen(watcher);
   }
@@ -195,6 +201,7 @@ public final class Run {
     } else if (world.traced(Trace.DISK_FULL) > 0 && !plan.cluster().hasFewChunks()) {
       write(); // disks have had room again since the liveness phase began
     }
+    keyspaces.settle(!isMemoryFull());
     converge();
     watchClients.catchUp();
   }
@@ -381,6 +388,7 @@ public final class Run {
   }
 
   private void judge() {
+    keyspaces.judge();
     History history = journal.history();
     ExactlyOnce exactlyOnce = new ExactlyOnce();
     if (!off.contains(exactlyOnce.name()) && !oracles.mayHaveLostWrites()) {
@@ -445,8 +453,8 @@ public final class Run {
         world.traceHash().value(),
         world.queue().happened(),
         world.nowNanos(),
-        journal.acknowledgedWrites(),
-        journal.acknowledgedReads(),
+        journal.acknowledgedWrites() + keyspaces.answered(false),
+        journal.acknowledgedReads() + keyspaces.answered(true),
         journal.failed(),
         journal.unknown(),
         oracles.leaderTerms(),

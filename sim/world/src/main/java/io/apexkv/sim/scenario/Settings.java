@@ -131,6 +131,8 @@ final class Settings {
           ValueFormats.number(0, 8),
           0,
           plan -> plan.workload().transactionClients());
+  private static final Setting<Integer> KEYSPACE_CLIENTS =
+      add("keyspace-clients", ValueFormats.number(0, 8), 0, p -> p.workload().keyspaceClients());
   private static final Setting<Integer> READERS =
       add("readers", ValueFormats.number(0, 15), 0, plan -> plan.workload().readers());
   private static final Setting<Integer> WINDOW =
@@ -174,6 +176,7 @@ final class Settings {
       List.of(
           SESSION_CLIENTS.name(),
           PLAIN_CLIENTS.name(),
+          KEYSPACE_CLIENTS.name(),
           READERS.name(),
           WINDOW.name(),
           KEYS.name(),
@@ -424,7 +427,8 @@ final class Settings {
             get(KEY_SHAPE),
             get(ARRIVAL),
             get(VALUE_SHAPE),
-            get(TRANSACTION_CLIENTS));
+            get(TRANSACTION_CLIENTS),
+            get(KEYSPACE_CLIENTS));
     Plan plan =
         new Plan(
             get(SEED),

@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
@@ -125,7 +126,7 @@ final class ChangeDetector {
     for (FileId file : node.disk().files()) {
       int group = (int) (file.id() >>> 8);
       if (file.kind() == FileId.Kind.SNAPSHOT
-          && group > 0
+          && Config.isPartition(group)
           && subject.replica(group).replica() == 0) {
         world.mark(RarePath.CRASH_IN_DROP);
         return;

@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
@@ -37,6 +38,9 @@ public final class FaultDirector {
   private final List<Deposition> depositions = new ArrayList<>();
 
   private @Nullable LuckRecord record;
+
+  /** The latest time that a wall clock showed before it was set. */
+  private long latestWallMillis;
 
   FaultDirector(World world, Reach reach, Noise noise) {
     this.world = world;
@@ -158,7 +162,8 @@ public final class FaultDirector {
     Subject subject = node.subject();
     if (subject == null
         || file.kind() != FileId.Kind.SNAPSHOT
-        || file.id() >>> 8 < subject.firstGroup()) {
+        || file.id() >>> 8 < subject.firstGroup()
+        || file.id() >>> 8 == Config.LOCAL_GROUP) {
       return false;
     }
     ReplicaView view = subject.replica((int) (file.id() >>> 8));
@@ -306,6 +311,7 @@ public final class FaultDirector {
   }
 
   private void stepClock(Fault fault, SimClock clock) {
+    noteClock(clock);
     if (fault.magnitude() == 0) {
       clock.freezeWall(world.nowNanos(), fault.untilNanos());
     } else {
@@ -403,8 +409,24 @@ public final class FaultDirector {
         }
       }
     }
+    if (!plan.keyspaces().isEmpty()) {
+      setClocks();
+    }
     administrator.endSafety();
     world.peers().reachChanged();
+  }
+
+  /** Keyspaces need clocks that agree, and that are not behind the stamps so far. */
+  private void setClocks() {
+    long now = world.nowNanos();
+    each(plan.cluster().everyNode(), node -> noteClock(node.clock()));
+    each(
+        plan.cluster().everyNode(),
+        node -> node.clock().stepWall(latestWallMillis - node.clock().wallMillis(now)));
+  }
+
+  private void noteClock(SimClock clock) {
+    latestWallMillis = Math.max(latestWallMillis, clock.wallMillis(world.nowNanos()));
   }
 
   private boolean isInCore(int node) {

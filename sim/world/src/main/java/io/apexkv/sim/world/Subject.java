@@ -26,6 +26,14 @@ public interface Subject {
   /** From now on, tells every change of a key that it applies. */
   default void observeChanges(Consumer<AppliedChange> listener) {}
 
+  /** From now on, tells every write of a quorum keyspace that it stores. */
+  default void observeWrites(Consumer<StoredWrite> listener) {}
+
+  /** The copies and hints that it has of all quorum keyspaces. */
+  default List<StoredWrite> writes() {
+    return List.of();
+  }
+
   /** What its gossip says of the servers. */
   default List<Opinion> opinions() {
     return List.of();

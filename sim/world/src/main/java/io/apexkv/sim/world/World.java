@@ -281,8 +281,10 @@ public final class World {
   void traced(SimNode node, Trace event, long group, long first, long second) {
     traces[event.ordinal()]++;
     mark(RarePath.of(event));
-    lookout.traced(node, event, (int) group, first, second);
-    changes.traced(node, event, (int) group, first);
+    if (group != Config.LOCAL_GROUP) {
+      lookout.traced(node, event, (int) group, first, second);
+      changes.traced(node, event, (int) group, first);
+    }
     node.needsRoom &= event != Trace.RECOVERED;
     if (event == Trace.SERVER_GONE) {
       node.learnsGone((int) first);

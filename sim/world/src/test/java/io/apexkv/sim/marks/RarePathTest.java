@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.io.IOException;
@@ -28,7 +29,12 @@ class RarePathTest {
   void everyMarkIsEnabledBySomeSeedsInAHundred() {
     for (RarePath path : RarePath.values()) {
       long enabled =
-          LongStream.rangeClosed(1, 100).filter(s -> path.isEnabledBy(Planner.plan(s))).count();
+          LongStream.rangeClosed(1, 100)
+              .filter(
+                  s ->
+                      path.isEnabledBy(Planner.plan(s))
+                          || path.isEnabledBy(KeyspacePlanner.plan(s)))
+              .count();
       // No seed loses a majority; only a script does.
       assertEquals(path != RarePath.REFOUNDED, enabled > 0, path::label);
     }

@@ -1,0 +1,20 @@
+package io.apexkv.sim.oracle;
+
+import java.util.List;
+
+/** A check of the history of a quorum keyspace, at the end of a run. */
+public interface StampedOracle extends Oracle {
+  /** All of them. The others rely on what the first one checks. */
+  static List<StampedOracle> all() {
+    return List.of(
+        new OnlyWritten(), new NoReturn(), new NewestWrite(), new NoGoingBack(), new KeyOrder());
+  }
+
+  /** Throws a violation if the history breaks the promise. */
+  void check(StampedHistory history);
+
+  /** Ends the run, and names the keyspace. */
+  default void fail(StampedHistory history, String what) {
+    throw violation("in '" + history.settings().name() + "', " + what);
+  }
+}

@@ -1,0 +1,83 @@
+package io.apexkv.sim.run;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.sim.world.StoredWrite;
+import io.apexkv.sim.world.WriteStamp;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The engine of a server's local group, which tells what it has of the quorum keyspaces. It reads
+ * the items by {@code docs/peer-protocol.md}, and uses no digest or count of the kernel.
+ */
+final class LocalEngine extends ForwardingEngine {
+  private static final int PREFIX_BYTES = 6;
+  private static final int HINT = 1;
+  private static final int NOTE = 2;
+
+  private final Consumer<StoredWrite> listener;
+  private final ValueRef item = new ValueRef();
+
+  /**
+   * @param listener hears of each write that is stored
+   */
+  LocalEngine(Engine engine, Consumer<StoredWrite> listener) {
+    super(engine);
+    this.listener = listener;
+  }
+
+  @Override
+  public PutStatus put(
+      long hash,
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      ByteBuffer value,
+      int valueOffset,
+      int valueLength,
+      long index) {
+    PutStatus status =
+        engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    if (engine.get(hash, key, keyOffset, keyLength, item)) {
+      tell(listener);
+    }
+    return status;
+  }
+
+  /** All copies and hints. */
+  List<StoredWrite> writes() {
+    List<StoredWrite> writes = new ArrayList<>();
+    boolean hasItem = engine.firstFrom(ByteBuffer.allocate(1), 0, 1, item);
+    for (; hasItem; hasItem = engine.step(false, item)) {
+      tell(writes::add);
+    }
+    return writes;
+  }
+
+  private void tell(Consumer<StoredWrite> to) {
+    ByteBuffer buffer = item.buffer();
+    int area = buffer.getChar(item.keyOffset() + 2);
+    if (area != NOTE) {
+      to.accept(
+          new StoredWrite(
+              buffer.getChar(item.keyOffset()),
+              area == HINT,
+              text(item.keyOffset() + PREFIX_BYTES, item.keyLength() - PREFIX_BYTES),
+              new WriteStamp(item.changed(), buffer.getInt(item.offset())),
+              text(item.offset() + Integer.BYTES, item.length() - Integer.BYTES)));
+    }
+  }
+
+  private String text(int offset, int length) {
+    byte[] bytes = new byte[length];
+    item.buffer().get(offset, bytes);
+    return new String(bytes, ISO_8859_1);
+  }
+}
