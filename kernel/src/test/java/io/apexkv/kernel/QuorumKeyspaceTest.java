@@ -4,6 +4,7 @@ import static io.apexkv.kernel.wire.ClientCommand.CAS;
 import static io.apexkv.kernel.wire.ClientCommand.GET;
 import static io.apexkv.kernel.wire.ClientCommand.PUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.map.Holding;
@@ -197,6 +198,17 @@ class QuorumKeyspaceTest {
     carts.awaitEqualCopies();
     assertEquals(0, carts.sum(Holding::keys));
     assertEquals("-", carts.get(3, key));
+  }
+
+  @Test
+  void tombstonesDoNotWaitForALostServerThatHasNoSuccessor() {
+    MiniKeyspace carts = create(true);
+    cluster.kill(cluster.server(5));
+    cluster.run(400);
+    assertEquals("OK", operator.ask(1, new MapChange.Replace(5)));
+    carts.delete(1, "a");
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
+    assertFalse(operator.map(1).isGone(5), "the linearizable keyspace wants five copies");
   }
 
   @Test

@@ -40,6 +40,9 @@ final class Forgetting {
     long drained = Long.MAX_VALUE;
     long caughtUp = Long.MAX_VALUE;
     for (ServerRow server : map.servers()) {
+      if (server.state() == ServerRow.State.LOST && keyspace.partitionsOn(server.id()) == 0) {
+        continue; // it stays in the map until its replicas have a successor
+      }
       KeyspaceReport report = reports.apply(server.id());
       Holding holding = report == null ? null : report.holding(keyspace.id());
       if (report == null || holding == null || holding.epoch() != keyspace.epoch()) {
