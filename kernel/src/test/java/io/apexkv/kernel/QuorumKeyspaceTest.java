@@ -107,7 +107,9 @@ class QuorumKeyspaceTest {
         "NO_QUORUM: a write in 'carts' needs 2 of 3 copies; this node reaches 1. Try again, or ask"
             + " another node",
         carts.put(4, key, "refused"));
+    long before = cluster.now;
     assertBegins("NO_QUORUM: a read", carts.get(3, key));
+    assertEquals(MiniCluster.MILLI, cluster.now - before, "in a lasting cut, it fails at once");
     cluster.healAll();
     carts.awaitEqualCopies();
     assertEquals("during", carts.get(3, key));

@@ -26,7 +26,7 @@ final class Coordinator implements Copies.AnswerSink {
 
   private static final long MOST_NANOS = 4_000_000_000L;
 
-  /** A call for which too few servers are reachable waits for so many election timeouts. */
+  /** Servers that seem away may be heard again soon: calls wait for so many election timeouts. */
   private static final int TIMEOUTS_WITHOUT_QUORUM = 2;
 
   private final QuorumContext context;
@@ -227,10 +227,7 @@ final class Coordinator implements Copies.AnswerSink {
     if (concludes(call, lists)) {
       return;
     }
-    boolean isHopeless =
-        !plan.ask(call, lists)
-            && (call.isRead() || !call.isSent)
-            && ageNanos >= TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos;
+    boolean isHopeless = !plan.ask(call, lists) && isHopeless(call, lists);
     boolean isLate = isHopeless || ageNanos >= context.overdueNanos;
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
@@ -241,6 +238,15 @@ final class Coordinator implements Copies.AnswerSink {
       askLocal(call, call.standIns, lists);
       sender.add(call);
     }
+  }
+
+  /**
+   * Whether a call that reaches too few servers gives up. A write that was sent waits for answers.
+   */
+  private boolean isHopeless(QuorumCall call, PreferenceLists lists) {
+    long sinceNanos = Math.min(call.beganNanos, lists.reachableSinceNanos);
+    return (call.isRead() || !call.isSent)
+        && context.nowNanos - sinceNanos >= TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos;
   }
 
   /** Ends a call if it has the answers that it needs. */

@@ -51,14 +51,26 @@ final class Copies {
 
   /** Takes ASK; false if it is malformed. */
   boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+    for (int row = body; row < end; row = nextRow(buffer, row)) {
+      int op = row + ASK_HEAD_BYTES;
+      if (!isAsk(buffer, op, end)) {
+        return false;
+      }
+      if (RegisterOp.kind(buffer, op).isRead()) {
+        context.ahead.add(context.registers.hash(buffer, op));
+      }
+    }
+    context.ahead.touch();
     context.out.begin(peer, PeerFrame.ASK_ANSWER);
-    int row = body;
-    while (row < end && isAsk(buffer, row + ASK_HEAD_BYTES, end)) {
+    for (int row = body; row < end; row = nextRow(buffer, row)) {
       ask(peer, buffer.getLong(row), buffer, row + ASK_HEAD_BYTES);
-      row += ASK_HEAD_BYTES + RegisterOp.bytes(buffer, row + ASK_HEAD_BYTES);
     }
     context.out.end();
-    return row == end;
+    return true;
+  }
+
+  private static int nextRow(ByteBuffer buffer, int row) {
+    return row + ASK_HEAD_BYTES + RegisterOp.bytes(buffer, row + ASK_HEAD_BYTES);
   }
 
   private boolean isAsk(ByteBuffer buffer, int op, int end) {

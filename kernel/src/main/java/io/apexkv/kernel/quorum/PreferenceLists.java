@@ -22,6 +22,9 @@ final class PreferenceLists {
   /** The servers that are connected, were heard lately, and serve this keyspace. */
   long reachable;
 
+  /** When these last changed. */
+  long reachableSinceNanos;
+
   private final List<ServerRow> servers;
   private final Ring ring;
   private final long[] old = new long[Keyspace.PARTITIONS];
@@ -90,11 +93,22 @@ final class PreferenceLists {
     return QuorumRule.isMet(old[partition], next[partition], answered, standIns, needed);
   }
 
-  /** The fewest reachable copies that meet the rule. This server comes first. */
+  /**
+   * The fewest reachable copies that meet the rule: this server, and those behind it in the map. So
+   * the reads of one batch go to few servers, in few frames.
+   */
   long nearest(int partition, int needed) {
-    long chosen = self & reachable & copies(partition);
-    chosen = topUp(partition, chosen, old[partition], old[partition] & reachable, needed);
-    return topUp(partition, chosen, next[partition], next[partition] & reachable, needed);
+    return nearest(nearest(0, old[partition], needed), next[partition], needed);
+  }
+
+  private long nearest(long some, long side, int needed) {
+    int place = Long.numberOfTrailingZeros(self);
+    long offered = Long.rotateRight(side & reachable & ~some, place);
+    long chosen = some;
+    for (; offered != 0 && Long.bitCount(chosen & side) < needed; offered &= offered - 1) {
+      chosen |= Long.rotateLeft(Long.lowestOneBit(offered), place);
+    }
+    return chosen;
   }
 
   /** The first stand-ins with which some copies meet the rule, as far as there are any. */
@@ -102,18 +116,15 @@ final class PreferenceLists {
     long offered = reachable & members;
     long ofOld = copies & old[partition];
     long ofNext = copies & next[partition];
-    return (topUp(partition, ofOld, -1, offered & ~old[partition], needed) & ~ofOld)
-        | (topUp(partition, ofNext, -1, offered & ~next[partition], needed) & ~ofNext);
+    return (topUp(partition, ofOld, offered & ~old[partition], needed) & ~ofOld)
+        | (topUp(partition, ofNext, offered & ~next[partition], needed) & ~ofNext);
   }
 
-  /**
-   * Adds the first of the offered servers to some, until so many of them are among those that
-   * count.
-   */
-  private long topUp(int partition, long some, long counting, long offered, int needed) {
+  /** Adds the first of the offered servers to some, until there are so many. */
+  private long topUp(int partition, long some, long offered, int needed) {
     long chosen = some;
     int[] order = order(partition);
-    for (int i = 0; i < order.length && Long.bitCount(chosen & counting) < needed; i++) {
+    for (int i = 0; i < order.length && Long.bitCount(chosen) < needed; i++) {
       chosen |= offered & 1L << order[i];
     }
     return chosen;

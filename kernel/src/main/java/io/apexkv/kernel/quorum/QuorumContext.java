@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import java.nio.ByteBuffer;
 
@@ -20,6 +21,7 @@ final class QuorumContext {
   final Config config;
   final LocalLog log;
   final Registers registers;
+  final Ahead ahead;
   final StampClock clock;
   final RowWriter out;
   final TraceQueue traces;
@@ -52,6 +54,7 @@ final class QuorumContext {
     this.scratch = scratch;
     clock = new StampClock(config.node());
     registers = new Registers(empty, this::see);
+    ahead = new Ahead(registers.engine());
     out = new RowWriter(config, outbox);
     timeoutNanos = config.timing().electionTimeoutNanos();
     overdueNanos = Math.min(OVERDUE_TIMEOUTS * timeoutNanos, MOST_OVERDUE_NANOS);

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;
@@ -39,9 +40,6 @@ public final class QuorumNode {
   private final Inventory inventory;
   private final CopyMoves moves = new CopyMoves();
 
-  /** Unknown to clients, who could otherwise choose keys whose lanes collide. */
-  private final long secret;
-
   private long mapVersion;
   private long tickAtNanos;
   private long reportAtNanos;
@@ -71,7 +69,6 @@ public final class QuorumNode {
       KeptFrames kept,
       ByteBuffer scratch) {
     context = new QuorumContext(config, log, engine, outbox, traces, scratch);
-    secret = engine.hash(scratch, 0, 0);
     neighbours = new Neighbours(context);
     coordinator = new Coordinator(context, kept);
     handoff = new Handoff(context, coordinator);
@@ -155,7 +152,11 @@ public final class QuorumNode {
       long time = context.clock.next(context.wallMillis);
       RegisterOp.putStamp(op, 0, time, context.clock.origin(request.code() == ClientCommand.DEL));
     }
-    long lane = Bytes.hash64(op, key, keyLength, secret + connection) | 1;
+    long hash = context.registers.hash(op, 0);
+    if (isRead) {
+      context.ahead.add(hash);
+    }
+    long lane = (hash + Mix.mix64(connection)) | 1;
     return coordinator.begin(listener, cookie, lane) ? null : CallErrors.NO_ROOM;
   }
 
@@ -240,6 +241,7 @@ public final class QuorumNode {
     }
     antiEntropy.flush();
     cleaner.flush();
+    context.ahead.touch();
     coordinator.flush();
     if (handoff.flush()) {
       coordinator.flush();
@@ -258,6 +260,7 @@ public final class QuorumNode {
       PreferenceLists known = context.keyspaces.get(keyspace.id());
       if (keyspace.isPlaced() && (known == null || !known.areOf(keyspace, map.servers()))) {
         PreferenceLists lists = new PreferenceLists(keyspace, map.servers(), context.config.node());
+        lists.reachableSinceNanos = context.nowNanos;
         context.keyspaces.put(keyspace.id(), lists);
         antiEntropy.replace(keyspace.id(), lists);
       }
@@ -285,7 +288,12 @@ public final class QuorumNode {
     hasNews = false;
     LongMap<PreferenceLists> all = context.keyspaces;
     for (int i = all.first(); i >= 0; i = all.next(i)) {
-      all.valueAt(i).reachable = neighbours.reachable(all.valueAt(i));
+      PreferenceLists lists = all.valueAt(i);
+      long reachable = neighbours.reachable(lists);
+      if (reachable != lists.reachable) {
+        lists.reachable = reachable;
+        lists.reachableSinceNanos = context.nowNanos;
+      }
     }
   }
 

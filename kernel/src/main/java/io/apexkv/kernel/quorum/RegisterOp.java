@@ -89,7 +89,7 @@ public final class RegisterOp {
   }
 
   /** Where the key begins. */
-  static int key(int op) {
+  public static int key(int op) {
     return op + FIXED_BYTES;
   }
 

@@ -67,11 +67,15 @@ final class Registers {
     return shelf == null ? Note.NONE : shelf.note;
   }
 
+  /** The engine's hash of an operation's key. */
+  long hash(ByteBuffer buffer, int op) {
+    return engine.hash(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
+  }
+
   /** Points {@code found} at the item with an operation's key; false if there is none. */
   boolean find(ByteBuffer buffer, int op, ValueRef found) {
-    int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
-    return engine.get(engine.hash(buffer, key, keyLength), buffer, key, keyLength, found);
+    return engine.get(hash(buffer, op), buffer, RegisterOp.key(op), keyLength, found);
   }
 
   /** Whether there is memory to {@link #apply} an operation now. */

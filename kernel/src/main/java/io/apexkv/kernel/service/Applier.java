@@ -3,6 +3,7 @@ package io.apexkv.kernel.service;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -162,13 +163,21 @@ final class Applier {
     }
     long end = Math.min(group.view().commitIndex(), applied + Ahead.KEYS);
     touched = applied + 1;
-    ahead.add(entry);
+    addKey(entry);
     next.set(entry.buffer(), entry.offset());
     while (touched < end && findFollowing()) {
-      ahead.add(next);
+      addKey(next);
       touched++;
     }
     ahead.touch();
+  }
+
+  private void addKey(EntryRef of) {
+    ByteBuffer buffer = of.buffer();
+    if (EntryCodec.kind(buffer, of.offset()) == EntryCodec.COMMAND) {
+      int key = of.offset() + EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
+      ahead.add(buffer, key + 4, buffer.getInt(key));
+    }
   }
 
   /** Moves {@link #next} on to the entry behind the last touched one, if that is in memory. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.raft.ReadSlot;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;

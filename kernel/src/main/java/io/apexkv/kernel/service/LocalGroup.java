@@ -12,6 +12,7 @@ import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Slabs;
@@ -43,6 +44,8 @@ final class LocalGroup implements LocalLog, GroupState {
   private final Promises promises;
   private final EntryRun entryRun;
   private final EntryRef entry = new EntryRef();
+  private final EntryRef next = new EntryRef();
+  private final Ahead ahead;
   private final Proposal proposal = new Proposal();
 
   /** The entries of this boot that are not applied: index and {@link Room} of each. */
@@ -57,6 +60,9 @@ final class LocalGroup implements LocalLog, GroupState {
   private long unpromisedBytes;
   private long applied;
 
+  /** The last entry whose key was touched. */
+  private long touched;
+
   LocalGroup(
       ServiceContext context,
       Group raft,
@@ -70,6 +76,7 @@ final class LocalGroup implements LocalLog, GroupState {
     sessions = new SessionTable(slabs, (session, evicted) -> {});
     entryRun = new EntryRun(context.log);
     node = nodes.apply(this);
+    ahead = new Ahead(node.engine());
     promises = new Promises(node.engine(), sessions, slabs, context);
   }
 
@@ -163,7 +170,22 @@ final class LocalGroup implements LocalLog, GroupState {
   }
 
   private boolean findEntry() {
+    if (touched <= applied) {
+      touchNext();
+    }
     return entryRun.find(raft, applied + 1, entry);
+  }
+
+  /** Lets the next entries wait for memory together. */
+  private void touchNext() {
+    touched = Math.min(raft.view().commitIndex(), applied + Ahead.KEYS);
+    for (long index = applied + 1; index <= touched && raft.entryInTail(index, next); index++) {
+      if (EntryCodec.kind(next.buffer(), next.offset()) == EntryCodec.REGISTER_OP) {
+        int op = next.offset() + EntryCodec.HEADER_BYTES;
+        ahead.add(next.buffer(), RegisterOp.key(op), RegisterOp.keyLength(next.buffer(), op));
+      }
+    }
+    ahead.touch();
   }
 
   /** False if there is no memory for the entry. */
