@@ -8,6 +8,7 @@ import io.apexkv.sim.mutants.MutantPlans;
 import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.SeedResult;
 import io.apexkv.sim.mutants.Sources;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.scenario.Scenario;
@@ -65,10 +66,9 @@ final class MutantShrinks {
             ShellLine.apex("mutants", number, "--scenario"),
             ShellLine.apex("scenario", "--mutant", number));
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
+    Plan plan = mutant.checker().needsKeyspaces() ? KeyspacePlanner.plan(seed) : Planner.plan(seed);
     lines.add(
-        new Shrinking(line, bounds)
-            .shrink(whose, Planner.plan(seed), goal, commands, file(mutant))
-            .linesAfter());
+        new Shrinking(line, bounds).shrink(whose, plan, goal, commands, file(mutant)).linesAfter());
     return true;
   }
 

@@ -5,6 +5,7 @@ import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.MarkTally;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.RunResult;
@@ -263,11 +264,12 @@ final class Reports {
 
   /** The options without which its seed has another plan. */
   static String planOptions(Plan plan) {
-    Plan usual = Planner.plan(plan.seed());
+    boolean hasKeyspaces = !plan.keyspaces().isEmpty();
+    Plan usual = hasKeyspaces ? KeyspacePlanner.plan(plan.seed()) : Planner.plan(plan.seed());
     boolean hasFeatures =
         plan.workload().transactionClients() > usual.workload().transactionClients();
     return (plan.changesCluster() && !usual.changesCluster() ? " --membership" : "")
         + (hasFeatures ? " --features" : "")
-        + (plan.keyspaces().isEmpty() ? "" : " --keyspaces");
+        + (hasKeyspaces ? " --keyspaces" : "");
   }
 }

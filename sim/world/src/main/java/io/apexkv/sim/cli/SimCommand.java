@@ -207,8 +207,8 @@ public final class SimCommand implements Callable<Integer> {
 
   private Plan plan(long number) {
     Plan plan = membership ? Planner.withMembership(number) : Planner.plan(number);
-    plan = features ? Planner.withFeatures(plan) : plan;
-    return keyspaces ? KeyspacePlanner.withKeyspaces(plan) : plan;
+    plan = keyspaces ? KeyspacePlanner.withKeyspaces(plan) : plan;
+    return features ? Planner.withFeatures(plan) : plan;
   }
 
   /** A verdict that is unknown is none. */

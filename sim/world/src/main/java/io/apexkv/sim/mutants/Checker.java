@@ -32,14 +32,37 @@ public enum Checker {
   HOSTING("hosting", false, Set.of("canonical-history"), Set.of()),
   PLACEMENT("placement", false, Set.of(), Set.of()),
   FALSE_DEATH("false-death", false, Set.of(), Set.of()),
-  CONVERGENCE("convergence", false, Set.of(), Set.of());
+  CONVERGENCE("convergence", false, Set.of(), Set.of()),
+  NEWEST("newest", true),
+  NO_GOING_BACK("no-going-back", true),
+  WRITTEN("written", true),
+  NO_RETURN("no-return", true),
+  KEY_ORDER("key-order", true),
+  EQUAL_COPIES("equal-copies", false),
+  FORGOTTEN("forgotten", false);
 
   private final String check;
   private final boolean clientVisible;
   private final Set<String> restsOn;
   private final Set<FaultFamily> imagines;
+  private final boolean needsKeyspaces;
 
   Checker(String check, boolean clientVisible, Set<String> restsOn, Set<FaultFamily> imagines) {
+    this(check, clientVisible, restsOn, imagines, false);
+  }
+
+  /** A check of quorum keyspaces. */
+  Checker(String check, boolean clientVisible) {
+    this(check, clientVisible, Set.of(), Set.of(), true);
+  }
+
+  Checker(
+      String check,
+      boolean clientVisible,
+      Set<String> restsOn,
+      Set<FaultFamily> imagines,
+      boolean needsKeyspaces) {
+    this.needsKeyspaces = needsKeyspaces;
     this.check = check;
     this.clientVisible = clientVisible;
     this.restsOn = restsOn;
@@ -54,6 +77,11 @@ public enum Checker {
   /** Whether it judges only what clients were told; then it hunts with assertions off. */
   public boolean clientVisible() {
     return clientVisible;
+  }
+
+  /** Whether it hunts with the plans of {@code --keyspaces}. */
+  public boolean needsKeyspaces() {
+    return needsKeyspaces;
   }
 
   /** The checks that are off while it hunts: all others, but for those that it rests on. */

@@ -59,16 +59,19 @@ public final class Hunt {
     asserting = runner(compiler, all, false);
     mutated = blind ? runner(compiler, all, true) : asserting;
     boolean plain = mutant.ground().isEmpty();
-    healthy = plain ? new OwnRunner() : runner(compiler, mutant.ground(), blind);
+    healthy = plain ? withPlans(new OwnRunner()) : runner(compiler, mutant.ground(), blind);
   }
 
   private static Edit emptied(String check) {
     return new Edit("io.apexkv.kernel.base.Check", check, "return;");
   }
 
-  private static SeedRunner runner(
-      MutantCompiler compiler, List<Edit> edits, boolean withoutAssertions) {
-    return loader(compiler, edits, withoutAssertions).runner();
+  private SeedRunner runner(MutantCompiler compiler, List<Edit> edits, boolean withoutAssertions) {
+    return withPlans(loader(compiler, edits, withoutAssertions).runner());
+  }
+
+  private SeedRunner withPlans(SeedRunner runner) {
+    return mutant.checker().needsKeyspaces() ? runner.withKeyspaces() : runner;
   }
 
   /** A kernel with edits, in a loader of its own. */

@@ -47,7 +47,9 @@ public final class MutantRecording {
   private static SeedRecorder recorder(Mutant mutant, MutantCompiler compiler) {
     List<Edit> edits = new ArrayList<>(mutant.ground());
     edits.addAll(mutant.edits());
-    return Hunt.loader(compiler, edits, mutant.checker().clientVisible()).recorder();
+    SeedRecorder recorder =
+        Hunt.loader(compiler, edits, mutant.checker().clientVisible()).recorder();
+    return mutant.checker().needsKeyspaces() ? recorder.withKeyspaces() : recorder;
   }
 
   private static Set<String> checksOff(Mutant mutant, Set<String> more) {

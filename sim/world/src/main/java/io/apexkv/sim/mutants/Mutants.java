@@ -32,7 +32,8 @@ public final class Mutants {
               TransactionMutants.ALL,
               ScanMutants.ALL,
               WatchMutants.ALL,
-              ExpiryMutants.ALL)
+              ExpiryMutants.ALL,
+              QuorumMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))
           .toList();

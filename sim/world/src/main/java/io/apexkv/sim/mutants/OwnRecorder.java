@@ -2,6 +2,7 @@ package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.KernelSubject;
@@ -11,16 +12,29 @@ import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioResult;
 import io.apexkv.sim.scenario.Scenarios;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /** Records seeds with the classes that its own class loader knows; see {@link OwnRunner}. */
 public final class OwnRecorder implements SeedRecorder {
+  private final LongFunction<Plan> plans;
 
   /** A recorder in the world of its class loader. */
-  public OwnRecorder() {}
+  public OwnRecorder() {
+    this(Planner::plan);
+  }
+
+  private OwnRecorder(LongFunction<Plan> plans) {
+    this.plans = plans;
+  }
+
+  @Override
+  public SeedRecorder withKeyspaces() {
+    return new OwnRecorder(KeyspacePlanner::plan);
+  }
 
   @Override
   public Recorded record(long seed, Set<String> checksOff, String replay, String note) {
-    return record(Planner.plan(seed), checksOff, new Origin("Seed " + seed, replay, note));
+    return record(plans.apply(seed), checksOff, new Origin("Seed " + seed, replay, note));
   }
 
   private static Recorded record(Plan plan, Set<String> checksOff, Origin origin) {

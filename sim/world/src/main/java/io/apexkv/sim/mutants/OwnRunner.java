@@ -1,6 +1,7 @@
 package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.run.KernelSubject;
@@ -13,15 +14,28 @@ import io.apexkv.sim.scenario.Scenarios;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /**
  * Runs seeds with the classes of its own class loader. If a {@link MutantLoader} defined it, these
  * are the mutated ones.
  */
 public final class OwnRunner implements SeedRunner {
+  private final LongFunction<Plan> plans;
 
   /** A runner in the world of its class loader. */
-  public OwnRunner() {}
+  public OwnRunner() {
+    this(Planner::plan);
+  }
+
+  private OwnRunner(LongFunction<Plan> plans) {
+    this.plans = plans;
+  }
+
+  @Override
+  public SeedRunner withKeyspaces() {
+    return new OwnRunner(KeyspacePlanner::plan);
+  }
 
   @Override
   public SeedResult run(long seed, Set<String> faultsOff, Set<String> checksOff) {
@@ -31,7 +45,7 @@ public final class OwnRunner implements SeedRunner {
         without.add(kind);
       }
     }
-    Plan plan = Planner.plan(seed);
+    Plan plan = plans.apply(seed);
     if (!without.isEmpty()) {
       plan = plan.without(without).withWholeCore();
     }

@@ -39,4 +39,7 @@ public interface SeedRecorder {
    */
   Recorded recordScenario(
       String file, String text, Set<String> checksOff, String replay, String note);
+
+  /** The same, whose seeds have the plans of {@code --keyspaces}. */
+  SeedRecorder withKeyspaces();
 }

@@ -27,4 +27,7 @@ public interface SeedRunner {
    * @return with the seed of the scenario's plan
    */
   SeedResult runScenario(String file, String text, Set<String> checksOff);
+
+  /** The same, whose seeds have the plans of {@code --keyspaces}. */
+  SeedRunner withKeyspaces();
 }

@@ -22,6 +22,11 @@ public enum FrameKind {
   REFUSED(PeerFrame.REFUSED),
   TRANSFER(PeerFrame.TRANSFER),
   REPORT(PeerFrame.REPORT),
+  HOLDINGS(PeerFrame.HOLDINGS),
+  ASK(PeerFrame.ASK),
+  ASK_ANSWER(PeerFrame.ASK_ANSWER),
+  COMPARE(PeerFrame.COMPARE),
+  COMPARE_ANSWER(PeerFrame.COMPARE_ANSWER),
 
   /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
   MESSAGE(100);

@@ -11,6 +11,10 @@
  * io.apexkv.sim.oracle.ExactlyOnce}, {@link io.apexkv.sim.oracle.ConnectionOrder}, {@link
  * io.apexkv.sim.oracle.StateDigests} and {@link io.apexkv.sim.oracle.Convergence}.
  *
+ * <p>Quorum keyspaces have their own: each {@link io.apexkv.sim.oracle.StampedOracle} judges their
+ * histories, and {@link io.apexkv.sim.oracle.EqualCopies} and {@link
+ * io.apexkv.sim.oracle.Forgotten} what servers store in the end.
+ *
  * <ul>
  *   <li>A <em>chain</em> is the hash of a log up to an index, entry by entry. So one comparison at
  *       an index compares all entries before it ({@link io.apexkv.sim.oracle.LogChain}).

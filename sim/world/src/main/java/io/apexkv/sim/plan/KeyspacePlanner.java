@@ -1,6 +1,5 @@
 package io.apexkv.sim.plan;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.sim.event.Luck;
@@ -11,6 +10,12 @@ import java.util.List;
 public final class KeyspacePlanner {
   /** The map with two keyspaces that move fits into a value of this length. */
   private static final int LEAST_VALUE_BYTES = 4096;
+
+  /** The least memory has no room for the tables and keys of the map and of the local group. */
+  private static final int MORE_CHUNKS = 4;
+
+  /** A small memory replays its log slowly: without snapshots, that took 12 s in seed 6. */
+  private static final long MOST_KEPT_LOG_BYTES = 1 << 20;
 
   /** The other clients think so many times as long. */
   private static final int SLOWER = 8;
@@ -41,22 +46,37 @@ public final class KeyspacePlanner {
   }
 
   /**
-   * A seed's plan with clients of keyspaces. All its nodes are healed in the end, because copies
-   * become equal only then.
+   * A seed's plan with clients of keyspaces in place of those of transactions. All its nodes are
+   * healed in the end, because copies become equal only then.
    */
   public static Plan withKeyspaces(Plan usual) {
     int clients = 3 + (int) Planner.section(new Luck(usual.seed()), 31).below(3);
-    Limits limits = usual.cluster().limits();
-    int valueBytes = Math.max(LEAST_VALUE_BYTES, limits.maxValueBytes());
     Plan plan =
         usual
-            .with(
-                usual.cluster().with(limits.but().maxValueBytes(valueBytes).build()),
-                usual.workload().withKeyspaceClients(clients, SLOWER))
-            .withWholeCore();
+            .with(withRoom(usual.cluster()), usual.workload().withKeyspaceClients(clients, SLOWER))
+            .withWholeCore()
+            .withoutTransactions()
+            .withPhases(usual.safetyNanos(), usual.livenessNanos() / 2);
     // Like the only voter of a group, such a copy answers before anybody can tell it of its disk.
     boolean servesAlone = keyspaces(plan).stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);
     return servesAlone ? plan.without(List.of(FaultKind.OLD_DISK)) : plan;
+  }
+
+  private static Cluster withRoom(Cluster usual) {
+    int valueBytes = Math.max(LEAST_VALUE_BYTES, usual.limits().maxValueBytes());
+    long keptLogBytes =
+        Math.min(
+            usual.limits().keptLogBytes(),
+            usual.hasFewChunks() ? MOST_KEPT_LOG_BYTES : Long.MAX_VALUE);
+    return new Cluster(
+        usual.nodes(),
+        usual.groups(),
+        usual.timing(),
+        usual.limits().but().maxValueBytes(valueBytes).keptLogBytes(keptLogBytes).build(),
+        usual.chunkBytes(),
+        usual.memoryChunks() + (usual.hasFewChunks() ? MORE_CHUNKS : 0),
+        usual.durability(),
+        usual.spares());
   }
 
   /** One or two; none if the plan has no clients for them. */

@@ -49,6 +49,7 @@ final class KeyspaceRun implements SimClient, WorldObserver {
   /** What clocks that drift can add to a grace time, after they were set. */
   private static final long DRIFT_NANOS = 4_000 * MILLI;
 
+  private static final long HEAD_START_NANOS = 1_000 * MILLI;
   private static final long STEP_NANOS = 100 * MILLI;
 
   private final World world;
@@ -78,9 +79,20 @@ final class KeyspaceRun implements SimClient, WorldObserver {
         : new BothObservers(new BothObservers(this, new KeyspaceDetector(world)), others);
   }
 
+  /**
+   * Asks for the keyspaces. With a small memory the clients wait for that. In a full memory the
+   * first pages of the map and of the local group would use up the reserve, which is one small
+   * chunk here. Then no session could be opened to delete a key (seed 176).
+   */
+  void create() {
+    keyspaces.forEach(keyspace -> keyspace.steward().create());
+    if (!keyspaces.isEmpty() && world.plan().cluster().hasFewChunks()) {
+      world.runUntil(HEAD_START_NANOS);
+    }
+  }
+
   @Override
   public void start() {
-    keyspaces.forEach(keyspace -> keyspace.steward().create());
     clients.forEach(StampedClient::start);
   }
 
@@ -131,7 +143,7 @@ final class KeyspaceRun implements SimClient, WorldObserver {
     long timeoutNanos = world.plan().cluster().timing().electionTimeoutNanos();
     await(EQUAL_TIMEOUTS * timeoutNanos, this::inequality);
     for (UsedKeyspace keyspace : kept()) {
-      for (ServerRow server : world.newestMap().servers()) {
+      for (ServerRow server : servers()) {
         ask(server.id(), keyspace, List.of(new Wish(Verb.DEL, "last", "")));
       }
     }
@@ -142,12 +154,19 @@ final class KeyspaceRun implements SimClient, WorldObserver {
     for (UsedKeyspace keyspace : kept()) {
       List<Wish> reads =
           keyspace.history().keys().stream().map(key -> new Wish(Verb.GET, key, "")).toList();
-      ask(world.newestMap().servers().getLast().id(), keyspace, reads);
+      ask(servers().getLast().id(), keyspace, reads);
     }
   }
 
   private List<UsedKeyspace> kept() {
     return keyspaces.stream().filter(keyspace -> !keyspace.steward().isDropping()).toList();
+  }
+
+  /** A lost server stays in the map if too few others can take its replicas. */
+  private List<ServerRow> servers() {
+    return world.newestMap().servers().stream()
+        .filter(row -> row.state() != ServerRow.State.LOST)
+        .toList();
   }
 
   private void await(long mostNanos, Supplier<@Nullable Violation> objection) {
@@ -200,7 +219,7 @@ final class KeyspaceRun implements SimClient, WorldObserver {
   /** By server of the map: all that it stores. */
   private Map<Integer, List<StoredWrite>> writes() {
     Map<Integer, List<StoredWrite>> writes = new TreeMap<>();
-    for (ServerRow server : world.newestMap().servers()) {
+    for (ServerRow server : servers()) {
       Subject subject = world.node(server.id()).subject();
       writes.put(server.id(), new ArrayList<>(subject == null ? List.of() : subject.writes()));
     }

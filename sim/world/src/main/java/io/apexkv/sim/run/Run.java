@@ -180,6 +180,7 @@ public final class Run {
   }
 
   private void live() {
+    keyspaces.create();
     for (SimClient client : clients) {
       client.start();
     }
@@ -201,7 +202,7 @@ public final class Run {
     } else if (world.traced(Trace.DISK_FULL) > 0 && !plan.cluster().hasFewChunks()) {
       write(); // disks have had room again since the liveness phase began
     }
-    keyspaces.settle(!isMemoryFull());
+    keyspaces.settle(!isMemoryFull() || plan.cluster().groups() == 1);
     converge();
     watchClients.catchUp();
   }

@@ -23,7 +23,7 @@ record FrameKinds(List<Integer> kinds, long after, long group) {
   private static final List<FrameKind> ALL =
       Arrays.stream(FrameKind.values())
           .filter(kind -> kind != FrameKind.FORWARD && kind != FrameKind.FORWARD_ANSWER)
-          .filter(kind -> kind != FrameKind.MESSAGE)
+          .filter(kind -> kind.code() < PeerFrame.HOLDINGS) // a script has no keyspace or guest
           .toList();
 
   private static final ValueFormat<Long> INDEX = ValueFormats.wide(0, Integer.MAX_VALUE);

@@ -125,7 +125,8 @@ class ScenarioErrorsTest {
             + " snapshot-fetched, log-given-up, peer-outdated, in-doubt, doubt-ended,"
             + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
-            + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered",
+            + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
+            + " hints-delivered, copies-repaired, tombstones-forgotten",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {
