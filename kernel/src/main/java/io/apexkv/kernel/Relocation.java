@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
  */
 final class Relocation {
   private static final int MOST_BYTES = 2 << 20;
+  private static final long FULL_PAUSE_NANOS = 1_000_000_000L;
 
   private final Kernel kernel;
   private final Wal wal;
@@ -82,6 +83,8 @@ final class Relocation {
       tail = null;
       if (wal.relocate(id, moving.firstIndex, moving.count, moving.entries, moving.bytes)) {
         kernel.traces().add(Trace.ENTRIES_RELOCATED, id, moving.firstIndex, moving.count);
+      } else if (wal.isFull()) {
+        lookAtNanos = nowNanos + FULL_PAUSE_NANOS; // batches are small now
       } else {
         giveUp(moving);
       }

@@ -44,6 +44,9 @@ final class MiniCluster {
   /** What the wall clock shows beyond {@link #now}. */
   long wallAheadMillis;
 
+  /** The memory of servers that join. */
+  int chunksOfNewcomers = MANY_CHUNKS;
+
   private final List<Message> messages = new ArrayList<>();
 
   /** By pair of nodes: connections so far, odd while there is one. */
@@ -86,7 +89,7 @@ final class MiniCluster {
   MiniServer join(List<Member> members) {
     Config like = servers[0].config;
     int node = servers.length + 1;
-    HeapMemory memory = new HeapMemory(like.memory().chunkBytes(), MANY_CHUNKS);
+    HeapMemory memory = new HeapMemory(like.memory().chunkBytes(), chunksOfNewcomers);
     Config config =
         new Config(
             like.cluster(),

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -36,7 +39,7 @@ class QuorumTroubleTest {
     assertEquals("v", carts.get(3, "a"));
     cluster.run(100);
     KeyspaceReport.Clock seen = cluster.server(1).kernel.keyspaceReport().clocks().getLast();
-    assertEquals(HOUR_MILLIS, seen.aheadMillis(), 5);
+    assertTrue(Math.abs(HOUR_MILLIS - seen.aheadMillis()) < 5, seen::toString);
   }
 
   /** The warning with which the documentation begins. */
@@ -60,7 +63,7 @@ class QuorumTroubleTest {
 
   @Test
   void aWriteThatWouldLoseByMoreThanAMinuteIsNotAcknowledged() {
-    MiniCluster cluster = new MiniCluster(3, 1);
+    MiniCluster cluster = new MiniCluster(5, 1); // two could stand in
     MiniKeyspace carts = create(cluster);
     cluster.wallAheadMillis = HOUR_MILLIS;
     cluster.run(100);
@@ -76,18 +79,95 @@ class QuorumTroubleTest {
     MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 48);
     MiniKeyspace carts = create(cluster);
     String large = "v".repeat(8000);
-    int stored = 0;
-    String answer;
-    while ((answer = carts.put(1, "key" + stored, large)).equals("-")) {
-      stored++;
-    }
-    assertContains("has no room in its memory", answer);
+    int stored = fill(carts, 1, "key", 8000);
+    assertContains("has no room in its memory", carts.put(1, "one more", large));
     for (int i = 0; i < stored; i++) {
       assertEquals("-", carts.delete(2, "key" + i));
     }
     assertEquals("-", carts.put(3, "again", large));
     for (MiniServer server : cluster.servers) {
       assertEquals(0, server.traced("REPLICA_STALLED"));
+    }
+  }
+
+  /** Writes values through a node until it is refused; returns how many were taken. */
+  private static int fill(MiniKeyspace carts, int node, String prefix, int valueBytes) {
+    int stored = 0;
+    while (carts.put(node, prefix + stored, "v".repeat(valueBytes)).startsWith("-")) {
+      stored++;
+    }
+    return stored;
+  }
+
+  @Test
+  void aCopyWithoutRoomForValuesStillTakesTombstonesSoThatForgettingGoesOn() {
+    MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 80);
+    MiniKeyspace carts =
+        new MiniKeyspace(
+            cluster, new MiniOperator(cluster), new KeyspaceSettings("carts", 3, 3, 1, false, 500));
+    cluster.isolate(cluster.server(3));
+    int left = fill(carts, 1, "left", 8000);
+    int right = fill(carts, 3, "right", 8000);
+    cluster.healAll();
+    cluster.await(() -> carts.holding(3).steps().lacksMemory(), "it says that it is full");
+
+    cluster.fate =
+        (from, to, frame) -> to == 3 && PeerFrame.kind(frame, 0) == PeerFrame.ASK ? 0 : 1;
+    for (int i = 0; i < left + right; i++) {
+      assertEquals("-", carts.delete(1, i < left ? "left" + i : "right" + (i - left)));
+    }
+    cluster.healAll();
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
+    assertEquals(0, cluster.server(3).traced("REPLICA_STALLED"));
+  }
+
+  @Test
+  void hintsLeaveTheMemoryThatTheirDeliveryNeeds() {
+    MiniCluster cluster = new MiniCluster(5, 1, Configs.SMALL, EngineFactory.MEMORY, 80);
+    MiniKeyspace carts = create(cluster);
+    cluster.fate = (from, to, frame) -> (from <= 2) == (to <= 2) ? 1 : 0;
+    cluster.run(400);
+    assertTrue(fill(carts, 1, "key", 8000) > 50);
+    assertEquals("-", carts.put(1, carts.keyOn(1, 2, 3), "v".repeat(8000)), "it needs no hint");
+    cluster.healAll();
+    carts.awaitEqualCopies();
+    assertEquals("-", carts.put(1, "more", "v".repeat(8000)));
+  }
+
+  @Test
+  void aMoveToAServerWithTooLittleMemoryIsGivenUp() {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    MiniOperator operator = new MiniOperator(cluster);
+    MiniKeyspace carts =
+        new MiniKeyspace(cluster, operator, new KeyspaceSettings("carts", 3, 2, 2, false, 500));
+    for (int i = 0; i < 1000; i++) {
+      carts.put(1, "key" + i, "v".repeat(8000));
+    }
+    cluster.chunksOfNewcomers = 44;
+    operator.join(1);
+    cluster.await(() -> carts.row().epoch() == 3, "the move ends");
+    assertEquals(0, carts.row().partitionsOn(4));
+    carts.delete(1, "key0");
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
+    assertEquals(3, carts.row().epoch());
+  }
+
+  @Test
+  void aWriteThatIsOnItsWayToTheDiskWhenTheKeyspaceIsDroppedIsRemovedToo() {
+    for (int millis = 0; millis < 8; millis++) {
+      MiniCluster cluster = new MiniCluster(3, 1);
+      MiniOperator operator = new MiniOperator(cluster);
+      MiniKeyspace carts =
+          new MiniKeyspace(cluster, operator, new KeyspaceSettings("carts", 3, 2, 2, false, 500));
+      MiniClient.Payload drop =
+          new MiniClient.Payload().raw(MapCodec.encode(new MapChange.DropKeyspace(1)));
+      operator.client(1).send(ClientCommand.CHANGE_MAP, drop);
+      cluster.run(millis);
+      carts.send(operator.client(1), ClientCommand.PUT, "a", "v");
+      cluster.run(1000);
+      for (MiniServer server : cluster.servers) {
+        assertEquals(0, server.kernel.service().keyspaces().storedItems());
+      }
     }
   }
 

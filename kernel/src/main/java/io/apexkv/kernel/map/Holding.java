@@ -31,10 +31,12 @@ public record Holding(
    *
    * @param isFilled it has copied the partitions that come to it in this epoch
    * @param isRetired it leaves the cluster, has no hint, and takes none
+   * @param lacksMemory it has no room for writes that other copies have
    * @param drained it has no hint up to this time, and takes none
    * @param caughtUp in this epoch, it has all writes up to this time that any other copy has
    */
-  public record Steps(boolean isFilled, boolean isRetired, long drained, long caughtUp) {}
+  public record Steps(
+      boolean isFilled, boolean isRetired, boolean lacksMemory, long drained, long caughtUp) {}
 
   public Holding {
     digests = List.copyOf(digests);

@@ -93,7 +93,10 @@ public final class KeyspaceCodec {
     return new FieldWriter()
         .number(holding.keyspace())
         .number(holding.epoch())
-        .number((steps.isFilled() ? 1 : 0) | (steps.isRetired() ? 2 : 0))
+        .number(
+            (steps.isFilled() ? 1 : 0)
+                | (steps.isRetired() ? 2 : 0)
+                | (steps.lacksMemory() ? 4 : 0))
         .number(steps.drained())
         .number(steps.caughtUp())
         .number(holding.keys())
@@ -178,7 +181,8 @@ public final class KeyspaceCodec {
     int epoch = in.intUpTo(Integer.MAX_VALUE);
     long flags = in.bits();
     Holding.Steps steps =
-        new Holding.Steps((flags & 1) != 0, (flags & 2) != 0, count(in), count(in));
+        new Holding.Steps(
+            (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, count(in), count(in));
     return new Holding(
         keyspace,
         epoch,

@@ -19,6 +19,9 @@ import java.util.TreeSet;
 final class AntiEntropy {
   private static final int PERIOD_TIMEOUTS = 64;
 
+  /** The pause after a pull that had no room for all writes. */
+  private static final int FULL_TIMEOUTS = 8;
+
   /** What this server has taken from another one, in one epoch of a keyspace. */
   private static final class Source {
     final PreferenceLists lists;
@@ -31,6 +34,9 @@ final class AntiEntropy {
 
     /** The partitions that may lack some of its writes. */
     long stale;
+
+    /** Whether the last pull found this server's memory full. */
+    boolean foundNoRoom;
 
     /** The earliest next pull, if a step waits for one. */
     long pausedUntilNanos;
@@ -120,12 +126,15 @@ final class AntiEntropy {
     }
     current = null;
     boolean isDone = state == Pull.State.DONE;
-    source.closed = isDone ? pull.closed() : source.closed;
+    source.closed = Math.max(source.closed, isDone ? pull.closed() : -1);
+    source.foundNoRoom =
+        pull.hasSkipped() && context.log.freeBytes() < context.config.memory().chunkBytes();
     source.stale = pull.stalePartitions() | (isDone ? 0 : source.stale);
-    source.pausedUntilNanos = context.nowNanos + context.timeoutNanos;
-    int timeouts = isDone && source.stale == 0 ? PERIOD_TIMEOUTS : 1;
+    int pauseTimeouts = source.foundNoRoom ? FULL_TIMEOUTS : 1;
+    source.pausedUntilNanos = context.nowNanos + pauseTimeouts * context.timeoutNanos;
+    int timeouts = isDone && source.stale == 0 ? PERIOD_TIMEOUTS : pauseTimeouts;
     source.dueNanos = context.nowNanos + timeouts * context.timeoutNanos;
-    if (isDone && pull.taken() > 0) {
+    if (isDone && pull.taken() > 0 && !pull.hasSkipped()) {
       context.traces.add(Trace.COPIES_REPAIRED, 0, source.lists.keyspace.id(), pull.taken());
     }
     tick();
@@ -138,6 +147,16 @@ final class AntiEntropy {
       stale |= source.lists == lists ? source.stale : 0;
     }
     return Long.bitCount(stale);
+  }
+
+  /** Whether this server lacks writes of a keyspace because its memory is full. */
+  boolean isFull(PreferenceLists lists) {
+    for (Source source : sources) {
+      if (source.lists == lists && source.foundNoRoom) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether this server has pulled from all sources after they had closed a time. */

@@ -22,6 +22,13 @@ final class CallErrors {
   }
 
   static String noQuorum(QuorumCall call, PreferenceLists lists) {
+    if (call.refuser != 0 && call.refusal == CopyAnswer.BEHIND) {
+      return "UNKNOWN: server "
+          + call.refuser
+          + " "
+          + call.refusal.refusal()
+          + ". Writes of this key lose until the clocks have reached that stamp";
+    }
     KeyspaceSettings settings = lists.keyspace.settings();
     long old = lists.old(call.partition);
     String sentence =

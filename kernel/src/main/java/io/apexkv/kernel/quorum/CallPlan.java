@@ -32,7 +32,7 @@ final class CallPlan {
     long standIns = call.standIns.answered;
     if (mayStandIn(call, lists)) {
       boolean isOverdue = ageNanos >= context.overdueNanos;
-      long trusted = call.copies.answered | (isOverdue ? 0 : copies);
+      long trusted = call.copies.answered | call.rejecting | (isOverdue ? 0 : copies);
       // A stand-in can be overdue too.
       int spare = ageNanos >= 2 * context.overdueNanos ? 1 : 0;
       standIns |= lists.standIns(partition, trusted, needed + spare);

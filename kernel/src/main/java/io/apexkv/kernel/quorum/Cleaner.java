@@ -30,6 +30,9 @@ final class Cleaner {
   private long keptPartitions;
   private boolean isDropped;
 
+  /** So far. Each search begins at another keyspace, so that all get their turn. */
+  private long walks;
+
   private boolean isAtEnd;
   private long forgotten;
   private long lastIndex;
@@ -44,7 +47,9 @@ final class Cleaner {
     if (keyspace != 0 || !context.log.isReady()) {
       return;
     }
-    for (long id : context.registers.keyspaces()) {
+    long[] all = context.registers.keyspaces();
+    for (int i = 0; i < all.length; i++) {
+      long id = all[(int) ((walks + i) % all.length)];
       PreferenceLists lists = context.keyspaces.get(id);
       Shelf shelf = context.registers.shelf((int) id);
       isDropped = context.map.keyspaces().isDropped((int) id);
@@ -56,6 +61,7 @@ final class Cleaner {
         stepAtNanos = context.nowNanos;
         cursor.moveTo(keyspace, StoredKey.COPY, 0);
         shelf.beginWalk();
+        walks++;
         return;
       }
     }
@@ -113,7 +119,6 @@ final class Cleaner {
     isAtEnd = !hasItem || !isOfWalk();
   }
 
-  /** The note of a dropped keyspace comes last, because removals need it. */
   private boolean isOfWalk() {
     return isDropped
         ? StoredKey.keyspace(item.buffer(), item.keyOffset()) == keyspace
@@ -121,11 +126,6 @@ final class Cleaner {
   }
 
   private boolean remove() {
-    boolean isNote = KeyCursor.isIn(item, keyspace, StoredKey.NOTE);
-    Shelf shelf = context.registers.shelf(keyspace);
-    if (isNote && shelf != null && shelf.keys() + shelf.tombstones() + shelf.hints() > 0) {
-      return true; // a later walk finds it alone
-    }
     RegisterOp.putItem(context.scratch, 0, RegisterOp.Kind.REMOVE, note.epoch(), item, false);
     long index = context.log.append(context.scratch, 0);
     lastIndex = Math.max(lastIndex, index);

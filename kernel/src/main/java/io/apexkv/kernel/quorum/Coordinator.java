@@ -132,8 +132,11 @@ final class Coordinator implements Copies.AnswerSink {
     CopyAnswer result = isRead ? read(call, lists, from, answer, buffer, op) : answer;
     if (result.isRefusal()) {
       role.refused |= from;
-      call.refusal = result;
-      call.refuser = server;
+      call.rejecting |= answer.isRejection() && role == call.copies ? from : 0;
+      if (!isFutile(call)) {
+        call.refusal = result;
+        call.refuser = result == answer ? server : context.config.node();
+      }
     } else {
       role.asked |= from;
       role.answered |= from;
@@ -224,6 +227,10 @@ final class Coordinator implements Copies.AnswerSink {
       call.restart(lists);
       rename(call);
     }
+    if (isFutile(call)) {
+      fail(call, CallErrors.noQuorum(call, lists));
+      return;
+    }
     if (concludes(call, lists)) {
       return;
     }
@@ -247,6 +254,13 @@ final class Coordinator implements Copies.AnswerSink {
     long sinceNanos = Math.min(call.beganNanos, lists.reachableSinceNanos);
     return (call.isRead() || !call.isSent)
         && context.nowNanos - sinceNanos >= TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos;
+  }
+
+  /**
+   * Whether a write would lose against a stamp from the future, even if W other servers took it.
+   */
+  private static boolean isFutile(QuorumCall call) {
+    return call.refuser != 0 && call.refusal == CopyAnswer.BEHIND;
   }
 
   /** Ends a call if it has the answers that it needs. */

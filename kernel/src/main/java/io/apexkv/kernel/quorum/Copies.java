@@ -26,6 +26,9 @@ final class Copies {
   /** Most answers that wait for room on the way to a peer. It asks again for further ones. */
   private static final int MOST_OWED = 1 << 17;
 
+  /** A stand-in leaves so many times the memory of its hints free: for the hints of others. */
+  private static final int FREE_TIMES_HINTS = 3;
+
   private static final RegisterOp.Kind[] KINDS = RegisterOp.Kind.values();
 
   /** Takes the answers for this server's own coordinator. */
@@ -89,28 +92,38 @@ final class Copies {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     int keyspace = StoredKey.keyspace(buffer, RegisterOp.key(op));
     Note note = context.registers.note(keyspace);
-    CopyAnswer refusal;
+    CopyAnswer atOnce;
     if (!context.log.isReady() || !context.keyspaces.containsKey(keyspace)) {
-      refusal = CopyAnswer.NOT_READY;
+      atOnce = CopyAnswer.NOT_READY;
     } else if (kind.isRead()) {
-      refusal = read(server, id, note, buffer, op);
+      atOnce = read(server, id, note, buffer, op);
     } else {
-      refusal = write(server, id, buffer, op);
+      atOnce = write(server, id, buffer, op);
     }
-    if (refusal != null) {
-      answer(server, id, kind, refusal);
+    if (atOnce != null) {
+      answer(server, id, kind, atOnce);
     }
   }
 
-  /** The note decides later, when the write is applied. Clocks can't wait until then. */
+  /**
+   * Returns the answer, or null if that comes when the write is applied. The note decides then, but
+   * clocks and memory decide now.
+   */
   private @Nullable CopyAnswer write(int server, long id, ByteBuffer buffer, int op) {
     if (RegisterOp.kind(buffer, op).isNew()
         && Stamp.isAhead(RegisterOp.time(buffer, op), context.wallMillis)) {
       return CopyAnswer.AHEAD;
     }
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    if (kind == RegisterOp.Kind.HINT
+        && context.registers.hintBytes() * FREE_TIMES_HINTS > context.log.freeBytes()) {
+      return CopyAnswer.NO_ROOM;
+    }
     long index = context.log.append(buffer, op);
     if (index == LocalLog.NO_ROOM) {
-      return CopyAnswer.NO_ROOM;
+      return !kind.isNew() && context.registers.isKnown(buffer, op)
+          ? CopyAnswer.HAS
+          : CopyAnswer.NO_ROOM;
     }
     context.see(RegisterOp.time(buffer, op));
     waiting.addLast(index);

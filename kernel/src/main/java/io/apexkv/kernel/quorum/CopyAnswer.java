@@ -25,6 +25,11 @@ enum CopyAnswer {
     return !refusal.isEmpty();
   }
 
+  /** Whether the server works and does not want the write. Nobody stands in for such a copy. */
+  boolean isRejection() {
+    return isRefusal() && this != NOT_READY && this != OTHER_EPOCH;
+  }
+
   /** Why it refused, for a sentence that begins with the server. */
   String refusal() {
     return refusal;

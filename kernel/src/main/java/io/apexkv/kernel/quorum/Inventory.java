@@ -88,6 +88,7 @@ final class Inventory {
     return new Holding.Steps(
         isCurrent && antiEntropy.isFilled(lists),
         note.isLeaving() && shelf.hints() == 0,
+        antiEntropy.isFull(lists),
         drained.get(keyspace),
         isCaughtUp ? note.horizons().closed() : 0);
   }

@@ -17,6 +17,9 @@ public interface LocalLog {
    */
   long append(ByteBuffer buffer, int op);
 
+  /** Bytes of memory that are left for clients' values; 0 if they are refused. */
+  long freeBytes();
+
   /** The index of the last entry that was applied. */
   long appliedIndex();
 }

@@ -21,6 +21,9 @@ record Note(int epoch, Horizons horizons, boolean isLeaving) {
   /** Why a server with this note refuses an operation on a key; null if it does not. */
   @Nullable
   CopyAnswer refusal(RegisterOp.Kind kind, int opEpoch, long time) {
+    if (epoch == 0 && kind == RegisterOp.Kind.REMOVE) {
+      return null; // of a dropped keyspace, whose note is gone already
+    }
     if (epoch == 0 || (kind == RegisterOp.Kind.HINT && isLeaving)) {
       return CopyAnswer.NOT_READY;
     }

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  * Comparison}: partitions that differ, their leaves that differ, the keys in these, and then the
  * values that are newer. One question is under way at a time.
  *
- * <p>When it is done, this server's disk has everything that the other one had at the beginning.
+ * <p>When it is done, this server's disk has everything that the other one had at the beginning. If
+ * there is no room for a value, it goes on with tombstones alone, because they make room.
  */
 final class Pull {
   enum State {
@@ -47,6 +48,7 @@ final class Pull {
   private long closed;
   private long stale;
   private long taken;
+  private boolean hasSkipped;
 
   Pull(QuorumContext context) {
     this.context = context;
@@ -59,11 +61,20 @@ final class Pull {
     wantedEnd = 0;
     stale = 0;
     taken = 0;
+    hasSkipped = false;
     ask(lists, Comparison.DIGESTS, 0);
     context.out.end();
   }
 
-  /** The time that the other copy had closed at the beginning. */
+  /** Whether it has left writes out for want of room. */
+  boolean hasSkipped() {
+    return hasSkipped;
+  }
+
+  /**
+   * The time that the other copy had closed at the beginning, or less if older writes were left
+   * out; -1 if those were for a new copy.
+   */
   long closed() {
     return closed;
   }
@@ -146,6 +157,10 @@ final class Pull {
     if (Registers.isForgotten(shelf.note, wanted, wantedEnd)) {
       return;
     }
+    if (hasSkipped && !Stamp.isTombstone(RegisterOp.origin(buffer, op))) {
+      skip(wanted, wantedEnd);
+      return;
+    }
     wantedEnd += bytes;
     long ageMillis = context.wallMillis - Stamp.millis(RegisterOp.time(buffer, op));
     if (ageMillis > context.overdueNanos / 1_000_000) {
@@ -164,15 +179,22 @@ final class Pull {
       setKind(lists, context.scratch, 0);
       long index = context.log.append(context.scratch, 0);
       if (index == LocalLog.NO_ROOM) {
-        return true;
+        skip(context.scratch, 0);
       }
-      lastIndex = index;
+      lastIndex = Math.max(lastIndex, index);
     }
     for (long answeredEnd = wantedFrom + answeredBytes; wantedFrom < answeredEnd; ) {
       wantedFrom += RegisterOp.bytes(wanted, wantedFrom);
     }
     state = State.STORING;
     return true;
+  }
+
+  private void skip(ByteBuffer buffer, int op) {
+    hasSkipped = true;
+    stale |= 1L << StoredKey.partition(buffer, RegisterOp.key(op));
+    boolean isFill = RegisterOp.kind(buffer, op) == RegisterOp.Kind.FILL;
+    closed = Math.min(closed, isFill ? -1 : RegisterOp.time(buffer, op) - 1);
   }
 
   private static void setKind(PreferenceLists lists, ByteBuffer buffer, int op) {

@@ -52,6 +52,9 @@ final class QuorumCall {
   /** Whether any server may have stored the write. */
   boolean isSent;
 
+  /** The copies that have {@linkplain CopyAnswer#isRejection rejected} the write. */
+  long rejecting;
+
   /** The last refusal, and its server; 0 if there was none. */
   CopyAnswer refusal = CopyAnswer.NOT_READY;
 
@@ -86,6 +89,7 @@ final class QuorumCall {
     lists = newLists;
     copies.clear();
     standIns.clear();
+    rejecting = 0;
     if (isRead()) {
       kind = RegisterOp.Kind.READ;
       time = 0;

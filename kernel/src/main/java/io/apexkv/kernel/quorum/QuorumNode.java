@@ -205,6 +205,7 @@ public final class QuorumNode {
 
   /** The map with the next step of each keyspace's move, and of its forgetting. */
   public ClusterMap plan(ClusterMap map, Liveness.Seen seen) {
+    moves.time(context.nowNanos);
     KeyspaceTable table = map.keyspaces();
     for (Keyspace keyspace : map.keyspaces().rows()) {
       Keyspace moved = moves.next(map, keyspace, seen, neighbours::reportOf);

@@ -15,6 +15,9 @@ import java.util.function.LongConsumer;
  * follows from the log alone, so a restart gives every operation the answer that it had.
  */
 final class Registers {
+  /** About what the engine needs for an item, besides its key and value. */
+  private static final int ITEM_BYTES = 80;
+
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
@@ -23,6 +26,8 @@ final class Registers {
 
   /** Hears the time of each write that is stored. */
   private final LongConsumer times;
+
+  private long hintBytes;
 
   Registers(Engine empty, LongConsumer times) {
     this.times = times;
@@ -41,6 +46,7 @@ final class Registers {
           @Override
           public boolean clear() {
             shelves.clear();
+            hintBytes = 0;
             return super.clear();
           }
         };
@@ -62,6 +68,11 @@ final class Registers {
     return shelves.keysAscending();
   }
 
+  /** About the memory that the hints of all keyspaces take. */
+  long hintBytes() {
+    return hintBytes;
+  }
+
   Note note(int keyspace) {
     Shelf shelf = shelves.get(keyspace);
     return shelf == null ? Note.NONE : shelf.note;
@@ -76,6 +87,18 @@ final class Registers {
   boolean find(ByteBuffer buffer, int op, ValueRef found) {
     int keyLength = RegisterOp.keyLength(buffer, op);
     return engine.get(hash(buffer, op), buffer, RegisterOp.key(op), keyLength, found);
+  }
+
+  /** Whether a write that some server has stored would change nothing here. */
+  boolean isKnown(ByteBuffer buffer, int op) {
+    Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
+    return note.refusal(
+                RegisterOp.kind(buffer, op),
+                RegisterOp.epoch(buffer, op),
+                RegisterOp.time(buffer, op))
+            == null
+        && find(buffer, op, item)
+        && RegisterOp.compare(buffer, op, item) <= 0;
   }
 
   /** Whether there is memory to {@link #apply} an operation now. */
@@ -130,7 +153,7 @@ final class Registers {
     int valueLength = RegisterOp.valueLength(buffer, op);
     PutStatus status = engine.put(hash, buffer, key, keyLength, buffer, value, valueLength, time);
     Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
-    countIn(buffer, key, keyLength, time);
+    countIn(buffer, key, keyLength, valueLength, time);
     return CopyAnswer.HAS;
   }
 
@@ -156,11 +179,12 @@ final class Registers {
   }
 
   private void countIn(ValueRef added) {
-    countIn(added.buffer(), added.keyOffset(), added.keyLength(), added.changed());
+    countIn(added.buffer(), added.keyOffset(), added.keyLength(), added.length(), added.changed());
   }
 
   /** The value follows the key, in an operation as in an item. */
-  private void countIn(ByteBuffer buffer, int key, int keyLength, long time) {
+  private void countIn(ByteBuffer buffer, int key, int keyLength, int valueLength, long time) {
+    hintBytes += hintBytes(buffer, key, keyLength + valueLength);
     Shelf shelf = shelfFor(StoredKey.keyspace(buffer, key));
     if (StoredKey.area(buffer, key) == StoredKey.NOTE) {
       shelf.note = Note.of(buffer, key + keyLength);
@@ -174,6 +198,7 @@ final class Registers {
 
   private void countOut(ValueRef old) {
     ByteBuffer buffer = old.buffer();
+    hintBytes -= hintBytes(buffer, old.keyOffset(), old.keyLength() + old.length());
     Shelf shelf = shelfFor(StoredKey.keyspace(buffer, old.keyOffset()));
     if (StoredKey.area(buffer, old.keyOffset()) == StoredKey.NOTE) {
       shelf.note = Note.NONE;
@@ -181,6 +206,10 @@ final class Registers {
       shelf.count(
           -1, buffer, old.keyOffset(), old.keyLength(), old.changed(), RegisterOp.origin(old));
     }
+  }
+
+  private static int hintBytes(ByteBuffer buffer, int key, int bytes) {
+    return StoredKey.area(buffer, key) == StoredKey.HINT ? ITEM_BYTES + bytes : 0;
   }
 
   private Shelf shelfFor(int keyspace) {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.ring;
 
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Moves the copies of a quorum keyspace, on the leader of group 0. All partitions move together:
@@ -21,6 +23,7 @@ import java.util.function.IntFunction;
  *   copies = next    the servers have changed       -> a new epoch, with another next
  *   copies != next   the servers have changed again -> a new epoch, with another next
  *                    each newcomer is filled        -> a new epoch, with copies = next
+ *                    a newcomer lacks memory        -> a new epoch, with next = copies; a pause
  * </pre>
  *
  * <p>Until the last step the old copies have every acknowledged write. So a move can be given up.
@@ -32,7 +35,19 @@ public final class CopyMoves {
   /** By keyspace: the last one, since it takes milliseconds among many servers. */
   private final LongMap<Wanted> placements = new LongMap<>();
 
+  /**
+   * By keyspace: before this time no move begins. It is as long as the policy's dead-after time.
+   */
+  private final LongLongMap pausedUntilNanos = new LongLongMap(Long.MIN_VALUE);
+
+  private long nowNanos;
+
   public CopyMoves() {}
+
+  /** Sets the time of what follows. */
+  public void time(long now) {
+    nowNanos = now;
+  }
 
   /**
    * The keyspace's next row; the same object if nothing is to do now.
@@ -44,8 +59,14 @@ public final class CopyMoves {
       Keyspace keyspace,
       Liveness.Seen seen,
       IntFunction<@Nullable KeyspaceReport> reports) {
-    if (keyspace.isMoving() && areFilled(map, keyspace, reports)) {
+    Set<Integer> newcomers = newcomers(keyspace);
+    if (keyspace.isMoving()
+        && count(newcomers, keyspace, reports, Holding.Steps::isFilled) == newcomers.size()) {
       return keyspace.placed(keyspace.next(), keyspace.next());
+    }
+    if (count(newcomers, keyspace, reports, Holding.Steps::lacksMemory) > 0) {
+      pausedUntilNanos.put(keyspace.id(), nowNanos + map.policy().deadAfterMillis() * 1_000_000);
+      return keyspace.placed(keyspace.copies(), keyspace.copies()); // a move holds up forgetting
     }
     List<ServerRow> servers = new ArrayList<>(map.servers());
     servers.removeIf(server -> !mayHold(keyspace, server, seen.of(server.id())));
@@ -54,7 +75,9 @@ public final class CopyMoves {
       List<List<Integer>> first = wanted(map, keyspace, servers);
       return keyspace.placed(first, first);
     }
-    if (!keyspace.isPlaced() || Rebalancer.isPaused(map, seen)) {
+    if (!keyspace.isPlaced()
+        || nowNanos < pausedUntilNanos.get(keyspace.id())
+        || Rebalancer.isPaused(map, seen)) {
       return keyspace;
     }
     List<List<Integer>> wanted = areEnough ? wanted(map, keyspace, servers) : keyspace.copies();
@@ -73,7 +96,7 @@ public final class CopyMoves {
     return known.table();
   }
 
-  /** A silent server neither gets nor loses copies. A new keyspace does not wait for it. */
+  /** A silent or full server stays among the holders, but does not become one later. */
   private static boolean mayHold(Keyspace keyspace, ServerRow server, Liveness liveness) {
     long held = keyspace.partitionsHeldBy(server.id());
     return server.isMember()
@@ -81,16 +104,22 @@ public final class CopyMoves {
             || (liveness != Liveness.DEAD && (held != 0 || !keyspace.isPlaced())));
   }
 
-  private static boolean areFilled(
-      ClusterMap map, Keyspace keyspace, IntFunction<@Nullable KeyspaceReport> reports) {
-    for (int server : newcomers(keyspace)) {
-      KeyspaceReport report = map.server(server) == null ? null : reports.apply(server);
+  /** How many of some servers report something in the keyspace's present epoch. */
+  private static int count(
+      Set<Integer> servers,
+      Keyspace keyspace,
+      IntFunction<@Nullable KeyspaceReport> reports,
+      Predicate<Holding.Steps> test) {
+    int count = 0;
+    for (int server : servers) {
+      KeyspaceReport report = reports.apply(server);
       Holding holding = report == null ? null : report.holding(keyspace.id());
-      if (holding == null || holding.epoch() != keyspace.epoch() || !holding.steps().isFilled()) {
-        return false;
-      }
+      count +=
+          holding != null && holding.epoch() == keyspace.epoch() && test.test(holding.steps())
+              ? 1
+              : 0;
     }
-    return true;
+    return count;
   }
 
   private static Set<Integer> newcomers(Keyspace keyspace) {

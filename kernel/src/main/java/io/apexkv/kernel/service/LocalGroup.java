@@ -27,10 +27,13 @@ import java.util.function.Function;
  * a Raft group with one voter, so its disk writes, snapshots and recovery are those of any other.
  */
 final class LocalGroup implements LocalLog, GroupState {
-  /**
-   * Tombstones may take one part in so many of the memory's reserve at a time, without a promise.
-   */
+  /** Entries without a promise may take one part in so many of the memory's reserve at a time. */
   private static final int RESERVE_PARTS = 16;
+
+  /** Of these parts, so many are for clients' deletions, and so many for those and for repairs. */
+  private static final int DELETION_PARTS = 3;
+
+  private static final int REPAIR_PARTS = 6;
 
   private final ServiceContext context;
   private final Group raft;
@@ -107,7 +110,7 @@ final class LocalGroup implements LocalLog, GroupState {
     boolean isPromised =
         !needsNoRoom && context.admission.mayAccept(Room.bytes(room)) && promises.reserve(room);
     boolean usesReserve = !needsNoRoom && !isPromised;
-    if (usesReserve && (hasValue || !reserveHasRoom())) {
+    if (usesReserve && !reserveHasRoom(kind, hasValue)) {
       return NO_ROOM;
     }
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
@@ -125,13 +128,29 @@ final class LocalGroup implements LocalLog, GroupState {
   }
 
   /**
-   * A tombstone needs memory, but it is the way to free some. So it may use half of the reserve.
+   * Full memory must not be for ever. It is freed by tombstones, which need some themselves, and
+   * which go only when hints are delivered and copies are equal. So all these may use a part of the
+   * reserve.
    */
-  private boolean reserveHasRoom() {
+  private boolean reserveHasRoom(RegisterOp.Kind kind, boolean hasValue) {
     if (applied >= unpromisedIndex) {
       unpromisedBytes = 0;
     }
-    return !slabs.isShort() && unpromisedBytes < slabs.reservedBytes() / RESERVE_PARTS;
+    int parts =
+        switch (kind) {
+          case DELIVERY, REPAIR -> REPAIR_PARTS;
+          case WRITE -> hasValue ? 0 : DELETION_PARTS;
+          default -> 0;
+        };
+    long partBytes = slabs.reservedBytes() / RESERVE_PARTS;
+    return parts > 0
+        && slabs.bytesAboveReserve() > -parts * partBytes
+        && unpromisedBytes < partBytes;
+  }
+
+  @Override
+  public long freeBytes() {
+    return Math.max(0, slabs.bytesAboveReserve());
   }
 
   /**

@@ -191,6 +191,11 @@ public final class Slabs {
     return freeBlockBytes() - comingBytes < reservedBytes / 2;
   }
 
+  /** Bytes of free blocks that are not promised, less the reserve; negative if that is in use. */
+  public long bytesAboveReserve() {
+    return freeBlockBytes() - reservedBytes;
+  }
+
   /** Withdraws one promise of the same size. */
   public void withdraw(int bytes) {
     int sizeClass = SizeClasses.classOf(bytes);

@@ -85,7 +85,8 @@ class KeyspaceMapTest {
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
     Holding holding =
-        new Holding(1, 2, new Holding.Steps(true, false, 3, 4), 5, 6, 7, 8, 9, List.of(-1L, 10L));
+        new Holding(
+            1, 2, new Holding.Steps(true, false, false, 3, 4), 5, 6, 7, 8, 9, List.of(-1L, 10L));
     KeyspaceReport report =
         new KeyspaceReport(
             11,

@@ -298,7 +298,8 @@ final class TombstoneModel {
         !copies.contains(server)
             || flaw == Flaw.NO_WAIT_FOR_COMPARING
             || Arrays.stream(server.pulled).allMatch(closed -> closed >= noted.closed());
-    var steps = new Holding.Steps(true, false, server.drained, isCaughtUp ? noted.closed() : 0);
+    var steps =
+        new Holding.Steps(true, false, false, server.drained, isCaughtUp ? noted.closed() : 0);
     long tombstone = server.copy.isTombstone ? server.copy.time : 0;
     var holding = new Holding(row.id(), EPOCH, steps, 0, 0, tombstone, hints, 0, List.of());
     long wallMillis = nowMillis + server.skewMillis;

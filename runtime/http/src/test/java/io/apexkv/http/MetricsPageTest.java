@@ -68,7 +68,7 @@ class MetricsPageTest {
   /** The metrics of a node with a keyspace and a peer. Each number is another one. */
   private static String ofKeyspaces() throws IOException {
     Keyspace carts = Keyspace.unplaced(7, new KeyspaceSettings("carts", 3, 2, 2, true, 60_000));
-    Holding.Steps steps = new Holding.Steps(false, false, 0, 0);
+    Holding.Steps steps = new Holding.Steps(false, false, false, 0, 0);
     KeyspaceReport report =
         new KeyspaceReport(
             90_000,

@@ -31,6 +31,9 @@ final class GroupLog {
   long stagedLife;
   long stagedLastIndex;
 
+  /** Whether that batch begins with entries which the index has at their old place. */
+  boolean isRelocating;
+
   /** A durable snapshot holds the effect of all entries up to this one. */
   private long coveredIndex;
 
@@ -68,9 +71,12 @@ final class GroupLog {
    */
   static void index(GroupLog[] groups, Directory batch, long position) {
     for (int row = 0; row < batch.rows(); row++) {
-      LogIndex index = of(groups, batch.group(row)).index;
-      index.truncate(batch.firstIndex(row));
-      index.append(batch.firstIndex(row), batch.count(row), batch.term(row), position);
+      GroupLog log = of(groups, batch.group(row));
+      if (log.isRelocating) {
+        log.isRelocating = false;
+        log.index.truncate(batch.firstIndex(row));
+      }
+      log.index.append(batch.firstIndex(row), batch.count(row), batch.term(row), position);
     }
   }
 

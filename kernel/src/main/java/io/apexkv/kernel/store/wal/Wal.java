@@ -269,9 +269,10 @@ public final class Wal implements LogGauge {
   public boolean relocate(long group, long firstIndex, int count, ByteBuffer entries, int length) {
     GroupLog log = staging(group);
     Check.that(firstIndex + count - 1 == log.stagedLastIndex, "they end the log", firstIndex);
-    coversMore = true;
-    return writer.again(
-        group, firstIndex, log.index.termBefore(firstIndex), count, entries, length);
+    long termBefore = log.index.termBefore(firstIndex);
+    log.isRelocating = writer.again(group, firstIndex, termBefore, count, entries, length);
+    coversMore |= log.isRelocating;
+    return log.isRelocating;
   }
 
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */

@@ -99,6 +99,10 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (keyspace.isMoving()) {
       parts.add("moving");
     }
+    long full = holdings().filter(holding -> holding.steps().lacksMemory()).count();
+    if (full > 0) {
+      parts.add("no memory for their copies on " + Amounts.count(full, "server"));
+    }
     long stuck = keyspace.copies().stream().filter(this::lacksQuorum).count();
     if (stuck > 0 && !keyspace.settings().isSloppy()) {
       parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class KeyspaceOutputTest {
 
   private static final long NOW_MILLIS = 1_000_000;
-  private static final Holding.Steps STEPS = new Holding.Steps(true, false, 0, 0);
+  private static final Holding.Steps STEPS = new Holding.Steps(true, false, false, 0, 0);
 
   private final ClusterMap map =
       ClusterMap.ofFounders(

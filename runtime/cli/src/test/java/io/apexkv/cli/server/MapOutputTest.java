@@ -92,7 +92,7 @@ class MapOutputTest {
     KeyspaceSettings settings = new KeyspaceSettings("carts", 1, 1, 1, true, 60_000);
     map = map.with(KeyspaceTable.NONE.with(Keyspace.unplaced(1, settings).placed(old, next)));
     map = MapRules.apply(map, new MapChange.Leave(4), server -> Liveness.READY).map();
-    Holding.Steps steps = new Holding.Steps(true, false, 0, 0);
+    Holding.Steps steps = new Holding.Steps(true, false, false, 0, 0);
     Holding holding = new Holding(1, 1, steps, 0, 0, 0, 3, 0, List.of());
     keyspaces = new KeyspaceReport(0, 0, List.of(holding), KeyspaceReport.Counts.NONE, List.of());
 
