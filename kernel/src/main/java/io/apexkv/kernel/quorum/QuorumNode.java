@@ -103,6 +103,13 @@ public final class QuorumNode {
     return context.registers.hasRoom(buffer, op);
   }
 
+  /** See {@link ReserveUse}. */
+  public int reserveParts(ByteBuffer buffer, int op) {
+    boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
+    return ReserveUse.parts(
+        RegisterOp.kind(buffer, op), isTombstone, context.registers.hasValue(buffer, op));
+  }
+
   /** Applies an entry that is on disk, and that {@link #hasRoom}. */
   public void apply(long index, ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);

@@ -89,6 +89,11 @@ final class Registers {
     return engine.get(hash(buffer, op), buffer, RegisterOp.key(op), keyLength, found);
   }
 
+  /** Whether an operation's key has a value here. */
+  boolean hasValue(ByteBuffer buffer, int op) {
+    return find(buffer, op, item) && !Stamp.isTombstone(RegisterOp.origin(item));
+  }
+
   /** Whether a write that some server has stored would change nothing here. */
   boolean isKnown(ByteBuffer buffer, int op) {
     Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.ReserveUse;
 import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
@@ -27,14 +28,6 @@ import java.util.function.Function;
  * a Raft group with one voter, so its disk writes, snapshots and recovery are those of any other.
  */
 final class LocalGroup implements LocalLog, GroupState {
-  /** Entries without a promise may take one part in so many of the memory's reserve at a time. */
-  private static final int RESERVE_PARTS = 16;
-
-  /** Of these parts, so many are for clients' deletions, and so many for those and for repairs. */
-  private static final int DELETION_PARTS = 3;
-
-  private static final int REPAIR_PARTS = 6;
-
   private final ServiceContext context;
   private final Group raft;
   private final Slabs slabs;
@@ -110,7 +103,7 @@ final class LocalGroup implements LocalLog, GroupState {
     boolean isPromised =
         !needsNoRoom && context.admission.mayAccept(Room.bytes(room)) && promises.reserve(room);
     boolean usesReserve = !needsNoRoom && !isPromised;
-    if (usesReserve && !reserveHasRoom(kind, hasValue)) {
+    if (usesReserve && !reserveHasRoom(node.reserveParts(buffer, op))) {
       return NO_ROOM;
     }
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
@@ -127,22 +120,11 @@ final class LocalGroup implements LocalLog, GroupState {
     return Math.max(index, NO_ROOM);
   }
 
-  /**
-   * Full memory must not be for ever. It is freed by tombstones, which need some themselves, and
-   * which go only when hints are delivered and copies are equal. So all these may use a part of the
-   * reserve.
-   */
-  private boolean reserveHasRoom(RegisterOp.Kind kind, boolean hasValue) {
+  private boolean reserveHasRoom(int parts) {
     if (applied >= unpromisedIndex) {
       unpromisedBytes = 0;
     }
-    int parts =
-        switch (kind) {
-          case DELIVERY, REPAIR -> REPAIR_PARTS;
-          case WRITE -> hasValue ? 0 : DELETION_PARTS;
-          default -> 0;
-        };
-    long partBytes = slabs.reservedBytes() / RESERVE_PARTS;
+    long partBytes = slabs.reservedBytes() / ReserveUse.PARTS;
     return parts > 0
         && slabs.bytesAboveReserve() > -parts * partBytes
         && unpromisedBytes < partBytes;

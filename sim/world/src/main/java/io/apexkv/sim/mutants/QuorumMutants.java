@@ -61,7 +61,7 @@ final class QuorumMutants {
           "last-arrival-wins",
           "A copy keeps the write that came last, also if its stamp is lower.",
           "A copy keeps the write with the higher stamp (keyspaces.md).",
-          List.of(edit("Registers", "item) <= 0", "item) == 0")),
+          List.of(edit("Registers", "item) <= 0) {", "item) == 0) {")),
           Set.of(),
           Checker.NEWEST);
 
@@ -70,7 +70,7 @@ final class QuorumMutants {
           155,
           "any-epoch",
           "A copy answers requests of any epoch.",
-          "A server takes only requests of the epoch that is in its own log " + "(keyspaces.md).",
+          "A server takes only requests of the epoch that is in its own log (keyspaces.md).",
           List.of(edit("Note", "opEpoch != epoch &&", "false &&")),
           Set.of(FaultFamily.SERVERS),
           Checker.NEWEST);
@@ -89,7 +89,7 @@ final class QuorumMutants {
       new Mutant(
           157,
           "no-read-repair",
-          "A read returns a write that fewer than R copies have, and does not write it " + "back.",
+          "A read returns a write that fewer than R copies have, and does not write it back.",
           "Reads never go back (keyspaces.md).",
           List.of(
               edit("Coordinator", "lists.isMet(call.partition, call.holders, 0, needed)", "true")),
