@@ -116,13 +116,17 @@ final class MapKeeper implements PeerReceiver, Liveness.Seen {
     return isOverdue && !kernel.gossip().mayBeAlive(server) ? Liveness.DEAD : Liveness.SILENT;
   }
 
-  /** A server that leaves is waited for, unless it is dead or lost. */
+  /**
+   * A server that leaves is waited for, unless it is dead or lost. Nor is one that has left group 0
+   * while it was dead: it gets no more maps, and so it would never say that it is done.
+   */
   @Override
   public boolean mayHaveHints(int server) {
     ServerRow row = kernel.map().server(server);
     return row != null
         && row.state() == ServerRow.State.LEAVING
         && of(server) != Liveness.DEAD
+        && kernel.map().assignment(ClusterMap.GROUP).hasServer(server)
         && kernel.service().keyspaces().mayHaveHints(server);
   }
 

@@ -35,6 +35,13 @@ class KeyspaceRunTest {
     assertPassesThrough(4, RarePath.COPIES_MOVED, RarePath.EPOCH_REFUSED, RarePath.READ_REPAIR);
   }
 
+  /** It was taken for dead, left group 0, and came back before it was gone. */
+  @Test
+  void aServerThatLeavesAndGetsNoMoreMapsIsNotWaitedFor() {
+    Plan plan = KeyspacePlanner.withKeyspaces(Planner.withMembership(485));
+    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
   @Test
   void onlyTheOptionGivesASeedKeyspacesAndItsScenarioKeepsThem() {
     for (long seed = 1; seed <= 30; seed++) {
