@@ -54,7 +54,7 @@ class CopyPlacementTest {
         List<Integer> old = before.get(partition);
         moved += after.get(partition).stream().filter(id -> !old.contains(id)).count();
       }
-      assertTrue(moved <= 2 * Math.ceilDiv(192, count + 1), moved + " to " + (count + 1));
+      assertTrue(moved <= 2L * Math.ceilDiv(192, count + 1), moved + " to " + (count + 1));
     }
   }
 
