@@ -35,16 +35,10 @@ class QuorumKeysTest {
   void start(@TempDir Path folder) throws Exception {
     List<Member> members = RunningNode.members(3);
     List<RunningNode> others = new ArrayList<>();
-    for (int id = 1; id <= 3; id++) {
-      Path directory = folder.resolve("node" + id);
-      DataDirectory.format(directory, RunningNode.CLUSTER, id, 1);
-      NodeSettings settings = RunningNode.settings(id, members, directory);
-      RunningNode running = RunningNode.start(settings);
-      if (id == 1) {
-        node = NodeWithHttp.around(running, settings);
-      } else {
-        others.add(running);
-      }
+    NodeSettings first = formatted(folder, 1, members);
+    node = NodeWithHttp.around(RunningNode.start(first), first);
+    for (int id = 2; id <= 3; id++) {
+      others.add(RunningNode.start(formatted(folder, id, members)));
     }
     try (KeyValueClient admin = KeyValueClient.await(node.served().settings().port())) {
       admin.change(keyspace("all", 3, 1, 3, false));
@@ -58,6 +52,13 @@ class QuorumKeysTest {
       }
     }
     await(() -> node.ask("GET /health/ready").status() == 503);
+  }
+
+  private static NodeSettings formatted(Path folder, int id, List<Member> members)
+      throws Exception {
+    Path directory = folder.resolve("node" + id);
+    DataDirectory.format(directory, RunningNode.CLUSTER, id, 1);
+    return RunningNode.settings(id, members, directory);
   }
 
   private static MapChange keyspace(String name, int copies, int read, int write, boolean sloppy) {
