@@ -123,6 +123,13 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean resp;
 
   @Option(
+      names = "--quorum",
+      description =
+          "Use the quorum keyspace 'bench'. If the cluster has none, it is created with N = 3 and"
+              + " R = W = 2.")
+  private boolean quorum;
+
+  @Option(
       names = "--transactions",
       description =
           "Make each write a transaction that sets four keys. It counts as one operation.")
@@ -204,6 +211,12 @@ public final class BenchCommand implements Callable<Integer> {
       throw new UserMistake(
           "--transactions does not go with --resp, --ordered or --verify.", "Leave them out.");
     }
+    if (quorum && (resp || transactions || sessions || ordered || verify || scan)) {
+      throw new UserMistake(
+          "--quorum does not go with --resp, --transactions, --sessions, --ordered, --verify or"
+              + " --scan.",
+          "Leave them out.");
+    }
     if (resp && (sessions || ordered || verify)) {
       throw new UserMistake(
           "--sessions, --ordered and --verify are for the binary protocol.",
@@ -228,6 +241,7 @@ public final class BenchCommand implements Callable<Integer> {
     try (ProgressLine progress = new ProgressLine(screen)) {
       Consumer<String> said = new Said(progress);
       try (BenchRun run = start(directory, ownNodes, loads.values(), said)) {
+        run.prepareKeyspace();
         if (verify) {
           int keys = loads.values().stream().mapToInt(Load::keys).max().orElse(0);
           run.verify(keys, directory != null ? null : VerifyWritesCommand.file(options));
@@ -248,6 +262,9 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private LoadProtocol protocol() {
+    if (quorum) {
+      return LoadProtocol.QUORUM;
+    }
     if (resp) {
       return LoadProtocol.RESP;
     }

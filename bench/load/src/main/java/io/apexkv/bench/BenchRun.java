@@ -8,6 +8,7 @@ import io.apexkv.bench.load.ReadBack;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.local.MapClient;
+import io.apexkv.cli.local.NodeView;
 import io.apexkv.cli.local.ScratchCluster;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
@@ -113,10 +114,34 @@ final class BenchRun implements AutoCloseable {
     return new BenchRun(null, servers, null, protocol, progress);
   }
 
-  /** Creates a quorum keyspace, and returns a run in it. That run ends with this one. */
-  BenchRun inNewKeyspace() {
-    new MapClient(servers, CHANGE_TIME).change(new MapChange.CreateKeyspace(ApexTarget.KEYSPACE));
-    return new BenchRun(own, servers, directory, LoadProtocol.QUORUM, progress);
+  /** A run in the quorum keyspace of benchmarks. That run ends with this one. */
+  BenchRun inKeyspace() {
+    BenchRun run = new BenchRun(own, servers, directory, LoadProtocol.QUORUM, progress);
+    run.prepareKeyspace();
+    return run;
+  }
+
+  /**
+   * Creates that keyspace if this run needs it and the cluster has none, and waits until it is
+   * served.
+   */
+  void prepareKeyspace() {
+    if (protocol != LoadProtocol.QUORUM) {
+      return;
+    }
+    String name = ApexTarget.KEYSPACE.name();
+    MapClient cluster = new MapClient(servers, CHANGE_TIME);
+    if (cluster.await("read the map", _ -> true).keyspaces().named(name) == null) {
+      cluster.change(new MapChange.CreateKeyspace(ApexTarget.KEYSPACE));
+    }
+    for (NodeView node : ApexTarget.view(servers).nodes()) {
+      new MapClient(List.of(node.address()), CHANGE_TIME)
+          .await(
+              "wait for keyspace " + name,
+              map ->
+                  map.keyspaces().rows().stream()
+                      .anyMatch(one -> one.name().equals(name) && one.isPlaced()));
+    }
   }
 
   /**

@@ -78,7 +78,7 @@ final class QuorumBenchCommand implements Callable<Integer> {
                 inBoth,
                 LoadProtocol.BINARY,
                 new BenchCommand.Said(progress))) {
-      results = turns(run, run.inNewKeyspace()).run(loads, rounds);
+      results = turns(run, run.inKeyspace()).run(loads, rounds);
     }
     report.printComparison(screen, machine, "QUORUM", results, Map.of());
     return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;

@@ -92,6 +92,13 @@ class BenchCommandTest {
   }
 
   @Test
+  void aQuorumKeyspaceHasNoSessions() {
+    ApexRun run = bench("put-1", "--quorum", "--sessions");
+    assertEquals(64, run.exitCode(), run::toString);
+    assertTrue(run.toString().contains("--quorum does not go with"), run::toString);
+  }
+
+  @Test
   void aProgramGetsOneObject() {
     ApexRun run =
         bench(
