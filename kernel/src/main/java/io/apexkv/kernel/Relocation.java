@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.RoomLevel;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Wal;
 import java.nio.ByteBuffer;
@@ -81,14 +82,20 @@ final class Relocation {
           (first, count, buffer, offset, length) -> add(moving, count, buffer, offset, length));
     } else {
       tail = null;
-      if (wal.relocate(id, moving.firstIndex, moving.count, moving.entries, moving.bytes)) {
+      if (hasRoom(moving.bytes)
+          && wal.relocate(id, moving.firstIndex, moving.count, moving.entries, moving.bytes)) {
         kernel.traces().add(Trace.ENTRIES_RELOCATED, id, moving.firstIndex, moving.count);
       } else if (wal.isFull()) {
-        lookAtNanos = nowNanos + FULL_PAUSE_NANOS; // batches are small now
+        lookAtNanos = nowNanos + FULL_PAUSE_NANOS; // the disk may have room later
       } else {
         giveUp(moving);
       }
     }
+  }
+
+  /** The last room of a full disk is for deletions and elections. */
+  private boolean hasRoom(int bytes) {
+    return kernel.diskWatch().diskLevel() == RoomLevel.ENOUGH && kernel.diskWatch().takes(bytes);
   }
 
   private @Nullable Tail find() {
@@ -97,7 +104,8 @@ final class Relocation {
       GroupView view = kernel.groups().at(place).view();
       SnapshotHeader snapshot = kernel.snapshots().newest(view.group());
       long covered = snapshot == null ? 0 : snapshot.index();
-      if (view.commitIndex() == covered
+      if (view.leaderReplica() == 0
+          && view.commitIndex() == covered
           && view.lastIndex() > covered
           && tooMany.get(view.group()) != covered + 1
           && wal.bytesBehind(view.group(), covered) > wal.budgetBytes() / 2) {

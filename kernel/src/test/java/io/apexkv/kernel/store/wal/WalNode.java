@@ -253,7 +253,7 @@ final class WalNode implements WalListener {
 
     @Override
     public long coveredIndex(long group) {
-      return snapshots.index((int) group);
+      return group == Config.LOCAL_GROUP ? 0 : snapshots.index((int) group);
     }
 
     @Override

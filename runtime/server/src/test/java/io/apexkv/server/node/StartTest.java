@@ -131,7 +131,7 @@ class StartTest {
       bytes.putInt(slot + 508, (int) crc.getValue());
     }
     Files.write(file, bytes.array());
-    refused(() -> open(1), "has disk format version 1, but this program reads versions 2 and 3.");
+    refused(() -> open(1), "has disk format version 1, but this program reads versions 2 to 4.");
   }
 
   @Test
