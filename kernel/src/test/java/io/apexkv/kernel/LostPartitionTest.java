@@ -13,16 +13,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Of five servers two die. One partition loses its majority, with a write in its log that can't be
+ * Of five servers two die. One partition loses its majority, with writes in its log that can't be
  * committed. Its survivor leads group 0, and shares its log with healthy partitions.
  */
 final class LostPartitionTest {
 
   private static final int GROUPS = 10;
+  private static final int MORE_THAN_A_BATCH = 7;
   private static final String VALUE = "v".repeat(8_000);
   private static final Limits LIMITS =
       Configs.SMALL
@@ -39,8 +39,7 @@ final class LostPartitionTest {
   private int stuck;
   private int healthy;
 
-  @BeforeEach
-  void loseAMajorityDuringAWrite() {
+  private void loseAMajorityDuringWrites(int writes) {
     operator.join(1);
     operator.join(1);
     operator.settle(1);
@@ -55,7 +54,9 @@ final class LostPartitionTest {
     healthy = led.get(1);
     lost = others(stuck);
     assertTrue(!others(healthy).equals(lost));
-    operator.client(survivor.node).put(keyOf(stuck), "x");
+    for (int i = 0; i < writes; i++) {
+      operator.client(survivor.node).put(keyOf(stuck), VALUE);
+    }
     lost.forEach(id -> cluster.kill(cluster.server(id)));
     cluster.run(2_000);
     GroupView view = survivor.kernel.view(stuck);
@@ -94,14 +95,22 @@ final class LostPartitionTest {
   }
 
   @Test
-  void theOtherPartitionsTakeWritesUntilTheLogIsFull() {
+  void aFewUncommittedEntriesAreRelocatedSoThatTheOtherPartitionsGoOn() {
+    loseAMajorityDuringWrites(1);
+    assertEquals("OK", writeUntilRefused());
+  }
+
+  @Test
+  void withMoreThanABatchOfThemTheOtherPartitionsTakeWritesUntilTheLogIsFull() {
+    loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
     String answer = writeUntilRefused();
     assertTrue(answer.contains("the log reached its budget"), answer);
   }
 
   @Test
   void refoundingFreesTheFullLog() {
-    writeUntilRefused();
+    loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    assertTrue(writeUntilRefused().contains("the log reached its budget"));
     MiniClient client = operator.client(survivor.node);
     do { // deletions get more room
       client.delete(keyOf(healthy));

@@ -20,10 +20,21 @@ final class KeyspaceRules {
 
   private static String problemOf(ClusterMap map, KeyspaceSettings settings) {
     KeyspaceTable table = map.keyspaces();
-    if (table.named(settings.name()) != null) {
+    Keyspace same = table.named(settings.name());
+    if (same != null) {
+      KeyspaceSettings other = same.settings();
       return "keyspace '"
           + settings.name()
-          + "' exists with other settings; choose another name, or drop it first";
+          + "' exists with other settings (N = "
+          + other.copies()
+          + ", R = "
+          + other.read()
+          + ", W = "
+          + other.write()
+          + (other.isSloppy() ? ", sloppy" : ", not sloppy")
+          + ", grace "
+          + other.graceMillis()
+          + " ms); choose another name, or drop it first";
     }
     if (table.rows().size() >= KeyspaceTable.MAX_ROWS) {
       return "the cluster has " + KeyspaceTable.MAX_ROWS + " keyspaces, the most; drop one first";

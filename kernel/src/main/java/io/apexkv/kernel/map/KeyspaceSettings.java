@@ -27,8 +27,8 @@ public record KeyspaceSettings(
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH || !MapRules.consistsOf(name, "-_")) {
       return "the name is invalid; expected 1 to 32 ASCII letters, digits, '-' and '_'";
     }
-    if (name.equals(DEFAULT_NAME)) {
-      return "'default' is the linearizable keyspace; choose another name";
+    if (name.equals(DEFAULT_NAME) || name.equals("0")) { // Redis clients select it by this number
+      return "'" + name + "' is the linearizable keyspace; choose another name";
     }
     if (copies < 1 || copies > ClusterMap.Policy.MAX_COPIES) {
       return "expected 1 to " + ClusterMap.Policy.MAX_COPIES + " copies, but got " + copies;

@@ -5,7 +5,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 /** The errors with which calls end. A write has failed only if it was never sent. */
 final class CallErrors {
   static final String WRONG_CLOCK =
-      "NO_QUORUM: this node's clock differs from most others by more than a minute, so it stamps no"
+      "NO_QUORUM: this node's clock differs from the others by more than a minute, so it stamps no"
           + " writes; set its clock, or ask another node";
 
   static final String NO_ROOM = "BUSY: too many requests wait for their copies; try again";

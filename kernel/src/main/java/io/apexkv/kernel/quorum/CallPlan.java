@@ -15,8 +15,10 @@ package io.apexkv.kernel.quorum;
  */
 final class CallPlan {
   private final QuorumContext context;
+  private final Neighbours neighbours;
 
-  CallPlan(QuorumContext context) {
+  CallPlan(QuorumContext context, Neighbours neighbours) {
+    this.neighbours = neighbours;
     this.context = context;
   }
 
@@ -24,6 +26,9 @@ final class CallPlan {
    * Adds to those that a call asks; false, and nobody is added, if too few servers are reachable.
    */
   boolean ask(QuorumCall call, PreferenceLists lists) {
+    if (isStampInDoubt(call, lists)) {
+      return false;
+    }
     long ageNanos = context.nowNanos - call.beganNanos;
     askAgain(call, lists, ageNanos);
     int partition = call.partition;
@@ -45,6 +50,18 @@ final class CallPlan {
     call.copies.ask(needsFew ? lists.nearest(partition, needed) : copies);
     call.standIns.ask(standIns);
     return true;
+  }
+
+  /**
+   * Whether fewer than W clocks confirm the stamp of a write that is not sent yet. This server's
+   * own copy would take it anyway, and pass it on. A stamp from the future would then freeze the
+   * key.
+   */
+  boolean isStampInDoubt(QuorumCall call, PreferenceLists lists) {
+    return call.kind == RegisterOp.Kind.WRITE
+        && !call.isSent
+        && (1 + neighbours.nearClocks() < lists.keyspace.settings().write()
+            || Stamp.isAhead(call.time, context.wallMillis));
   }
 
   private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {

@@ -50,11 +50,11 @@ final class Coordinator implements Copies.AnswerSink {
   private long repairs;
   private long failed;
 
-  Coordinator(QuorumContext context, KeptFrames kept) {
+  Coordinator(QuorumContext context, Neighbours neighbours, KeptFrames kept) {
     this.context = context;
     this.kept = kept;
     local = new Copies(context, this);
-    plan = new CallPlan(context);
+    plan = new CallPlan(context, neighbours);
     sender = new CallSender(context, kept, this::recycle);
     patienceNanos = Math.min(TIMEOUTS * context.timeoutNanos, MOST_NANOS);
   }
@@ -239,7 +239,9 @@ final class Coordinator implements Copies.AnswerSink {
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
     } else if (isHopeless || ageNanos >= patienceNanos) {
-      fail(call, CallErrors.noQuorum(call, lists));
+      boolean reachesEnough = Long.bitCount(lists.reachable) >= lists.keyspace.settings().write();
+      boolean isClock = reachesEnough && plan.isStampInDoubt(call, lists);
+      fail(call, isClock ? CallErrors.WRONG_CLOCK : CallErrors.noQuorum(call, lists));
     } else {
       askLocal(call, call.copies, lists);
       askLocal(call, call.standIns, lists);

@@ -37,6 +37,7 @@ final class Forgetting {
     Horizons now = keyspace.horizons();
     long slowestMillis = Long.MAX_VALUE;
     long oldestTombstone = Long.MAX_VALUE;
+    long lastStamp = 0;
     long drained = Long.MAX_VALUE;
     long caughtUp = Long.MAX_VALUE;
     for (ServerRow server : map.servers()) {
@@ -49,6 +50,7 @@ final class Forgetting {
         return now;
       }
       slowestMillis = Math.min(slowestMillis, report.wallMillis());
+      lastStamp = Math.max(lastStamp, report.lastStamp());
       drained = Math.min(drained, holding.steps().drained());
       caughtUp = Math.min(caughtUp, holding.steps().caughtUp());
       if (holding.oldestTombstone() > now.forgotten()) {
@@ -65,10 +67,12 @@ final class Forgetting {
       return mayForget ? new Horizons(now.sealed(), now.closed(), now.closed()) : now;
     }
     long graceMillis = keyspace.settings().graceMillis();
-    long sealed = Stamp.time(slowestMillis - graceMillis);
+    long oldEnough = Stamp.time(slowestMillis - graceMillis);
     boolean isDue =
-        oldestTombstone <= sealed
-            && Stamp.millis(now.sealed()) + graceMillis <= Stamp.millis(sealed);
+        oldestTombstone <= oldEnough
+            && Stamp.millis(now.sealed()) + graceMillis <= Stamp.millis(oldEnough);
+    // Horizons never go back. So they do not follow clocks that jump ahead, unless stamps have.
+    long sealed = Math.min(oldEnough, Math.max(lastStamp, oldestTombstone));
     return isDue ? new Horizons(sealed, now.closed(), now.forgotten()) : now;
   }
 }

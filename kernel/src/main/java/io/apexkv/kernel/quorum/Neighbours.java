@@ -27,6 +27,12 @@ final class Neighbours {
   /** By server, including this one. */
   private final LongMap<Heard> heard = new LongMap<>();
 
+  /** The millisecond in which the clocks were last counted, unless a report has come since. */
+  private long countedMillis = Long.MIN_VALUE;
+
+  private int nearClocks;
+  private int farClocks;
+
   Neighbours(QuorumContext context) {
     this.context = context;
   }
@@ -37,6 +43,7 @@ final class Neighbours {
     if (report != null) {
       heard.put(peer, new Heard(report, context.nowNanos));
       context.see(report.lastStamp());
+      countedMillis = Long.MIN_VALUE;
     }
     return report != null;
   }
@@ -98,13 +105,30 @@ final class Neighbours {
    * then win against all later writes, or lose against all earlier ones.
    */
   boolean isOwnClockWrong() {
-    int votes = -1;
+    countClocks();
+    return farClocks > nearClocks + 1;
+  }
+
+  /** How many other servers have a clock within a minute of this one's. */
+  int nearClocks() {
+    countClocks();
+    return nearClocks;
+  }
+
+  private void countClocks() {
+    if (countedMillis == context.wallMillis) {
+      return;
+    }
+    countedMillis = context.wallMillis;
+    nearClocks = 0;
+    farClocks = 0;
     for (int i = heard.first(); i >= 0; i = heard.next(i)) {
       if (isOther(heard.keyAt(i), heard.valueAt(i))) {
-        votes += Math.abs(aheadMillis(heard.valueAt(i))) > Stamp.MAX_AHEAD_MILLIS ? 1 : -1;
+        boolean isFar = Math.abs(aheadMillis(heard.valueAt(i))) > Stamp.MAX_AHEAD_MILLIS;
+        farClocks += isFar ? 1 : 0;
+        nearClocks += isFar ? 0 : 1;
       }
     }
-    return votes > 0;
   }
 
   private boolean isOther(long server, Heard last) {

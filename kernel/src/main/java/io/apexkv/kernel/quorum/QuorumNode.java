@@ -47,11 +47,6 @@ public final class QuorumNode {
   /** Whether a server may have come or gone since the last flush. */
   private boolean hasNews;
 
-  /** The millisecond in which this server's clock was last judged, and the verdict. */
-  private long judgedMillis = Long.MIN_VALUE;
-
-  private boolean isClockWrong;
-
   /**
    * A node whose registers are empty.
    *
@@ -70,7 +65,7 @@ public final class QuorumNode {
       ByteBuffer scratch) {
     context = new QuorumContext(config, log, engine, outbox, traces, scratch);
     neighbours = new Neighbours(context);
-    coordinator = new Coordinator(context, kept);
+    coordinator = new Coordinator(context, neighbours, kept);
     handoff = new Handoff(context, coordinator);
     comparison = new Comparison(context);
     antiEntropy = new AntiEntropy(context);
@@ -140,7 +135,7 @@ public final class QuorumNode {
     if (!context.keyspaces.containsKey(keyspace.id())) {
       return "BUSY: keyspace '" + keyspace.name() + "' is new, and has no copies yet; try again";
     }
-    if (!isRead && isClockWrong()) {
+    if (!isRead && neighbours.isOwnClockWrong()) {
       return CallErrors.WRONG_CLOCK;
     }
     ByteBuffer op = context.scratch;
@@ -165,14 +160,6 @@ public final class QuorumNode {
     }
     long lane = (hash + Mix.mix64(connection)) | 1;
     return coordinator.begin(listener, cookie, lane) ? null : CallErrors.NO_ROOM;
-  }
-
-  private boolean isClockWrong() {
-    if (judgedMillis != context.wallMillis) {
-      judgedMillis = context.wallMillis;
-      isClockWrong = neighbours.isOwnClockWrong();
-    }
-    return isClockWrong;
   }
 
   /** The answer to GET_KEYSPACES. */

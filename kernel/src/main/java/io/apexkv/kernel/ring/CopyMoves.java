@@ -75,12 +75,17 @@ public final class CopyMoves {
       List<List<Integer>> first = wanted(map, keyspace, servers);
       return keyspace.placed(first, first);
     }
-    if (!keyspace.isPlaced()
-        || nowNanos < pausedUntilNanos.get(keyspace.id())
-        || Rebalancer.isPaused(map, seen)) {
+    if (!keyspace.isPlaced() || nowNanos < pausedUntilNanos.get(keyspace.id())) {
       return keyspace;
     }
-    List<List<Integer>> wanted = areEnough ? wanted(map, keyspace, servers) : keyspace.copies();
+    boolean isPaused = Rebalancer.isPaused(map, seen);
+    newcomers.removeIf(server -> seen.of(server).answers());
+    if (isPaused && newcomers.isEmpty()) {
+      return keyspace;
+    }
+    // Requests need a quorum of the new copies too. So no move waits for a silent one in a pause.
+    List<List<Integer>> wanted =
+        areEnough && !isPaused ? wanted(map, keyspace, servers) : keyspace.copies();
     return wanted.equals(keyspace.next()) ? keyspace : keyspace.placed(keyspace.copies(), wanted);
   }
 

@@ -115,6 +115,9 @@ final class KeyspaceRequests implements CallListener {
       int c = frame.get(payload + Integer.BYTES + i);
       name.append(c > ' ' && c <= '~' ? (char) c : '?');
     }
+    if (KeyspaceSettings.DEFAULT_NAME.contentEquals(name)) {
+      return "REFUSED: 'default' is the linearizable keyspace; use the plain commands for it";
+    }
     return "REFUSED: this node knows no quorum keyspace '" + name + "'; see 'apex keyspace list'";
   }
 
