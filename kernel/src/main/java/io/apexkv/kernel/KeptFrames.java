@@ -82,6 +82,11 @@ public final class KeptFrames {
     return used >= chunks.length * blocksOfChunk / 4 * 3;
   }
 
+  /** Whether the blocks that are not for refusals hold a further frame of so many bytes. */
+  public boolean fits(int length) {
+    return used + Math.ceilDiv(length, BLOCK_BYTES) <= chunks.length * blocksOfChunk / 4 * 3;
+  }
+
   /** Bytes of a frame. */
   public int length(int frame) {
     return lengths[frame];

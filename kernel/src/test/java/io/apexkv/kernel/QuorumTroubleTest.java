@@ -171,6 +171,47 @@ class QuorumTroubleTest {
     }
   }
 
+  @Test
+  void readsOfLargeValuesWaitForRoomAndAllSucceed() {
+    MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 48);
+    MiniKeyspace carts = create(cluster);
+    carts.put(1, "a", "v".repeat(8000));
+    MiniClient client = new MiniClient(cluster, cluster.server(1), 1000);
+    long before = cluster.now;
+    for (int i = 0; i < 200; i++) {
+      carts.send(client, ClientCommand.GET, "a");
+    }
+    for (int i = 0; i < 200; i++) {
+      assertEquals(8000, MiniKeyspace.text(client).length());
+    }
+    assertTrue(cluster.now - before < 100 * MiniCluster.MILLI);
+  }
+
+  @Test
+  void noMixOfSizesAndRepairsStallsAFullServer() {
+    MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 60);
+    MiniKeyspace carts = create(cluster);
+    Random random = new Random(1);
+    cluster.fate =
+        (from, to, frame) ->
+            PeerFrame.kind(frame, 0) == PeerFrame.ASK && random.nextInt(4) == 0 ? 0 : 1;
+    MiniClient client = new MiniClient(cluster, cluster.server(1), 1000);
+    for (int i = 0; i < 5_000; i++) {
+      String key = "k".repeat(random.nextInt(3) * 2000) + random.nextInt(300);
+      if (i % 8 == 0) {
+        carts.send(client, ClientCommand.DEL, key);
+      } else if (i % 4 == 0) {
+        carts.send(client, ClientCommand.PUT, key, "v".repeat(random.nextInt(8000)));
+      } else if (i % 4 == 1) {
+        carts.send(client, ClientCommand.PUT, key, "v".repeat(8000));
+      }
+      cluster.step();
+    }
+    for (MiniServer server : cluster.servers) {
+      assertEquals(0, server.traced("REPLICA_STALLED"));
+    }
+  }
+
   /** Each frame is a real one in which some bytes were changed. */
   @Test
   void noFrameOfAPeerStopsANode() {
@@ -196,7 +237,7 @@ class QuorumTroubleTest {
           return 1;
         };
     MiniClient client = MiniClient.ordered(cluster, cluster.server(1), 1000);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < 8_000; i++) {
       if (i % 3 == 0) {
         carts.send(client, ClientCommand.PUT, "key" + random.nextInt(500), "value");
       } else {

@@ -16,9 +16,10 @@ final class CallErrors {
     return (mayBeStored(call) ? "UNKNOWN" : "REFUSED") + ": the keyspace was dropped";
   }
 
-  /** A call has waited in its lane until its time was over. */
+  /** A call has waited for its turn until half of its time was over. */
   static String neverRan() {
-    return "BUSY: the request waited too long behind others for the same key; pipeline fewer";
+    return "BUSY: the request waited too long behind others for the same key, or for large values;"
+               + " pipeline fewer";
   }
 
   static String noQuorum(QuorumCall call, PreferenceLists lists) {
@@ -45,6 +46,9 @@ final class CallErrors {
                 ? ""
                 : ", and " + Long.bitCount(old & call.copies.answered) + " answered in time")
             + (call.refuser == 0 ? "" : "; server " + call.refuser + " " + call.refusal.refusal());
+    if (call.isRead() && call.refuser != 0 && call.refusal == CopyAnswer.NO_ROOM) {
+      return "BUSY: too many values are on their way; read again";
+    }
     return mayBeStored(call)
         ? "UNKNOWN: " + sentence + ". The write may still take effect"
         : "NO_QUORUM: " + sentence + ". Try again, or ask another node";

@@ -29,7 +29,7 @@ final class CallPlan {
     if (isStampInDoubt(call, lists)) {
       return false;
     }
-    long ageNanos = context.nowNanos - call.beganNanos;
+    long ageNanos = context.nowNanos - call.runsSinceNanos;
     askAgain(call, lists, ageNanos);
     int partition = call.partition;
     int needed = call.needed(lists.keyspace.settings());

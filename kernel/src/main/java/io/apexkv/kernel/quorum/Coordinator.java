@@ -29,12 +29,15 @@ final class Coordinator implements Copies.AnswerSink {
   /** Servers that seem away may be heard again soon: calls wait for so many election timeouts. */
   private static final int TIMEOUTS_WITHOUT_QUORUM = 2;
 
+  /** Values that one flush reads, so that it does not take long. */
+  private static final int FLUSH_BYTES = 4 << 20;
+
   private final QuorumContext context;
   private final KeptFrames kept;
   private final Copies local;
   private final CallPlan plan;
   private final CallSender sender;
-  private final KeyLanes lanes = new KeyLanes(this::touch);
+  private final KeyLanes lanes = new KeyLanes(this::start);
   private final long patienceNanos;
 
   /** By id: those that run. */
@@ -43,7 +46,11 @@ final class Coordinator implements Copies.AnswerSink {
   /** Those to which something happened. */
   private final ArrayDeque<QuorumCall> due = new ArrayDeque<>();
 
+  /** Reads whose turn has come. They run as soon as there is room for their values. */
+  private final ArrayDeque<QuorumCall> newReads = new ArrayDeque<>();
+
   private final ArrayDeque<QuorumCall> free = new ArrayDeque<>();
+  private long readBytes;
   private long reads;
   private long writes;
   private long sloppy;
@@ -93,10 +100,8 @@ final class Coordinator implements Copies.AnswerSink {
     call.isSent = false;
     call.refuser = 0;
     call.beganNanos = context.nowNanos;
-    call.retryAtNanos = context.nowNanos + 1;
-    call.resendAtNanos = context.nowNanos + context.overdueNanos;
     if (lane == 0) {
-      touch(call);
+      start(call);
     } else {
       lanes.enter(call, lane);
     }
@@ -173,6 +178,7 @@ final class Coordinator implements Copies.AnswerSink {
       call.time = time;
       call.origin = origin;
       call.holders = 0;
+      readBytes += kept.length(frame);
       call.sawHint = !isCopy;
       context.see(time);
     }
@@ -206,9 +212,24 @@ final class Coordinator implements Copies.AnswerSink {
     }
   }
 
+  private void start(QuorumCall call) {
+    if (call.isRead()) {
+      newReads.addLast(call);
+    } else {
+      touch(call);
+    }
+  }
+
+  /** Whether {@link #flush} has something to do at once. */
+  boolean hasMore() {
+    int largestBytes = RegisterOp.MAX_HEAD_BYTES + context.config.limits().maxValueBytes();
+    return !newReads.isEmpty() && (calls.isEmpty() || kept.fits(largestBytes));
+  }
+
   void flush() {
-    while (!due.isEmpty()) {
-      QuorumCall call = due.removeFirst();
+    long endBytes = readBytes + FLUSH_BYTES;
+    while (!due.isEmpty() || (hasMore() && readBytes < endBytes)) {
+      QuorumCall call = due.isEmpty() ? newReads.removeFirst() : due.removeFirst();
       call.isDue = false;
       advance(call);
     }
@@ -219,9 +240,14 @@ final class Coordinator implements Copies.AnswerSink {
   private void advance(QuorumCall call) {
     PreferenceLists lists = context.keyspaces.get(call.keyspace);
     long ageNanos = context.nowNanos - call.beganNanos;
-    if (lists == null || (call.id == 0 && ageNanos >= patienceNanos)) {
+    if (lists == null || (call.id == 0 && ageNanos >= patienceNanos / 2)) {
       fail(call, lists == null ? CallErrors.dropped(call) : CallErrors.neverRan());
       return;
+    }
+    if (call.id == 0) {
+      call.runsSinceNanos = context.nowNanos;
+      call.retryAtNanos = context.nowNanos + 1;
+      call.resendAtNanos = context.nowNanos + context.overdueNanos;
     }
     if (lists != call.lists) {
       call.restart(lists);
@@ -234,8 +260,8 @@ final class Coordinator implements Copies.AnswerSink {
     if (concludes(call, lists)) {
       return;
     }
-    boolean isHopeless = !plan.ask(call, lists) && isHopeless(call, lists);
-    boolean isLate = isHopeless || ageNanos >= context.overdueNanos;
+    boolean isHopeless = plan.ask(call, lists) ? isRejected(call, lists) : isHopeless(call, lists);
+    boolean isLate = isHopeless || context.nowNanos - call.runsSinceNanos >= context.overdueNanos;
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
     } else if (isHopeless || ageNanos >= patienceNanos) {
@@ -263,6 +289,19 @@ final class Coordinator implements Copies.AnswerSink {
    */
   private static boolean isFutile(QuorumCall call) {
     return call.refuser != 0 && call.refusal == CopyAnswer.BEHIND;
+  }
+
+  /**
+   * Whether so many copies have rejected a write, for an election timeout, that the rest is too
+   * few.
+   */
+  private boolean isRejected(QuorumCall call, PreferenceLists lists) {
+    long rejecting = call.rejecting & ~call.copies.answered;
+    return rejecting != 0
+        && !call.isRead()
+        && context.nowNanos - call.runsSinceNanos >= context.timeoutNanos
+        && !lists.isMet(
+            call.partition, ~rejecting, call.standIns.asked, lists.keyspace.settings().write());
   }
 
   /** Ends a call if it has the answers that it needs. */

@@ -60,7 +60,10 @@ final class QuorumCall {
 
   int refuser;
 
+  /** When it came, and when its turn came. */
   long beganNanos;
+
+  long runsSinceNanos;
 
   /** When it asks those again that have refused, and those that have not answered. */
   long retryAtNanos;

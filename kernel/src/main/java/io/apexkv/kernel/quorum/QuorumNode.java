@@ -98,6 +98,11 @@ public final class QuorumNode {
     return context.registers.hasRoom(buffer, op);
   }
 
+  /** Whether an entry, applied now, would remove an item or replace one of the same size. */
+  public boolean needsNoRoom(ByteBuffer buffer, int op) {
+    return context.registers.needsNoRoom(buffer, op);
+  }
+
   /** See {@link ReserveUse}. */
   public int reserveParts(ByteBuffer buffer, int op) {
     boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
@@ -294,6 +299,9 @@ public final class QuorumNode {
 
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
+    if (coordinator.hasMore()) {
+      return context.nowNanos;
+    }
     return Math.min(tickAtNanos, cleaner.nextDeadlineNanos());
   }
 }

@@ -108,8 +108,14 @@ final class Registers {
 
   /** Whether there is memory to {@link #apply} an operation now. */
   boolean hasRoom(ByteBuffer buffer, int op) {
+    return engine.hasRoom(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op))
+        || needsNoRoom(buffer, op);
+  }
+
+  /** Whether an operation, applied now, would remove an item or replace one of the same size. */
+  boolean needsNoRoom(ByteBuffer buffer, int op) {
     return RegisterOp.kind(buffer, op) == RegisterOp.Kind.REMOVE
-        || engine.hasRoom(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op));
+        || (find(buffer, op, item) && item.length() == RegisterOp.valueLength(buffer, op));
   }
 
   /** Applies an entry that {@link #hasRoom}. */

@@ -5,7 +5,8 @@ package io.apexkv.kernel.quorum;
  *
  * <p>Full memory must not be for ever. Tombstones free it, but need some themselves. And they go
  * only when hints are delivered and copies are equal. So these may use a part of the reserve: the
- * more they help, the larger. All stay below the half at which a node is short of memory.
+ * more they help, the larger. Only the first note of a keyspace goes beyond the half at which a
+ * node is short of memory.
  */
 public final class ReserveUse {
   /** The reserve has so many parts. */
@@ -26,6 +27,7 @@ public final class ReserveUse {
     return switch (kind) {
       case WRITE -> !isTombstone ? 0 : isPresent ? TOMBSTONE_THAT_HELPS : DELETION_OF_NOTHING;
       case DELIVERY, REPAIR -> isTombstone ? TOMBSTONE_THAT_HELPS : VALUE_OF_ANOTHER_SERVER;
+      case NOTE -> PARTS;
       default -> 0;
     };
   }

@@ -26,6 +26,8 @@ final class KeyspaceRequests implements CallListener {
           + " order of writes. Use the default keyspace for CAS, transactions, sessions, scans and"
           + " watches";
 
+  private static final String READS_MAP = "RECOVERING: this node still reads the cluster's map";
+
   private final ServiceContext context;
   private final MapService maps;
   private final Operation operation = new Operation();
@@ -84,6 +86,9 @@ final class KeyspaceRequests implements CallListener {
     if (context.state != NodeState.SERVING) {
       return context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering();
     }
+    if (maps.isReplaying()) {
+      return READS_MAP;
+    }
     return context.admission.hasRoom(request.bytes)
         ? null
         : "BUSY: requests of " + context.admission.pendingBytes() + " bytes wait for answers";
@@ -108,7 +113,7 @@ final class KeyspaceRequests implements CallListener {
 
   private String noSuchKeyspace(ByteBuffer frame, int payload) {
     if (maps.isBehind()) {
-      return "RECOVERING: this node still reads the cluster's map";
+      return READS_MAP;
     }
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < frame.getInt(payload); i++) {

@@ -126,7 +126,9 @@ public final class KeyspaceService {
     if (local == null && !maps.map().keyspaces().rows().isEmpty()) {
       maps.beginGroup(Config.LOCAL_GROUP);
     }
-    if (local != null) {
+    if (local != null && maps.isReplaying()) {
+      local.node().flush(ClusterMap.UNKNOWN, 0); // an old map has keyspaces that were dropped since
+    } else if (local != null) {
       local.node().flush(maps.map(), maps.version());
     }
   }

@@ -15,7 +15,6 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.GroupState;
 import io.apexkv.kernel.wire.Configuration;
@@ -47,13 +46,6 @@ final class LocalGroup implements LocalLog, GroupState {
   /** The entries of this boot that are not applied: index and {@link Room} of each. */
   private final LongQueue pending = new LongQueue();
 
-  /**
-   * The last entry that needs memory and has no promise, and the bytes of all such until it is
-   * applied.
-   */
-  private long unpromisedIndex;
-
-  private long unpromisedBytes;
   private long applied;
 
   /** The last entry whose key was touched. */
@@ -92,42 +84,39 @@ final class LocalGroup implements LocalLog, GroupState {
   @Override
   public long append(ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
-    boolean needsNoRoom = kind == RegisterOp.Kind.REMOVE || kind == RegisterOp.Kind.NOTE;
-    boolean hasValue = !needsNoRoom && !Stamp.isTombstone(RegisterOp.origin(buffer, op));
+    boolean isHousekeeping = kind == RegisterOp.Kind.REMOVE || kind == RegisterOp.Kind.NOTE;
+    boolean hasValue = !isHousekeeping && !Stamp.isTombstone(RegisterOp.origin(buffer, op));
     if (!isReady()
         || context.logFull(Config.LOCAL_GROUP, hasValue)
         || !raft.fullDisks(context.nowNanos, hasValue).isEmpty()) {
       return NO_ROOM;
     }
-    long room = Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
-    boolean isPromised =
-        !needsNoRoom && context.admission.mayAccept(Room.bytes(room)) && promises.reserve(room);
-    boolean usesReserve = !needsNoRoom && !isPromised;
-    if (usesReserve && !reserveHasRoom(node.reserveParts(buffer, op))) {
+    long room =
+        isHousekeeping && node.needsNoRoom(buffer, op)
+            ? Room.NONE
+            : Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
+    if (!context.admission.mayAccept(Room.bytes(room))
+        || !(promises.reserve(room) || promiseFromReserve(room, node.reserveParts(buffer, op)))) {
       return NO_ROOM;
     }
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
     long index = raft.propose(context.nowNanos, context.wallMillis, proposal);
-    if (index > 0 && isPromised) {
-      pending.addLast(index);
-      pending.addLast(room);
-    } else if (isPromised) {
+    if (index <= 0) {
       promises.cancel(room);
-    } else if (index > 0 && usesReserve) {
-      unpromisedIndex = index;
-      unpromisedBytes += Items.HEADER_BYTES + Room.bytes(room);
+      return NO_ROOM;
     }
-    return Math.max(index, NO_ROOM);
+    pending.addLast(index);
+    pending.addLast(room);
+    return index;
   }
 
-  private boolean reserveHasRoom(int parts) {
-    if (applied >= unpromisedIndex) {
-      unpromisedBytes = 0;
-    }
-    long partBytes = slabs.reservedBytes() / ReserveUse.PARTS;
-    return parts > 0
-        && slabs.bytesAboveReserve() > -parts * partBytes
-        && unpromisedBytes < partBytes;
+  /** Promises room as if the reserve had so many {@linkplain ReserveUse parts} less. */
+  private boolean promiseFromReserve(long room, int parts) {
+    long reservedBytes = slabs.reservedBytes();
+    slabs.reserve(reservedBytes - reservedBytes / ReserveUse.PARTS * parts);
+    boolean isPromised = parts > 0 && promises.reserve(room);
+    slabs.reserve(reservedBytes);
+    return isPromised;
   }
 
   @Override

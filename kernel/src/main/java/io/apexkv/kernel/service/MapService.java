@@ -65,6 +65,8 @@ public final class MapService {
   /** The applied index at which the map was last read. */
   private long seenIndex;
 
+  private long committedAtBoot;
+
   /** The last map is of a later program. A successor of an earlier one would use ids again. */
   private boolean isUnreadable;
 
@@ -135,9 +137,19 @@ public final class MapService {
     owner.beginGroup(number);
   }
 
-  /** Whether this node has a newer map on its disk, and has not read it yet. */
+  /** The log is read. */
+  void recovered() {
+    committedAtBoot = group == null ? 0 : group.raft().view().commitIndex();
+  }
+
+  /** Whether {@link #map} is older than the one that this node had before its restart. */
+  boolean isReplaying() {
+    return seenIndex < committedAtBoot;
+  }
+
+  /** Whether this node's log has entries that may be a newer map. */
   boolean isBehind() {
-    return group != null && version == 0 && group.raft().view().lastIndex() > group.applied();
+    return group != null && group.raft().view().lastIndex() > seenIndex;
   }
 
   /** Reads the map again, if entries were applied or a snapshot was loaded. */

@@ -191,6 +191,7 @@ public final class Service implements PeerReceiver {
     serveIfReady();
     forwards.startAt(bootCounter << 40);
     replayOrder.recovered();
+    maps.recovered();
     keyspaces.recovered();
   }
 

@@ -99,6 +99,12 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (keyspace.isMoving()) {
       parts.add("moving");
     }
+    List<Integer> idle =
+        reports.keySet().stream().filter(server -> holding(server) == null).sorted().toList();
+    if (!idle.isEmpty()) {
+      parts.add(
+          "not served by " + Amounts.numbered("server", idle) + " (loading, or out of memory)");
+    }
     long full = holdings().filter(holding -> holding.steps().lacksMemory()).count();
     if (full > 0) {
       parts.add("no memory for their copies on " + Amounts.count(full, "server"));
