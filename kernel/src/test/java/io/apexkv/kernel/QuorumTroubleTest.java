@@ -187,29 +187,25 @@ class QuorumTroubleTest {
     assertTrue(cluster.now - before < 100 * MiniCluster.MILLI);
   }
 
+  /** Much of the memory is free, but in blocks that are too small for a large value. */
   @Test
-  void noMixOfSizesAndRepairsStallsAFullServer() {
-    MiniCluster cluster = new MiniCluster(3, 1, Configs.SMALL, EngineFactory.MEMORY, 60);
-    MiniKeyspace carts = create(cluster);
-    Random random = new Random(1);
-    cluster.fate =
-        (from, to, frame) ->
-            PeerFrame.kind(frame, 0) == PeerFrame.ASK && random.nextInt(4) == 0 ? 0 : 1;
-    MiniClient client = new MiniClient(cluster, cluster.server(1), 1000);
-    for (int i = 0; i < 5_000; i++) {
-      String key = "k".repeat(random.nextInt(3) * 2000) + random.nextInt(300);
-      if (i % 8 == 0) {
-        carts.send(client, ClientCommand.DEL, key);
-      } else if (i % 4 == 0) {
-        carts.send(client, ClientCommand.PUT, key, "v".repeat(random.nextInt(8000)));
-      } else if (i % 4 == 1) {
-        carts.send(client, ClientCommand.PUT, key, "v".repeat(8000));
-      }
-      cluster.step();
+  void aRepairThatFindsNoSlabDoesNotStallTheServer() {
+    Limits limits = Configs.SMALL.but().maxValueBytes(60_000).logBudgetBytes(64 << 20).build();
+    MiniCluster cluster = new MiniCluster(2, 1, limits, EngineFactory.MEMORY, 256 << 10, 44);
+    MiniKeyspace carts =
+        new MiniKeyspace(
+            cluster, new MiniOperator(cluster), new KeyspaceSettings("carts", 2, 2, 1, false, 500));
+    int small = fill(carts, 1, "small", 8000);
+    for (int i = 0; i < small; i += i % 4 == 1 ? 3 : 1) {
+      assertEquals("-", carts.delete(1, "small" + i));
     }
-    for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.traced("REPLICA_STALLED"));
-    }
+    cluster.isolate(cluster.server(2));
+    fill(carts, 1, "left", 60_000);
+    fill(carts, 2, "right", 60_000);
+    cluster.healAll();
+    cluster.run(2000);
+    assertEquals(0, cluster.server(1).traced("REPLICA_STALLED"));
+    assertEquals("-", carts.delete(1, "left0"));
   }
 
   /** Each frame is a real one in which some bytes were changed. */
