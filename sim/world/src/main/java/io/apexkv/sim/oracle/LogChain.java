@@ -81,7 +81,16 @@ public final class LogChain {
 
   /** Adds the next entry. */
   public void append(long term, long entryChecksum) {
-    add(term, Streams.draw(hash(last), 0, entryChecksum, term, last + 1L));
+    add(term, hashAt(last + 1L, term, entryChecksum));
+  }
+
+  /** Whether the entry at an index, which is in the log, is this one. */
+  boolean isAt(long index, long term, long entryChecksum) {
+    return hash(index) == hashAt(index, term, entryChecksum);
+  }
+
+  private long hashAt(long index, long term, long entryChecksum) {
+    return Streams.draw(hash(index - 1), 0, entryChecksum, term, index);
   }
 
   private void add(long term, long hash) {
