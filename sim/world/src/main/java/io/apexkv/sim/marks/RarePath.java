@@ -303,8 +303,8 @@ public enum RarePath implements Mark {
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS),
   ENTRIES_RELOCATED(
       "uncommitted entries held up a log in which other groups went on, and were written again",
-      Needs.SMALL_LOG.and(Needs.KEYSPACES).and(Needs.any(FaultKind.PARTITION)),
-      200),
+      Needs.KEYSPACES.and(Needs.any(FaultKind.DISK_FULL)),
+      60),
   HINTS_DELIVERED("copies got the writes that a stand-in had kept for them", Needs.STAND_INS),
   SLOPPY_ANSWER("a client got an answer that had counted a stand-in", Needs.STAND_INS),
   COPIES_REPAIRED("a comparison brought writes that a copy lacked", Needs.COPIES_APART),

@@ -363,16 +363,15 @@ final class PlantedBugs {
   static final List<Edit> REPLAYS_GROUPS_SIDE_BY_SIDE =
       edit(
           "service.ReplayOrder",
-          "    return first == null || !has(place) || place >= first.length ? Long.MAX_VALUE :"
-              + " first[place];",
+          "    return first == null || !has(place) ? Long.MAX_VALUE : first[place];",
           "    return Long.MAX_VALUE;");
 
   /** What the kernel did until seed 6921 was looked at. */
   static final List<Edit> APPLIES_WHATEVER_IT_READ_BACK =
       edit(
-          "service.Applier",
-          "entryRun.asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));",
-          "entryRun.asking(Long.MAX_VALUE);");
+          "service.EntryRun",
+          "asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));",
+          "asking(Long.MAX_VALUE);");
 
   /** What the kernel did until seed 8720 was looked at. */
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
