@@ -46,7 +46,7 @@ public final class EqualCopies implements Oracle {
       }
     }
     for (String key : history.keys()) {
-      String what = objection(history, row, key, byKey.getOrDefault(key, Map.of()));
+      String what = objection(history, row, key, byKey.getOrDefault(key, new TreeMap<>()));
       if (!what.isEmpty()) {
         return objection(row, what);
       }

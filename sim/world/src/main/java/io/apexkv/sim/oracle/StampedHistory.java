@@ -5,7 +5,6 @@ import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.WriteStamp;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,7 +21,7 @@ public final class StampedHistory {
   private final TreeMap<String, List<StampedCall>> calls = new TreeMap<>();
 
   /** By key: all that any server has ever stored. Only this has the stamps of unanswered writes. */
-  private final TreeMap<String, Set<StoredWrite>> stored = new TreeMap<>();
+  private final TreeMap<String, List<StoredWrite>> stored = new TreeMap<>();
 
   /** The moments at which a disk was destroyed. */
   private final List<Long> losses = new ArrayList<>();
@@ -60,7 +59,10 @@ public final class StampedHistory {
 
   /** A server stores a write, as a copy or as a hint. */
   public void stored(StoredWrite write) {
-    stored.computeIfAbsent(write.key(), key -> new LinkedHashSet<>()).add(write);
+    List<StoredWrite> ofKey = stored.computeIfAbsent(write.key(), key -> new ArrayList<>());
+    if (!ofKey.contains(write)) {
+      ofKey.add(write);
+    }
   }
 
   /** A server's disk is destroyed. */
@@ -90,7 +92,7 @@ public final class StampedHistory {
   }
 
   Collection<StoredWrite> everStored(String key) {
-    return stored.getOrDefault(key, Set.of());
+    return stored.getOrDefault(key, List.of());
   }
 
   /** Gives each two calls for one key that were both answered, in the order of their sending. */
