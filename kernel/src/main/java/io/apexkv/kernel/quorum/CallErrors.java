@@ -19,7 +19,7 @@ final class CallErrors {
   /** A call has waited for its turn until half of its time was over. */
   static String neverRan() {
     return "BUSY: the request waited too long behind others for the same key, or for large values;"
-               + " pipeline fewer";
+        + " pipeline fewer";
   }
 
   static String noQuorum(QuorumCall call, PreferenceLists lists) {
