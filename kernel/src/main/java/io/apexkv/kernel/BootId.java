@@ -1,6 +1,7 @@
 package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.wire.Hello;
 
 /**
  * Which start of a node a process is: {@code bootCounter << 40}, and 40 random bits. The bits tell
@@ -8,7 +9,7 @@ import io.apexkv.kernel.base.Streams;
  */
 public final class BootId {
 
-  private static final int RANDOM_BITS = 40;
+  private static final int RANDOM_BITS = Hello.BOOT_COUNTER_SHIFT;
   private static final int PURPOSE = 0xB007;
 
   private BootId() {}

@@ -1,7 +1,9 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.wire.ClusterBits;
+
 /** A cluster's 128-bit identity, written as 32 hexadecimal digits; never zero. */
-public record ClusterId(long high, long low) {
+public record ClusterId(long high, long low) implements ClusterBits {
 
   public ClusterId {
     if (high == 0 && low == 0) {
@@ -37,11 +39,6 @@ public record ClusterId(long high, long low) {
 
   @Override
   public String toString() {
-    return hex(high) + hex(low);
-  }
-
-  private static String hex(long value) {
-    String digits = Long.toHexString(value);
-    return "0".repeat(16 - digits.length()) + digits;
+    return ClusterBits.text(high, low);
   }
 }

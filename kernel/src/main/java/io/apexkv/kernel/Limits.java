@@ -1,5 +1,7 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.wire.Operation;
+
 /**
  * The bounds of everything that could grow, all in bytes unless named otherwise.
  *
@@ -35,7 +37,7 @@ public record Limits(
     long sessionMillis) {
 
   /** Longest key, in bytes. */
-  public static final int MAX_KEY_BYTES = 4096;
+  public static final int MAX_KEY_BYTES = Operation.MAX_KEY_BYTES;
 
   /** A server's bounds. */
   public static final Limits DEFAULT =

@@ -68,11 +68,11 @@ public abstract class AbstractApexClient implements ApexClient {
   protected CompletableFuture<Void> after(Duration delay) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<Boolean> timer = new CompletableFuture<>();
-    var _ = over.whenComplete((done, cancelled) -> timer.cancel(false));
-    var _ =
+    var unusedCancel = over.whenComplete((done, cancelled) -> timer.cancel(false));
+    var unusedTimer =
         timer
             .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS)
-            .thenRun(() -> Thread.startVirtualThread(() -> over.complete(null)));
+            .thenRun(() -> Background.start(() -> over.complete(null)));
     return over;
   }
 
@@ -104,11 +104,7 @@ public abstract class AbstractApexClient implements ApexClient {
     return ask(
         ClientRequest.get(key, readFrom),
         outcome ->
-            switch (outcome) {
-              case Outcome.Value value -> Optional.of(value.bytes());
-              case Outcome.NotFound absent -> Optional.empty();
-              default -> throw misfit(outcome);
-            });
+            outcome instanceof Outcome.Value value ? Optional.of(value.bytes()) : absent(outcome));
   }
 
   @Override
@@ -131,12 +127,9 @@ public abstract class AbstractApexClient implements ApexClient {
     return ask(
         ClientRequest.getItem(key, readFrom),
         outcome ->
-            switch (outcome) {
-              case Outcome.Item item ->
-                  Optional.of(new Item(item.value(), item.version(), item.created()));
-              case Outcome.NotFound absent -> Optional.empty();
-              default -> throw misfit(outcome);
-            });
+            outcome instanceof Outcome.Item item
+                ? Optional.of(new Item(item.value(), item.version(), item.created()))
+                : absent(outcome));
   }
 
   @Override
@@ -257,7 +250,7 @@ public abstract class AbstractApexClient implements ApexClient {
   final void awaitEnd(CompletableFuture<?> request) {
     try {
       await(request, true);
-    } catch (ApexException | IllegalStateException _) {
+    } catch (ApexException | IllegalStateException ignored) {
       // The caller has nothing to do about it.
     }
   }
@@ -348,12 +341,12 @@ public abstract class AbstractApexClient implements ApexClient {
     submit(
         request,
         outcome -> {
-          switch (outcome) {
-            case Outcome.Failed failed ->
-                future.completeExceptionally(FailedException.of(failed.message()));
-            case Outcome.Unknown unknown ->
-                future.completeExceptionally(new UnknownOutcomeException(unknown.message()));
-            default -> future.complete(result.apply(outcome));
+          if (outcome instanceof Outcome.Failed failed) {
+            future.completeExceptionally(FailedException.of(failed.message()));
+          } else if (outcome instanceof Outcome.Unknown unknown) {
+            future.completeExceptionally(new UnknownOutcomeException(unknown.message()));
+          } else {
+            future.complete(result.apply(outcome));
           }
         });
     return future;
@@ -365,12 +358,21 @@ public abstract class AbstractApexClient implements ApexClient {
 
   /** Of a write: whether it changed something. */
   private static boolean applied(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Done done -> true;
-      case Outcome.NotFound absent -> false;
-      case Outcome.CasFailed different -> false;
-      default -> throw misfit(outcome);
-    };
+    if (outcome instanceof Outcome.Done) {
+      return true;
+    }
+    if (outcome instanceof Outcome.NotFound || outcome instanceof Outcome.CasFailed) {
+      return false;
+    }
+    throw misfit(outcome);
+  }
+
+  /** Of a read that brought no value. */
+  private static <T> Optional<T> absent(Outcome outcome) {
+    if (outcome instanceof Outcome.NotFound) {
+      return Optional.empty();
+    }
+    throw misfit(outcome);
   }
 
   private static IllegalStateException misfit(Outcome outcome) {
@@ -392,12 +394,15 @@ public abstract class AbstractApexClient implements ApexClient {
 
   /** The same with the caller's stack, which is what helps to find it. */
   private static RuntimeException rethrown(@Nullable Throwable cause) {
-    return switch (cause) {
-      case FencedException e -> new FencedException(String.valueOf(e.getMessage()), e);
-      case FailedException e -> new FailedException(String.valueOf(e.getMessage()), e);
-      case UnknownOutcomeException e ->
-          new UnknownOutcomeException(String.valueOf(e.getMessage()), e);
-      case null, default -> new CompletionException(cause);
-    };
+    if (cause instanceof FencedException e) {
+      return new FencedException(String.valueOf(e.getMessage()), e);
+    }
+    if (cause instanceof FailedException e) {
+      return new FailedException(String.valueOf(e.getMessage()), e);
+    }
+    if (cause instanceof UnknownOutcomeException e) {
+      return new UnknownOutcomeException(String.valueOf(e.getMessage()), e);
+    }
+    return new CompletionException(cause);
   }
 }

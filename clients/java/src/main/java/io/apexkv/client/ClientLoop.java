@@ -69,7 +69,8 @@ final class ClientLoop implements SocketTransport.Events {
     transport = new SocketTransport(selector, this, InetAddress::getAllByName);
     core = new ClientCore(settings, transport);
     watches = new WatchCore(settings, core);
-    thread = Thread.ofPlatform().name("apexkv-client").daemon().unstarted(this::run);
+    thread = new Thread(this::run, "apexkv-client");
+    thread.setDaemon(true);
   }
 
   void start() {

@@ -37,7 +37,7 @@ final class LockWait {
   /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
   static Optional<Lock> acquire(
       AbstractApexClient client, String name, Duration timeToLive, Duration patience) {
-    boolean waits = patience.isPositive();
+    boolean waits = patience.compareTo(Duration.ZERO) > 0;
     boolean isEndless = patience.compareTo(Duration.ofDays(365)) > 0;
     CompletableFuture<Void> timeIsUp =
         waits && !isEndless ? client.after(patience) : client.newFuture();
@@ -67,7 +67,7 @@ final class LockWait {
       result = client.await(asked, true);
     } catch (ApexException failed) { // after an interrupt, the ticket may still come
       renewals.stop();
-      var _ =
+      var unusedStage =
           asked.thenCompose(
               late -> renewals.release(new Transaction().dropTicket(name, late.get(0).version())));
       throw failed;
@@ -86,7 +86,8 @@ final class LockWait {
   private boolean awaitTurn(Lock lock, CompletableFuture<Void> timeIsUp) {
     boolean holds = false;
     try {
-      var _ = CompletableFuture.anyOf(lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
+      var unusedStage =
+          CompletableFuture.anyOf(lock.lost(), timeIsUp).thenRun(() -> turn.complete(false));
       while (!turn.isDone()) {
         follow(lock.token());
       }
@@ -105,7 +106,7 @@ final class LockWait {
   private void follow(long token) {
     LockQueue queue = new LockQueue();
     try (Watch watch = client.watch(name)) {
-      var _ = turn.thenRun(watch::close);
+      var unusedStage = turn.thenRun(watch::close);
       ask(token); // the holder may have left before the watch began
       long knownEndMillis = Long.MAX_VALUE;
       for (WatchEvent event : watch) {
@@ -120,7 +121,7 @@ final class LockWait {
         }
         knownEndMillis = othersEndMillis;
       }
-    } catch (HistoryGoneException _) {
+    } catch (HistoryGoneException ignored) {
       // The next watch begins with the present queue.
     }
   }
@@ -128,7 +129,7 @@ final class LockWait {
   /** If this fails, the next renewal tells the same. */
   private void ask(long token) {
     if (!turn.isDone()) {
-      var _ =
+      var unusedStage =
           client
               .transactAsync(new Transaction().renewTicket(name, token))
               .thenAccept(result -> told(result.get(0)));
@@ -147,7 +148,7 @@ final class LockWait {
     } else if (othersEnd.compareTo(timeToLive.dividedBy(3)) < 0) {
       CompletableFuture<Void> next = client.after(othersEnd);
       replaceTimer(next);
-      var _ = next.thenRun(() -> ask(ticket.version()));
+      var unusedStage = next.thenRun(() -> ask(ticket.version()));
     }
   }
 }

@@ -99,7 +99,7 @@ final class Renewals {
                       || error instanceof FencedException
                       || String.valueOf(error.getMessage()).startsWith("CLOSED");
               if (!isFinal && retries > 0) {
-                var _ =
+                var unusedStage =
                     client.after(RELEASE_PAUSE).thenCompose(over -> release(ending, retries - 1));
               }
             });
@@ -112,8 +112,8 @@ final class Renewals {
   }
 
   private void startTimers(Transaction renewal, Consumer<OperationResult> listener) {
-    var _ = last.mayHaveEnded().thenRun(() -> loseIf(true));
-    var _ = last.nextIsDue().thenRun(() -> renew(renewal, listener));
+    var unusedLoss = last.mayHaveEnded().thenRun(() -> loseIf(true));
+    var unusedRenewal = last.nextIsDue().thenRun(() -> renew(renewal, listener));
     if (isStopped) {
       last.cancel();
     }
@@ -124,7 +124,7 @@ final class Renewals {
       return;
     }
     Attempt attempt = attempt();
-    var _ =
+    var unusedStage =
         client
             .transactAsync(renewal)
             .whenComplete(
@@ -137,7 +137,7 @@ final class Renewals {
                   } else {
                     loseIf(result != null || error instanceof FencedException);
                     attempt.cancel();
-                    var _ =
+                    var unusedRetry =
                         client
                             .after(timeToLive.dividedBy(20))
                             .thenRun(() -> renew(renewal, listener));

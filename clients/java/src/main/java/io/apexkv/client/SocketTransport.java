@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Connections over NIO. Used by the event loop's thread alone. */
 final class SocketTransport implements Transport {
@@ -32,6 +33,9 @@ final class SocketTransport implements Transport {
   interface Lookup {
     InetAddress[] allByName(String name) throws UnknownHostException;
   }
+
+  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+  private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
 
   private final Selector selector;
   private final Events events;
@@ -68,11 +72,23 @@ final class SocketTransport implements Transport {
   public void connect(long connection, String address) {
     Address parsed = Address.parse(address);
     dials.put(connection, new Dial(parsed));
-    try {
-      InetAddress[] literal = {InetAddress.ofLiteral(parsed.host())};
+    InetAddress[] literal = literal(parsed.host());
+    if (literal.length > 0) {
       events.later(() -> resolved(connection, literal));
-    } catch (IllegalArgumentException name) {
-      Thread.ofVirtual().start(() -> resolve(connection, parsed.host()));
+    } else {
+      Background.start(() -> resolve(connection, parsed.host()));
+    }
+  }
+
+  /** The address that a host spells out, or none. Never asks a name server. */
+  private static InetAddress[] literal(String host) {
+    try {
+      if (host.contains(":")) {
+        return InetAddress.getAllByName("[" + host + "]"); // in brackets it is never a name
+      }
+      return IPV4.matcher(host).matches() ? InetAddress.getAllByName(host) : new InetAddress[0];
+    } catch (UnknownHostException invalid) {
+      return new InetAddress[0];
     }
   }
 

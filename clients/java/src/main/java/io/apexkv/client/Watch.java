@@ -67,7 +67,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
 
   /** Whether an event waits, now or within a time. It stays before the {@link #position}. */
   private boolean awaitEvent(Duration timeout) {
-    if (!hasEvent() && timeout.isPositive()) {
+    if (!hasEvent() && timeout.compareTo(Duration.ZERO) > 0) {
       client.requireMayWait();
       news = client.newFuture();
       if (!hasEvent()) {

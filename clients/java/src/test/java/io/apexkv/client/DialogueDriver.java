@@ -77,13 +77,16 @@ public final class DialogueDriver {
     } catch (ApexException | CompletionException e) {
       Throwable error = e instanceof ApexException ? e : requireNonNull(e.getCause());
       String word = String.valueOf(error.getMessage()).split(":", 2)[0];
-      return switch (error) {
-        case HistoryGoneException gone -> "HISTORY_GONE " + gone.floor();
-        case FencedException _ -> "FENCED " + word;
-        case FailedException _ -> "FAILED " + word;
-        case UnknownOutcomeException _ -> "UNKNOWN " + word;
-        default -> throw e;
-      };
+      if (error instanceof HistoryGoneException gone) {
+        return "HISTORY_GONE " + gone.floor();
+      }
+      if (error instanceof FailedException) {
+        return (error instanceof FencedException ? "FENCED " : "FAILED ") + word;
+      }
+      if (error instanceof UnknownOutcomeException) {
+        return "UNKNOWN " + word;
+      }
+      throw e;
     }
   }
 

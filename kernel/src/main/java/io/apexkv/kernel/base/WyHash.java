@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  * 128-bit product of two words that the data was mixed into.
  *
  * <p>Chosen because a short key costs a few multiplications, and because the JVM turns {@link
- * Math#unsignedMultiplyHigh} into one instruction. Words are read in little-endian order, as in the
+ * Math#multiplyHigh} into one instruction. Words are read in little-endian order, as in the
  * published test vectors, whatever the buffer's own order.
  *
  * <p>It is no defence by itself: whoever knows the seed can find collisions.
@@ -73,13 +73,13 @@ final class WyHash {
     a ^= SECRET_1;
     b ^= state;
     long low = a * b;
-    long high = Math.unsignedMultiplyHigh(a, b);
+    long high = Mix.unsignedMultiplyHigh(a, b);
     return fold(low ^ SECRET_0 ^ length, high ^ SECRET_1);
   }
 
   /** The two halves of the 128-bit product, folded into one word. */
   private static long fold(long a, long b) {
-    return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
+    return (a * b) ^ Mix.unsignedMultiplyHigh(a, b);
   }
 
   private static long long8(ByteBuffer buffer, int offset) {

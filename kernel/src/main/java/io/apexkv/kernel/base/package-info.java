@@ -21,5 +21,7 @@
  *       position, which belongs to the buffer's owner. {@link io.apexkv.kernel.base.ByteViews} are
  *       for those who need a position.
  * </ul>
+ *
+ * <p>The Java client's library holds this package, so it uses only Java 17.
  */
 package io.apexkv.kernel.base;

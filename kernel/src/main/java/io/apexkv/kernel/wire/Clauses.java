@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -80,7 +79,7 @@ public final class Clauses {
     if (keyLength(count) == 0) {
       return malformed("has an empty key; a key has 1 to 4096 bytes");
     }
-    if (keyLength(count) > Limits.MAX_KEY_BYTES) {
+    if (keyLength(count) > Operation.MAX_KEY_BYTES) {
       return "TOO_LARGE: a key has 1 to 4096 bytes, this one has " + keyLength(count);
     }
     return valueLength(count) <= maxValueBytes

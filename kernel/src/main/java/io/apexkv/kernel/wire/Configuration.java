@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -70,10 +69,16 @@ public record Configuration(long index, List<Row> rows) {
     rows = List.copyOf(rows);
   }
 
+  /** What a configuration knows of a server. */
+  public interface Server {
+    /** Its node id. */
+    int node();
+  }
+
   /** The first configuration of each group: all founders vote. */
-  public static Configuration ofFounders(List<Member> founders) {
+  public static Configuration ofFounders(List<? extends Server> founders) {
     List<Row> rows = new ArrayList<>();
-    for (Member founder : founders) {
+    for (Server founder : founders) {
       rows.add(Row.voter(founder.node(), founder.node()));
     }
     return new Configuration(0, rows);

@@ -1,7 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.BootId;
-import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -20,6 +18,9 @@ public final class Hello {
   /** Bytes of the whole frame. */
   public static final int FRAME_BYTES = LAYOUT + Layout.BYTES;
 
+  /** A boot id has the boot counter above so many random bits. */
+  public static final int BOOT_COUNTER_SHIFT = 40;
+
   private Hello() {}
 
   /**
@@ -33,7 +34,7 @@ public final class Hello {
   public static void put(
       ByteBuffer buffer,
       int offset,
-      ClusterId cluster,
+      ClusterBits cluster,
       int node,
       int peer,
       long bootId,
@@ -55,7 +56,7 @@ public final class Hello {
     return PeerFrame.receiver(buffer, offset);
   }
 
-  /** The sender's {@link BootId}. */
+  /** The sender's boot id. */
   public static long bootId(ByteBuffer buffer, int offset) {
     return buffer.getLong(offset + BOOT_ID);
   }
@@ -75,7 +76,7 @@ public final class Hello {
    * @return what to refuse it with, or null if the connection may be used
    */
   public static @Nullable Refusal check(
-      ByteBuffer buffer, int offset, ClusterId cluster, int node, Layout layout) {
+      ByteBuffer buffer, int offset, ClusterBits cluster, int node, Layout layout) {
     int version = PeerFrame.version(buffer, offset);
     if (version != PeerFrame.VERSION) {
       return new Refusal(
@@ -88,7 +89,7 @@ public final class Hello {
     long high = PeerFrame.clusterHigh(buffer, offset);
     long low = PeerFrame.clusterLow(buffer, offset);
     if (high != cluster.high() || low != cluster.low()) {
-      String found = (high | low) == 0 ? "none" : new ClusterId(high, low).toString();
+      String found = (high | low) == 0 ? "none" : ClusterBits.text(high, low);
       return new Refusal(
           Refusal.CLUSTER, "this node is of cluster " + cluster + ", but was greeted for " + found);
     }
@@ -103,7 +104,7 @@ public final class Hello {
           Refusal.SENDER,
           "node " + sender + " is not another member of the cluster of node " + node);
     }
-    if (BootId.counter(bootId(buffer, offset)) == 0) {
+    if (bootId(buffer, offset) >>> BOOT_COUNTER_SHIFT == 0) {
       return new Refusal(Refusal.SENDER, "node " + sender + " greeted before it had booted");
     }
     return layout.check(sender, buffer, offset + LAYOUT);

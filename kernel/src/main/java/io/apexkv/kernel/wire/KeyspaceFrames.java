@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Limits;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,7 +12,7 @@ import java.nio.ByteBuffer;
  */
 public final class KeyspaceFrames {
   /** Longest key of a quorum keyspace: a server stores six bytes before each. */
-  public static final int MAX_KEY_BYTES = Limits.MAX_KEY_BYTES - 6;
+  public static final int MAX_KEY_BYTES = Operation.MAX_KEY_BYTES - 6;
 
   /** Flag of STAMPED: a GET has found a value. */
   public static final int FOUND = 1;

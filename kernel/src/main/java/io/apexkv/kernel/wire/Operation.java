@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -17,6 +16,9 @@ import java.nio.ByteBuffer;
  * where each part is a u32 length and that many bytes.
  */
 public final class Operation {
+
+  /** Longest key, in bytes. */
+  public static final int MAX_KEY_BYTES = 4096;
 
   /** What a CAS can expect of its key, besides its absence (0). */
   public static final int EXPECTS_VALUE = 1;
@@ -62,7 +64,7 @@ public final class Operation {
     if (keyLength == 0) {
       return "MALFORMED: a key has 1 to 4096 bytes, this one has none";
     }
-    if (keyLength > Limits.MAX_KEY_BYTES) {
+    if (keyLength > MAX_KEY_BYTES) {
       return "TOO_LARGE: a key has 1 to 4096 bytes, this one has " + keyLength;
     }
     if (code == ClientCommand.CAS) {
@@ -152,7 +154,7 @@ public final class Operation {
     return keyOffset;
   }
 
-  /** 1 to {@link Limits#MAX_KEY_BYTES}. */
+  /** 1 to {@link #MAX_KEY_BYTES}. */
   public int keyLength() {
     return keyLength;
   }

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -88,7 +87,7 @@ public final class PeerFrame {
       ByteBuffer buffer,
       int offset,
       int kind,
-      ClusterId cluster,
+      ClusterBits cluster,
       long group,
       long sender,
       long receiver,
@@ -120,7 +119,7 @@ public final class PeerFrame {
 
   /** Checks length, checksum, version and cluster; null if nothing is wrong with them. */
   public static @Nullable FrameError validate(
-      ByteBuffer buffer, int offset, int length, ClusterId cluster, Crc crc) {
+      ByteBuffer buffer, int offset, int length, ClusterBits cluster, Crc crc) {
     FrameError error = validate(buffer, offset, length, crc);
     if (error != null) {
       return error;

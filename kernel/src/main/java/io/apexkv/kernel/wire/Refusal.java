@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -40,7 +39,8 @@ public record Refusal(int code, String sentence) {
    *
    * @return its length, at most {@link #MAX_FRAME_BYTES}
    */
-  public int put(ByteBuffer buffer, int offset, ClusterId cluster, long node, long peer, Crc crc) {
+  public int put(
+      ByteBuffer buffer, int offset, ClusterBits cluster, long node, long peer, Crc crc) {
     PeerFrame.putHeader(buffer, offset, PeerFrame.REFUSED, cluster, 0, node, peer, 0);
     int length = PeerFrame.HEADER_BYTES + putBody(buffer, offset + PeerFrame.HEADER_BYTES);
     PeerFrame.seal(buffer, offset, length, crc);

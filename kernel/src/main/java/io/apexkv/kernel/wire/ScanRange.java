@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -33,8 +32,8 @@ public final class ScanRange {
   /** The most keys that a node looks at for one page. */
   public static final int MOST_KEYS = 512;
 
-  private final ByteBuffer lower = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
-  private final ByteBuffer upper = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
+  private final ByteBuffer lower = ByteBuffer.allocate(Operation.MAX_KEY_BYTES);
+  private final ByteBuffer upper = ByteBuffer.allocate(Operation.MAX_KEY_BYTES);
   private int lowerLength;
   private int upperLength;
   private int options;
@@ -89,7 +88,7 @@ public final class ScanRange {
     if (length < 0 || length > room) {
       return "MALFORMED: the length of '" + name + "' runs past the payload";
     }
-    return length > Limits.MAX_KEY_BYTES
+    return length > Operation.MAX_KEY_BYTES
         ? "TOO_LARGE: '" + name + "' has at most 4096 bytes, this one has " + length
         : null;
   }

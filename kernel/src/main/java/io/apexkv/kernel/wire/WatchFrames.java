@@ -1,6 +1,5 @@
 package io.apexkv.kernel.wire;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -63,7 +62,7 @@ public final class WatchFrames {
     if (buffer.getLong(payload + AFTER) < 0) {
       return "MALFORMED: a watch begins after a version from 0 to 2^63 - 1";
     }
-    if (length - KEY > Limits.MAX_KEY_BYTES) {
+    if (length - KEY > Operation.MAX_KEY_BYTES) {
       return "TOO_LARGE: a key or prefix has at most 4096 bytes, this one has " + (length - KEY);
     }
     if (length == KEY && (options & PREFIX) == 0) {

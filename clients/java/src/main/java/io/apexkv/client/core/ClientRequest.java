@@ -1,6 +1,5 @@
 package io.apexkv.client.core;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
@@ -146,7 +145,7 @@ public final class ClientRequest {
     if (clauses.isEmpty()) {
       throw new IllegalArgumentException("a transaction has at least one comparison or operation");
     }
-    byte[] key = clauses.getFirst().key();
+    byte[] key = clauses.get(0).key();
     int bytes = 0;
     for (Transaction.Clause clause : clauses) {
       bytes += Clauses.FIXED_BYTES + clause.key().length + clause.value().length;
@@ -302,7 +301,7 @@ public final class ClientRequest {
   }
 
   static void checkKey(byte[] key) {
-    if (key.length < 1 || key.length > Limits.MAX_KEY_BYTES) {
+    if (key.length < 1 || key.length > Operation.MAX_KEY_BYTES) {
       throw new IllegalArgumentException("a key has 1 to 4096 bytes, this one has " + key.length);
     }
   }

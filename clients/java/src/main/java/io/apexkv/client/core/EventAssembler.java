@@ -1,8 +1,8 @@
 package io.apexkv.client.core;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ChangeRow;
+import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
 
 /** Makes events of the bytes of one watch on one connection. Frames may end inside of a change. */
@@ -55,7 +55,7 @@ final class EventAssembler {
   @Nullable
   WatchEvent next() {
     int row = bytes.position();
-    int end = behindString(row + ChangeRow.KEY_LENGTH, Limits.MAX_KEY_BYTES);
+    int end = behindString(row + ChangeRow.KEY_LENGTH, Operation.MAX_KEY_BYTES);
     end = end < 0 ? end : behindString(end, ClientRequest.MAX_VALUE_BYTES);
     end = end < 0 || !hasPrevious ? end : behindString(end + 8, ClientRequest.MAX_VALUE_BYTES);
     if (end < 0) {

@@ -42,7 +42,7 @@ final class LagCheck extends WatchCore.Sleeper {
         ClientRequest.readIndex(group),
         watches.nowNanos() + watches.settings.operationTimeoutNanos(),
         outcome -> {
-          long index = outcome instanceof Outcome.Index(long read) ? read : WatchStream.UNKNOWN;
+          long index = outcome instanceof Outcome.Index read ? read.index() : WatchStream.UNKNOWN;
           boolean isIdle = index == lastIndex;
           for (WatchStream stream : checked) {
             isIdle &= stream.check(index);

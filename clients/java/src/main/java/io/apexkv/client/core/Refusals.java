@@ -57,6 +57,11 @@ final class Refusals {
   /** A sending of a call was answered with this ERROR message. */
   void refused(Call call, NodeLink link, String message, long nowNanos) {
     ErrorWord word = ErrorWord.of(message);
+    if (word == null) { // of a newer server: nothing is known about it
+      call.doubt |= call.request.isWrite();
+      conclude(call, message);
+      return;
+    }
     switch (word) {
       case NO_LEADER, RECOVERING, STOPPING -> {
         leadsNot(call, link);
@@ -101,10 +106,6 @@ final class Refusals {
         }
       }
       case ALREADY_ANSWERED -> {
-        call.doubt |= call.request.isWrite();
-        conclude(call, message);
-      }
-      case null -> {
         call.doubt |= call.request.isWrite();
         conclude(call, message);
       }

@@ -2,7 +2,7 @@ package io.apexkv.client.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
@@ -144,7 +144,7 @@ public final class Scan {
   }
 
   private static byte[] bound(byte[] key) {
-    if (key.length > Limits.MAX_KEY_BYTES) {
+    if (key.length > Operation.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "a prefix or bound has at most 4096 bytes, this one has " + key.length);
     }

@@ -42,7 +42,7 @@ final class Subscription extends WatchCore.Sleeper {
       String message =
           "HISTORY_GONE: the position is of another cluster, or from before a restore; begin a new"
               + " watch, and then read the keys again";
-      end(new End(message, inbox.request.groups(placement).getFirst(), 0));
+      end(new End(message, inbox.request.groups(placement).get(0), 0));
     } else if (placement != null) {
       inbox.request.groups(placement).forEach(this::addStream);
     } else {
@@ -51,8 +51,8 @@ final class Subscription extends WatchCore.Sleeper {
           ClientRequest.ping(null),
           deadlineNanos,
           outcome -> {
-            if (outcome instanceof Outcome.Failed(String message)) {
-              trouble = message;
+            if (outcome instanceof Outcome.Failed failed) {
+              trouble = failed.message();
             }
             boolean isPlaced = watches.core.topology.isPlaced();
             long pauseNanos = isPlaced ? 0 : watches.settings.lastBackoffNanos();

@@ -111,7 +111,7 @@ final class Topology {
       routes.clear();
     }
     members = named;
-    newestNode = description.members().getLast().node();
+    newestNode = newestNodeOf(description);
     place(description.placement());
     for (ClusterDescription.GroupStatus status : description.groups()) {
       String address = description.addressOf(status.leader());
@@ -168,7 +168,7 @@ final class Topology {
     if (!isKnown()) {
       return;
     }
-    if (description.members().getLast().node() > newestNode) {
+    if (newestNodeOf(description) > newestNode) {
       learn(description, link);
     } else {
       place(description.placement());
@@ -315,5 +315,9 @@ final class Topology {
       allTried |= leadsNot(routes.valueAt(at), link);
     }
     return allTried;
+  }
+
+  private static int newestNodeOf(ClusterDescription description) {
+    return description.members().get(description.members().size() - 1).node();
   }
 }

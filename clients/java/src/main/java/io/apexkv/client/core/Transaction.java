@@ -259,7 +259,7 @@ public final class Transaction {
 
   /** Rounded up, so that no key expires sooner than it was asked to. */
   private static long millis(Duration timeToLive) {
-    if (!timeToLive.isPositive()
+    if (timeToLive.compareTo(Duration.ZERO) <= 0
         || timeToLive.compareTo(Duration.ofMillis(ClauseKind.MOST_TIME_TO_LIVE_MILLIS)) > 0) {
       throw new IllegalArgumentException(
           "a time to live is 1 ms to 100 years, not " + timeToLive.toSeconds() + " s");

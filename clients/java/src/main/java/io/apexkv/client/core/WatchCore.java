@@ -240,7 +240,7 @@ public final class WatchCore {
     public void otherCluster() {
       for (Subscription subscription : all(Subscription.class)) {
         if (!subscription.streams.isEmpty()) {
-          subscription.streams.getFirst().gone("the cluster was created anew, from version ", 0);
+          subscription.streams.get(0).gone("the cluster was created anew, from version ", 0);
         }
       }
     }

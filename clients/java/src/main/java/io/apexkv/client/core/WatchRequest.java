@@ -2,9 +2,9 @@ package io.apexkv.client.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.kernel.wire.WatchFrames;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ public final class WatchRequest {
 
   /** Watches all keys that begin with a prefix of 0 to 4,096 bytes, in all groups. */
   public static WatchRequest prefix(byte[] prefix) {
-    if (prefix.length > Limits.MAX_KEY_BYTES) {
+    if (prefix.length > Operation.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "a prefix has at most 4096 bytes, this one has " + prefix.length);
     }

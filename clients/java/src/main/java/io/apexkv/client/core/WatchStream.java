@@ -96,11 +96,11 @@ final class WatchStream extends WatchCore.Sleeper {
   }
 
   private void toldNow(Outcome outcome) {
-    if (outcome instanceof Outcome.Index(long index)) {
-      place = new Place(index, 0);
+    if (outcome instanceof Outcome.Index told) {
+      place = new Place(told.index(), 0);
       wakeAt(watches.nowNanos());
-    } else if (outcome instanceof Outcome.Failed(String message)) {
-      subscription.trouble = message;
+    } else if (outcome instanceof Outcome.Failed failed) {
+      subscription.trouble = failed.message();
       wakeAt(watches.nowNanos() + watches.backoffNanos(this, ++rounds));
     }
   }
