@@ -20,6 +20,7 @@ import java.util.List;
  * @param durability when this node counts an entry as stored
  * @param diskMode how the host makes writes durable, in words for a person; shown by DESCRIBE
  * @param joined whether this server came after the cluster was founded
+ * @param compatibility what it does for the programs of earlier releases
  */
 public record Config(
     ClusterId cluster,
@@ -31,7 +32,8 @@ public record Config(
     Memory memory,
     DurabilityMode durability,
     String diskMode,
-    boolean joined) {
+    boolean joined,
+    Compatibility compatibility) {
 
   /** Most groups of a cluster, a bound on tables that have a row for each. */
   public static final int MAX_GROUPS = 1024;
@@ -57,6 +59,32 @@ public record Config(
       DurabilityMode durability,
       String diskMode) {
     this(cluster, node, members, groups, timing, limits, memory, durability, diskMode, false);
+  }
+
+  /** The config of a server that does nothing for earlier releases. */
+  public Config(
+      ClusterId cluster,
+      int node,
+      List<Member> members,
+      int groups,
+      Timing timing,
+      Limits limits,
+      Memory memory,
+      DurabilityMode durability,
+      String diskMode,
+      boolean joined) {
+    this(
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        memory,
+        durability,
+        diskMode,
+        joined,
+        Compatibility.DEFAULT);
   }
 
   public Config {
@@ -177,9 +205,35 @@ public record Config(
     return Placement.dealt(groups);
   }
 
+  /** The same with other help for the programs of earlier releases. */
+  public Config with(Compatibility other) {
+    return new Config(
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        memory,
+        durability,
+        diskMode,
+        joined,
+        other);
+  }
+
   /** The same with another view of its memory. */
   Config with(Memory other) {
     return new Config(
-        cluster, node, members, groups, timing, limits, other, durability, diskMode, joined);
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        other,
+        durability,
+        diskMode,
+        joined,
+        compatibility);
   }
 }

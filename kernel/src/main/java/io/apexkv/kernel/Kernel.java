@@ -116,8 +116,8 @@ public final class Kernel implements Inputs, RaftListener {
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
-    levels = new Levels(this, level);
-    rollbackGuard = new RollbackGuard(this, wal, outbox, level);
+    levels = new Levels(this, level, config.compatibility());
+    rollbackGuard = new RollbackGuard(this, wal, outbox, levels.offered());
     membership = new Membership(this, wal, outbox, transfers, rollbackGuard, levels);
     service =
         new Service(

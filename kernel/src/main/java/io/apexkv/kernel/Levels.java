@@ -14,8 +14,9 @@ import java.nio.ByteBuffer;
  * Lets servers be upgraded one by one. A program's <em>level</em> says which entries, frames and
  * fields it understands. The cluster's level is in the map, and no server uses anything above it.
  *
- * <p>The cluster's level rises when all servers run a program of a higher one. Until then each can
- * go back to the old program. It never falls: a server with an older program halts.
+ * <p>The cluster's level rises when all servers run a program of a higher one, and none {@linkplain
+ * Compatibility#heldLevel holds} it back. Until then each can go back to the old program. It never
+ * falls: a server with an older program halts.
  */
 final class Levels implements PeerReceiver {
 
@@ -23,13 +24,20 @@ final class Levels implements PeerReceiver {
    * The level of this program. Add 1 when servers begin to write what older ones can't read. A node
    * reads its log before it has the map. So a level with new kinds of entries must also raise the
    * disk format's version, before it logs the first one.
+   *
+   * <pre>
+   *   1  scans of quorum keyspaces
+   * </pre>
    */
-  static final int PROGRAM = 0;
+  static final int PROGRAM = 1;
 
   private static final int UNKNOWN = -1;
 
   private final Kernel kernel;
   private final int own;
+
+  /** What this node tells others: its own level, or the one at which the operator holds it. */
+  private final int offered;
 
   /** By peer: what it has told on the present connection. */
   private final LongLongMap told = new LongLongMap(UNKNOWN);
@@ -39,13 +47,18 @@ final class Levels implements PeerReceiver {
 
   private @Nullable ClusterMap lowestOf;
 
-  Levels(Kernel kernel, int own) {
+  Levels(Kernel kernel, int own, Compatibility compatibility) {
     this.kernel = kernel;
     this.own = own;
+    offered = Math.min(own, compatibility.heldLevel());
   }
 
   int own() {
     return own;
+  }
+
+  int offered() {
+    return offered;
   }
 
   /** Takes POSITION, which has the level in place of a term. */
@@ -78,7 +91,7 @@ final class Levels implements PeerReceiver {
               + ", but this program knows only level "
               + own
               + ". Start this server with the version of ApexKV that the others run");
-    } else if (map.level() < own && lowest(map) > map.level()) {
+    } else if (map.level() < offered && lowest(map) > map.level()) {
       kernel.group(ClusterMap.GROUP);
       if (maps.isIdleLeader()) {
         maps.write(map.withLevel(lowest(map)));
@@ -90,7 +103,7 @@ final class Levels implements PeerReceiver {
   private int lowest(ClusterMap map) {
     if (lowestOf != map) {
       lowestOf = map;
-      lowest = map.servers().isEmpty() ? UNKNOWN : own;
+      lowest = map.servers().isEmpty() ? UNKNOWN : offered;
       for (ServerRow server : map.servers()) {
         if (server.id() != kernel.config().node() && server.state() != ServerRow.State.LOST) {
           lowest = (int) Math.min(lowest, told.get(server.id()));

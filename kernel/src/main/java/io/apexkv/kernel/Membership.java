@@ -79,7 +79,7 @@ final class Membership implements MapService.Owner {
 
   @Override
   public int programLevel() {
-    return levels.own();
+    return levels.offered();
   }
 
   /** Gossip begins. */

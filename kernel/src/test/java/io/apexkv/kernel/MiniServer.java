@@ -61,8 +61,11 @@ final class MiniServer extends BareHost {
   private final List<Runnable> snapshotDone = new ArrayList<>();
   private final List<Runnable> sent = new ArrayList<>();
 
-  /** Of the program that the next boot starts. */
-  int level = Levels.PROGRAM;
+  /** Of the program that the next boot starts. At level 0, group 0 begins only when it is used. */
+  int level;
+
+  /** Of the next boot. */
+  Compatibility compatibility = Compatibility.DEFAULT;
 
   MiniServer(MiniCluster cluster, Config config, HeapMemory memory, EngineFactory factory) {
     this.cluster = cluster;
@@ -83,7 +86,7 @@ final class MiniServer extends BareHost {
     answers.clear();
     memory.reclaim();
     engines = new DigestingEngines(factory);
-    kernel = new Kernel(config, seed, this, engines, level);
+    kernel = new Kernel(config.with(compatibility), seed, this, engines, level);
     kernel.booted(cluster.now, wallMillis());
     kernel.flush(cluster.now);
   }

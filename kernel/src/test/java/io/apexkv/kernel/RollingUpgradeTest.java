@@ -72,6 +72,25 @@ final class RollingUpgradeTest {
   }
 
   @Test
+  void oneServerCanHoldTheLevelAndNoneHaltsForIt() {
+    cluster.server(2).compatibility = new Compatibility(0, false);
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    assertLevel(0);
+    assertFalse(cluster.server(2).kernel.hasMapGroup());
+
+    cluster.server(2).compatibility = Compatibility.DEFAULT;
+    start(2, 1);
+    assertLevel(1);
+
+    cluster.server(2).compatibility = new Compatibility(0, false);
+    start(2, 1);
+    assertLevel(1);
+    assertEquals("", cluster.server(2).halted);
+  }
+
+  @Test
   void aSingleServerRisesByItself() {
     cluster = new MiniCluster(1, 1);
     start(1, 1);

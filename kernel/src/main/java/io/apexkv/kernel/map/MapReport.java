@@ -11,7 +11,7 @@ import java.util.List;
  * @param connected the servers to which the node has a connection, ascending
  * @param opinions what its gossip says of each server, ascending; none if it has no gossip that
  *     works
- * @param programLevel the highest {@link ClusterMap#level} at which the node can run
+ * @param programLevel the highest {@link ClusterMap#level} to which the node lets the cluster rise
  */
 public record MapReport(
     long version,

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.record;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
@@ -17,12 +18,12 @@ import java.util.List;
  * The form of a recording: a head, then inputs, and after every flush the hash of its effects.
  *
  * <pre>
- *   magic u32 "APXR" · version u16 = 2 · flags u8 · durability u8 · seed u64
+ *   magic u32 "APXR" · version u16 = 3 · flags u8 · durability u8 · seed u64
  *   chunkBytes u32 · chunks u32
  *   cluster u128 · node u32 · members u32: rows of node u32, address string
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
- *   the limits, a u64 each, in the order of {@link Limits} · diskMode string
+ *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
  *   inputs, as docs/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
  * </pre>
@@ -30,13 +31,14 @@ import java.util.List;
 public final class Recording {
 
   public static final int MAGIC = 0x41505852;
-  public static final int VERSION = 2;
+  public static final int VERSION = 3;
 
   /** What stands in place of an input's code where a recording ends. */
   public static final int END = 0;
 
   private static final int JOINED = 1;
   private static final int GOSSIP = 2;
+  private static final int OLD_CLIENTS = 4;
 
   private Recording() {}
 
@@ -45,7 +47,8 @@ public final class Recording {
     ByteBuffer head = ByteBuffer.allocate(16_384);
     head.putInt(MAGIC).putShort((short) VERSION);
     GossipTiming gossip = config.timing().gossip();
-    head.put((byte) ((config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0)));
+    int flags = (config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0);
+    head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
     head.putLong(config.cluster().high()).putLong(config.cluster().low()).putInt(config.node());
@@ -70,7 +73,7 @@ public final class Recording {
     head.putLong(limits.sessionWindow()).putLong(limits.sessions());
     head.putLong(limits.sessionMillis());
     putString(head, config.diskMode());
-    return head.flip();
+    return head.putInt(config.compatibility().heldLevel()).flip();
   }
 
   /** Makes memory of a recording's size. */
@@ -103,7 +106,7 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP);
+    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -138,9 +141,20 @@ public final class Recording {
             .sessionMillis(source.u64())
             .build();
     String diskMode = string(source);
+    Compatibility compatibility = new Compatibility(source.u32(), (flags & OLD_CLIENTS) != 0);
     return new Head(
         new Config(
-            cluster, node, list, groups, timing, limits, chunks, durability, diskMode, joined),
+            cluster,
+            node,
+            list,
+            groups,
+            timing,
+            limits,
+            chunks,
+            durability,
+            diskMode,
+            joined,
+            compatibility),
         seed);
   }
 

@@ -44,7 +44,7 @@ public final class MapService {
     /** What this node's gossip says of the servers. */
     List<Opinion> opinions();
 
-    /** The highest {@link ClusterMap#level} at which this node can run. */
+    /** The highest {@link ClusterMap#level} to which this node lets the cluster rise. */
     int programLevel();
   }
 

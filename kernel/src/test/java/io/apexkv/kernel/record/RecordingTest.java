@@ -101,9 +101,9 @@ final class RecordingTest {
                 IllegalArgumentException.class,
                 () -> Recording.readHead(InputsInBytesTest.source(other), RecordingTest::memory))
             .getMessage());
-    ByteBuffer later = Recording.head(CONFIG, 1).putShort(4, (short) 3);
+    ByteBuffer later = Recording.head(CONFIG, 1).putShort(4, (short) 4);
     assertEquals(
-        "this is a recording of version 3, expected version 2",
+        "this is a recording of version 4, expected version 3",
         assertThrows(
                 IllegalArgumentException.class,
                 () -> Recording.readHead(InputsInBytesTest.source(later), RecordingTest::memory))

@@ -109,6 +109,7 @@ public final class NodeOptions {
               + " ${DEFAULT-VALUE}.")
   private long logFileBytes;
 
+  @Mixin private CompatibilityOptions compatibility;
   @Mixin private GossipOptions gossip;
   @Mixin private HttpOptions http;
 
@@ -165,6 +166,7 @@ public final class NodeOptions {
   void requireValid() {
     checkRanges();
     durability();
+    compatibility.chosen();
     gossip.timing();
     http.settings();
   }
@@ -203,7 +205,10 @@ public final class NodeOptions {
       long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
       Timing timing =
           new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
-      return settings.withLimits(limits, timing, memoryBytes).withDurability(durability());
+      return settings
+          .withLimits(limits, timing, memoryBytes)
+          .withDurability(durability())
+          .withCompatibility(compatibility.chosen());
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new UserMistake(
           "these options do not work together: " + wrong.getMessage() + ".",

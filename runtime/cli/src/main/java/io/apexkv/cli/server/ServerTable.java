@@ -81,7 +81,7 @@ record ServerTable(Census census) {
                 + level
                 + " until the newer program runs on "
                 + Amounts.numbered("server", awaited)
-                + ", too.");
+                + ", too, without --hold-level.");
   }
 
   private boolean isUpgraded(Census.@Nullable Voice voice) {

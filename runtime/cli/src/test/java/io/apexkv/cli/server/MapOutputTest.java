@@ -152,7 +152,8 @@ class MapOutputTest {
     levels = Map.of(1, 1, 3, 1);
     assertEquals(
         Optional.of(
-            "The cluster stays at level 0 until the newer program runs on servers 2 and 3, too."),
+            "The cluster stays at level 0 until the newer program runs on servers 2 and 3, too,"
+                + " without --hold-level."),
         new ServerTable(census(1, 2)).upgrade());
   }
 

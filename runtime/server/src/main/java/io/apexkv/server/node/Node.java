@@ -263,7 +263,8 @@ public final class Node {
           new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes),
           settings.durability(),
           diskMode,
-          joined);
+          joined,
+          settings.compatibility());
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new StartRefused(
           "invalid settings: " + wrong.getMessage() + ".",

@@ -1,6 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
@@ -25,6 +26,7 @@ import java.util.List;
  * @param record where to record, or null
  * @param recordBytes the longest recording
  * @param keys what seals its gossip
+ * @param compatibility what it does for the programs of earlier releases
  */
 public record NodeSettings(
     int node,
@@ -41,7 +43,8 @@ public record NodeSettings(
     long drainMillis,
     @Nullable Path record,
     long recordBytes,
-    ClusterKeys keys) {
+    ClusterKeys keys,
+    Compatibility compatibility) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -73,7 +76,8 @@ public record NodeSettings(
         DEFAULT_DRAIN_MILLIS,
         null,
         DEFAULT_RECORD_BYTES,
-        ClusterKeys.NONE);
+        ClusterKeys.NONE,
+        Compatibility.DEFAULT);
   }
 
   /** The same, which must belong to a cluster. */
@@ -93,7 +97,8 @@ public record NodeSettings(
         drainMillis,
         record,
         recordBytes,
-        keys);
+        keys,
+        compatibility);
   }
 
   /** The same with other bounds of the kernel. */
@@ -113,7 +118,8 @@ public record NodeSettings(
         drainMillis,
         record,
         recordBytes,
-        keys);
+        keys,
+        compatibility);
   }
 
   /** The same with another rule for when an entry is stored. */
@@ -133,7 +139,8 @@ public record NodeSettings(
         drainMillis,
         record,
         recordBytes,
-        keys);
+        keys,
+        compatibility);
   }
 
   /** The same, recorded. */
@@ -153,7 +160,8 @@ public record NodeSettings(
         drainMillis,
         file,
         bytes,
-        keys);
+        keys,
+        compatibility);
   }
 
   /** The same with the cluster's keys. */
@@ -173,6 +181,28 @@ public record NodeSettings(
         drainMillis,
         record,
         recordBytes,
-        others);
+        others,
+        compatibility);
+  }
+
+  /** The same with other help for the programs of earlier releases. */
+  public NodeSettings withCompatibility(Compatibility other) {
+    return new NodeSettings(
+        node,
+        bind,
+        port,
+        members,
+        dataDirectory,
+        cluster,
+        limits,
+        timing,
+        durability,
+        bounds,
+        memoryBytes,
+        drainMillis,
+        record,
+        recordBytes,
+        keys,
+        other);
   }
 }

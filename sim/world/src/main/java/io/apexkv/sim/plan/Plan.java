@@ -73,6 +73,11 @@ public record Plan(
     return changesCluster();
   }
 
+  /** Whether the servers hold the cluster at level 0, at which group 0 need not begin. */
+  public boolean holdsLevel() {
+    return keyspaces().isEmpty();
+  }
+
   /** The quorum keyspaces that its clients use. */
   public List<PlannedKeyspace> keyspaces() {
     return KeyspacePlanner.keyspaces(this);

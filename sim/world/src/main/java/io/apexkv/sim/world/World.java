@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
@@ -275,7 +276,8 @@ public final class World {
         memory,
         cluster.durability(),
         "simulated",
-        node.id() > cluster.founders());
+        node.id() > cluster.founders(),
+        plan.holdsLevel() ? new Compatibility(0, false) : Compatibility.DEFAULT);
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {
