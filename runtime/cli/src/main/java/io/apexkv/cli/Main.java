@@ -1,6 +1,7 @@
 package io.apexkv.cli;
 
 import io.apexkv.cli.backup.BackupCommand;
+import io.apexkv.cli.backup.MigrateCommand;
 import io.apexkv.cli.backup.RestoreCommand;
 import io.apexkv.cli.chaos.ChaosCommand;
 import io.apexkv.cli.chaos.DemoCommand;
@@ -131,6 +132,7 @@ public final class Main {
           TransferCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
+          MigrateCommand.class,
           VerifyCommand.class,
           InspectCommand.class,
           DistCommand.class,

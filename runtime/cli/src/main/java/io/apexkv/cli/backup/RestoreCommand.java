@@ -14,12 +14,15 @@ import io.apexkv.cli.local.PortList;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.Restore;
+import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
@@ -104,20 +107,29 @@ public final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
     List<String> report;
+    boolean needsOldClients;
     try (BackupFile backup = BackupFile.open(file);
         ProgressLine progress = new ProgressLine(screen)) {
       boolean isLocal = data == null && cluster == null && node == null;
       report = isLocal ? restoreCluster(backup, progress) : restoreNode(backup, progress);
+      needsOldClients = !isLocal && Migration.wrote(backup);
     } catch (StartRefused refused) {
       throw new UserMistake(refused.problem(), refused.remedy());
     }
     report.forEach(screen::say);
+    if (needsOldClients) {
+      Paragraph.lines(MigrateCommand.OLD_CLIENTS, TerminalWidth.ofErrors())
+          .forEach(screen.err()::println);
+    }
     return ExitCodes.OK;
   }
 
   private List<String> restoreCluster(BackupFile backup, ProgressLine progress) throws IOException {
     ClusterFiles files = dir.files();
     LocalCluster local = NewCluster.plan(nodes, ports, backup.header().groups());
+    if (Migration.wrote(backup)) {
+      local = local.withOldClients();
+    }
     NewCluster.make(files, local, restore(backup, local.nodes(), progress)::into);
     return json
         ? List.of(facts(backup, local.id(), files.root()).add("nodes", local.nodes()).json())

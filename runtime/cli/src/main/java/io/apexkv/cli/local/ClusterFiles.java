@@ -24,6 +24,8 @@ import java.util.List;
  *   .apex/node-1/pid   its process ({@link PidFile}), or that there is none
  *   .apex/node-1/out   exists if the node has left the cluster, or was declared lost
  *   .apex/joining      the data directory of a new node, until it has its id
+ *   .apex/from-format-1  all of the above once more, after a {@link LocalMigration}. Then that
+ *                      is the cluster, and the files beside it are the old one's
  * </pre>
  *
  * @param root {@code .apex}
@@ -78,6 +80,21 @@ public record ClusterFiles(Path root) {
 
   Path joining() {
     return root.resolve("joining");
+  }
+
+  /** Where the cluster is after a migration from disk format 1. */
+  ClusterFiles migrated() {
+    return new ClusterFiles(root.resolve("from-format-1"));
+  }
+
+  /** Where it is until the migration is complete. */
+  ClusterFiles migrating() {
+    return new ClusterFiles(root.resolve("from-format-1.part"));
+  }
+
+  /** In a migrated cluster: checksums of the old superblocks from which it was made. */
+  Path oldSuperblocks() {
+    return root.resolve("format-1-superblocks");
   }
 
   /** The numbers of all directories that are named like a node's, ascending. */

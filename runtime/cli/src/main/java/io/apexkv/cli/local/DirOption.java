@@ -4,6 +4,7 @@ import io.apexkv.cli.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.FileName;
 import io.apexkv.sim.cli.shell.ShellLine;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
@@ -24,6 +25,12 @@ public final class DirOption {
    * @throws UserMistake if Java could not pass the name on to nodes
    */
   public ClusterFiles files() {
+    ClusterFiles given = given();
+    return Files.isDirectory(given.migrated().root()) ? given.migrated() : given;
+  }
+
+  /** The directory itself. After a migration it has the old cluster, and the new one below it. */
+  ClusterFiles given() {
     ClusterFiles files =
         dir == null ? ClusterFiles.usual() : new ClusterFiles(dir.toAbsolutePath().normalize());
     if (!FileName.isSayable(files.root())) {

@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,20 +78,29 @@ public final class DownCommand implements Callable<Integer> {
       return ExitCodes.OK;
     }
     try (ClusterLock lock = ClusterLock.take(files)) {
-      if (Wipe.targets(files).isEmpty()) {
+      // The old files of a migrated cluster go first. If they stayed, 'up' would migrate them
+      // again.
+      List<ClusterFiles> clusters = Stream.of(dir.given(), files).distinct().toList();
+      List<Path> all = new ArrayList<>();
+      for (ClusterFiles cluster : clusters) {
+        all.addAll(Wipe.targets(cluster));
+      }
+      if (all.isEmpty()) {
         Wipe.deleteLock(files);
         screen.say("There is no local cluster in " + ClusterFiles.shown(files.root()) + ".");
         return ExitCodes.OK;
       }
-      List<Path> targets = wipe ? Wipe.targets(files) : List.of();
-      if (!targets.isEmpty() && !yes && !agrees(files, targets, screen)) {
+      List<Path> targets = wipe ? all : List.of();
+      if (!targets.isEmpty() && !yes && !agrees(dir.given(), targets, screen)) {
         screen.say("Nothing was done.");
         return ExitCodes.FAILED;
       }
-      stop(files, screen);
+      stop(clusters, screen);
       Wipe.delete(targets);
       if (wipe) {
-        Wipe.deleteRoot(files);
+        for (ClusterFiles cluster : clusters.reversed()) {
+          Wipe.deleteRoot(cluster);
+        }
         screen.say("The cluster and its data are gone.");
       } else if (files.hasCluster()) {
         screen.say("The data is kept. To start it again: " + ShellLine.apex("up") + dir.toPaste());
@@ -98,10 +109,12 @@ public final class DownCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private void stop(ClusterFiles files, Screen screen) throws IOException {
-    List<Integer> nodes = files.nodeDirectories();
-    List<NodeStopper.Stopped> stopped =
-        new NodeStopper(files).stop(nodes, Duration.ofSeconds(timeoutSeconds));
+  private void stop(List<ClusterFiles> clusters, Screen screen) throws IOException {
+    List<NodeStopper.Stopped> stopped = new ArrayList<>();
+    for (ClusterFiles files : clusters) {
+      stopped.addAll(
+          new NodeStopper(files).stop(files.nodeDirectories(), Duration.ofSeconds(timeoutSeconds)));
+    }
     for (NodeStopper.Stopped node : stopped) {
       screen.say(
           "node "

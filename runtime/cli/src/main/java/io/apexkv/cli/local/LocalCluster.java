@@ -130,6 +130,11 @@ public record LocalCluster(
     return new LocalCluster(id, ports, groups, all, joined, out);
   }
 
+  /** The same for the clients of the release that wrote disk format 1. */
+  public LocalCluster withOldClients() {
+    return withNodeOptions(Map.of("old-clients", "true"));
+  }
+
   /**
    * Reads the cluster of a directory.
    *

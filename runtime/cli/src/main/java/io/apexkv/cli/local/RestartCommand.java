@@ -69,6 +69,11 @@ public final class RestartCommand implements Callable<Integer> {
     Screen screen = Screen.of(spec);
     ClusterFiles files = dir.files();
     LocalCluster cluster = LocalCluster.read(files);
+    if (LocalMigration.isNeeded(files)) {
+      throw new UserMistake(
+          "the cluster has disk format 1, and its nodes can only be migrated together.",
+          "Stop it with ./apex down, and then migrate and start it: ./apex up");
+    }
     try (ClusterLock lock = ClusterLock.take(files)) {
       ClusterView view = ClusterView.of(files, cluster, LOOK_PATIENCE);
       cluster = cluster.retain(view::expects);

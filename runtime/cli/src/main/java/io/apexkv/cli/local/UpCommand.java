@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
       "The first time it makes the nodes' data directories. Later it keeps the data and starts the"
           + " nodes that do not run. The nodes keep running when you close the terminal.",
       "To stop them: ./apex down",
+      "A cluster with disk format 1 is migrated first; see docs/upgrading.md.",
       "",
       "Node options, such as --memory, are saved for every later start, in the file 'cluster' in"
           + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"
@@ -104,10 +105,11 @@ public final class UpCommand implements Callable<Integer> {
     long began = System.nanoTime();
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     Screen screen = Screen.of(spec);
-    ClusterFiles files = dir.files();
     ClusterPlan plan = new ClusterPlan(nodes, ports, groups, NodeOptions.given(spec));
     recording.requireDirectory();
     add.requirePossible(spec);
+    new LocalMigration(dir).runIfNeeded(screen);
+    ClusterFiles files = dir.files();
     if (!files.hasCluster()) {
       ClusterLock.requireDirectory(files);
       requirePossible(files, plan, plan.make()); // so that what is refused leaves nothing behind

@@ -44,8 +44,10 @@ final class Wipe {
         targets.add(files.node(node));
       }
     }
-    if (!targets.isEmpty() && Files.exists(files.joining())) {
-      targets.add(files.joining());
+    if (!targets.isEmpty()) {
+      Stream.of(files.joining(), files.migrating().root(), files.oldSuperblocks())
+          .filter(Files::exists)
+          .forEach(targets::add);
     }
     return targets;
   }

@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
+import io.apexkv.server.node.OtherDiskFormat;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.SnapshotScan;
 import io.apexkv.server.offline.StoppedFiles;
@@ -41,6 +42,10 @@ record FileExplanation(boolean isIntact, Facts facts) {
   static FileExplanation of(StoppedFiles files, FileId file, Consumer<Facts> rows) {
     SuperblockFile superblocks = files.superblock();
     Superblock newest = superblocks.newest();
+    if (newest == null && superblocks.otherVersion() != 0) {
+      StartRefused other = OtherDiskFormat.refusal(files.directory(), superblocks.otherVersion());
+      throw new UserMistake(other.problem(), other.remedy());
+    }
     if (newest == null) {
       throw new UserMistake(
           ExitCodes.FAILED,

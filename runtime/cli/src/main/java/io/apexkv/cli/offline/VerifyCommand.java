@@ -16,6 +16,7 @@ import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
 import io.apexkv.server.offline.StoppedFiles;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,6 +62,9 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /** What a migration would find, if the directory has disk format 1. */
+  private @Nullable String oldLog;
+
   @Override
   public Integer call() throws IOException {
     Screen screen = Screen.of(spec);
@@ -78,6 +83,10 @@ public final class VerifyCommand implements Callable<Integer> {
         ProgressLine progress = new ProgressLine(screen)) {
       if (progress.moves()) {
         files.watch(bytes -> progress.show("Checked " + Amounts.bytes(bytes)));
+      }
+      if (Migration.isOld(files.superblock())) {
+        String damage = Migration.damage(files);
+        oldLog = damage == null ? "Its log is intact." : "It is also damaged: " + damage + ".";
       }
       return DirectoryCheck.of(files);
     } catch (StartRefused refused) {
@@ -112,7 +121,7 @@ public final class VerifyCommand implements Callable<Integer> {
     Superblock superblock = check.superblock();
     String node = superblock == null ? "The node" : "Node " + superblock.node();
     if (check.refusal() != null) {
-      return screen.paint(Style.BAD, node + " would not start: ") + check.refusal();
+      return screen.paint(Style.BAD, node + " would not start: ") + refusal(check);
     }
     if (!check.damages().isEmpty()) {
       return node
@@ -134,7 +143,11 @@ public final class VerifyCommand implements Callable<Integer> {
         + ".";
   }
 
-  private static Facts facts(DirectoryCheck check) {
+  private @Nullable String refusal(DirectoryCheck check) {
+    return oldLog == null ? check.refusal() : check.refusal() + " " + oldLog;
+  }
+
+  private Facts facts(DirectoryCheck check) {
     Facts facts = new Facts();
     Superblock superblock = check.superblock();
     if (superblock != null) {
@@ -148,7 +161,7 @@ public final class VerifyCommand implements Callable<Integer> {
           .add("snapshots", check.snapshots().stream().map(VerifyCommand::facts).toList());
     }
     facts.add("damages", check.damages().stream().map(VerifyCommand::facts).toList());
-    String refusal = check.refusal();
+    String refusal = refusal(check);
     facts.add("wouldStart", refusal == null);
     return refusal == null ? facts : facts.add("refusal", refusal);
   }

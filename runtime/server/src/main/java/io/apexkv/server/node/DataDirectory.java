@@ -225,6 +225,10 @@ public final class DataDirectory implements Closeable {
           "If this node never ran, make it with: " + format + ". " + LOST);
     }
     try {
+      SuperblockFile found = read(file); // before the lock, which writes into the directory
+      if (found.newest() == null && found.otherVersion() != 0) {
+        throw OtherDiskFormat.refusal(path, found.otherVersion());
+      }
       DirectoryLock lock = DirectoryLock.take(path);
       try {
         return new DataDirectory(path, lock, identify(path, file, node, cluster), mode(path));
@@ -249,23 +253,10 @@ public final class DataDirectory implements Closeable {
 
   private static Superblock identify(Path path, Path file, int node, @Nullable ClusterId cluster)
       throws IOException, StartRefused {
-    SuperblockFile found = read(file);
-    Superblock superblock = found.newest();
+    Superblock superblock = read(file).newest();
     if (superblock == null) {
-      throw found.otherVersion() != 0
-          ? new StartRefused(
-              "'"
-                  + path
-                  + "' has disk format version "
-                  + found.otherVersion()
-                  + ", but this program reads versions "
-                  + Superblock.VERSION
-                  + " to "
-                  + Superblock.VERSION_WITH_LOCAL_GROUP
-                  + ".",
-              "Run the version of ApexKV that wrote it.")
-          : new StartRefused(
-              "'" + file + "' is damaged: neither of its two copies is intact.", Damage.ADVICE);
+      throw new StartRefused(
+          "'" + file + "' is damaged: neither of its two copies is intact.", Damage.ADVICE);
     }
     boolean otherCluster = cluster != null && !superblock.cluster().equals(cluster);
     if (otherCluster || superblock.node() != node) {

@@ -12,6 +12,7 @@ import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;
+import io.apexkv.server.node.OtherDiskFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,10 @@ public final class DirectoryCheck {
     Superblock newest = found.newest();
     superblock = newest;
     if (newest == null) {
-      refusal = "the superblock has no intact copy. " + Damage.ADVICE;
+      refusal =
+          found.otherVersion() == 0
+              ? "the superblock has no intact copy. " + Damage.ADVICE
+              : OtherDiskFormat.refusal(files.directory(), found.otherVersion()).getMessage();
       return;
     }
     newest.hardStates().forEach(row -> lives.put(row.group(), row.life()));

@@ -87,6 +87,11 @@ public final class StoppedFiles implements FileImage, Closeable {
     progress = newProgress;
   }
 
+  /** The directory, as it was named. */
+  public Path directory() {
+    return directory;
+  }
+
   /** Every data file with its size in bytes, ascending. */
   public Map<FileId, Long> sizes() {
     return sizes;

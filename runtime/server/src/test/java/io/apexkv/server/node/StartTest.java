@@ -119,7 +119,7 @@ class StartTest {
   }
 
   @Test
-  void aDirectoryOfVersion1IsRefusedNamingBothVersions() throws Exception {
+  void aDirectoryOfVersion1IsRefusedNamingTheMigration() throws Exception {
     DataDirectory.format(directory, CLUSTER, 1, 4);
     Path file = directory.resolve(FileNames.of(Superblock.FILE));
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
@@ -131,7 +131,7 @@ class StartTest {
       bytes.putInt(slot + 508, (int) crc.getValue());
     }
     Files.write(file, bytes.array());
-    refused(() -> open(1), "has disk format version 1, but this program reads versions 2 to 4.");
+    refused(() -> open(1), "is old: it has disk format version 1, which needs a migration.");
   }
 
   @Test

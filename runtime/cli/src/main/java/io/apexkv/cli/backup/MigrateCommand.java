@@ -1,0 +1,146 @@
+package io.apexkv.cli.backup;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.Style;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.server.backup.BackupFile;
+import io.apexkv.server.migration.Migration;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex migrate}: makes a backup from the data directories of disk format 1. */
+@Command(
+    name = "migrate",
+    description = {
+      "Makes a backup from a stopped cluster with disk format 1.",
+      "'apex restore' makes a new cluster from the file. Give the data directories of all nodes, or"
+          + " at least of a majority. The command only reads them.",
+      "",
+      "A local cluster does not need this: 'apex up' migrates it."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {
+      "0:The file is complete and on disk.",
+      "1:The file could not be written.",
+      "64:Invalid argument, or the directories are not an intact majority of one stopped cluster."
+    },
+    footerHeading = HelpText.EXAMPLES,
+    footer = {
+      "  ./apex migrate old.backup data1 data2 data3",
+      "  ./apex restore old.backup --cluster 5eed2 --id 1 new-data1"
+    })
+public final class MigrateCommand implements Callable<Integer> {
+
+  /** What everybody must read who starts nodes from the file by hand. */
+  static final String OLD_CLIENTS =
+      "Start every node with --old-clients, or the clients of the old release can't use it.";
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The file to make. It must not exist.")
+  private Path file;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "DIR",
+      description = "The data directory of a node, or a copy made after the node had stopped.")
+  private List<Path> directories = List.of();
+
+  @Option(names = "--json", description = "Writes one JSON object.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    requireNewFile();
+    Screen screen = Screen.of(spec);
+    try {
+      Migration.Report report = migrate(screen);
+      try (BackupFile backup = BackupFile.open(file)) {
+        if (json) {
+          screen.say(facts(backup, report).json());
+        } else {
+          print(backup, report, screen);
+        }
+      }
+    } catch (StartRefused refused) {
+      throw new UserMistake(refused.problem(), refused.remedy());
+    }
+    return ExitCodes.OK;
+  }
+
+  private Migration.Report migrate(Screen screen) throws IOException, StartRefused {
+    try (ProgressLine progress = new ProgressLine(screen)) {
+      Migration.Report report =
+          new Migration((step, done, all) -> progress.showBar(done, all, step))
+              .write(directories, 0, file);
+      for (String warning : report.warnings()) {
+        Paragraph.lines(warning, TerminalWidth.ofErrors()).forEach(progress::say);
+      }
+      return report;
+    }
+  }
+
+  private void requireNewFile() {
+    if (Files.isDirectory(file)) {
+      throw new UserMistake(
+          "'" + file + "' is a directory, expected the name of the file to make.",
+          "Give that name first, and then the data directories.");
+    }
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new UserMistake(
+          "'" + file + "' exists, and a migration never overwrites a file.", "Give a new name.");
+    }
+    Path parent = file.getParent();
+    if (parent != null && !Files.isDirectory(parent)) {
+      throw new UserMistake("there is no directory '" + parent + "'.", "Make it first.");
+    }
+  }
+
+  private void print(BackupFile backup, Migration.Report report, Screen screen) {
+    String restore = ShellLine.apex("restore", ShellLine.file(file));
+    List.of(
+            "migrated %s from %s to %s"
+                .formatted(
+                    BackupFacts.summary(backup), Amounts.numbered("node", report.nodes()), file),
+            "For each node, make a new data directory: " + restore + " --cluster ID --id N DATA",
+            screen.paint(Style.WARNING, OLD_CLIENTS))
+        .forEach(text -> Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say));
+  }
+
+  private Facts facts(BackupFile backup, Migration.Report report) {
+    List<Facts> damaged =
+        report.damaged().entrySet().stream()
+            .map(one -> new Facts().add("directory", one.getKey()).add("what", one.getValue()))
+            .toList();
+    return BackupFacts.of(backup)
+        .add("file", file)
+        .add("nodes", report.nodes())
+        .add("damaged", damaged)
+        .add("nodeOptions", List.of("--old-clients"));
+  }
+}

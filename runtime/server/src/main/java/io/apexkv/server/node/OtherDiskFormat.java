@@ -1,0 +1,26 @@
+package io.apexkv.server.node;
+
+import io.apexkv.kernel.store.wal.Superblock;
+import java.nio.file.Path;
+
+/** What commands say about a directory whose disk format no node of this program reads. */
+public final class OtherDiskFormat {
+
+  private OtherDiskFormat() {}
+
+  /**
+   * @param version of an intact superblock
+   */
+  public static StartRefused refusal(Path directory, int version) {
+    return version == 1
+        ? new StartRefused(
+            "'" + directory + "' is old: it has disk format version 1, which needs a migration.",
+            "For a local cluster, 'apex up' does that. For any other, stop all nodes and give their"
+                + " data directories to 'apex migrate FILE DIR...'. See docs/upgrading.md.")
+        : new StartRefused(
+            "'%s' has disk format version %d, but this program reads versions %d to %d."
+                .formatted(
+                    directory, version, Superblock.VERSION, Superblock.VERSION_WITH_LOCAL_GROUP),
+            "Run the version of ApexKV that wrote it.");
+  }
+}
