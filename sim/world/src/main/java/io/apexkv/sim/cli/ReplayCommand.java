@@ -1,14 +1,18 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.kernel.record.Recording;
+import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.replay.Replay;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +37,7 @@ import picocli.CommandLine.Spec;
       "0:The replay had the same effects.",
       "1:The effects differ: the recording is of another kernel, or the file is damaged. The"
           + " command prints the first difference.",
-      "3:The file can't be read, or is not a recording.",
+      "3:The file can't be read, is not a recording, or is one of an earlier release.",
       "64:Invalid option or argument.",
       "70:A bug in ApexKV. Please report the printed trace."
     })
@@ -43,6 +47,9 @@ public final class ReplayCommand implements Callable<Integer> {
   private static final int DIFFERENT = 1;
   private static final int UNREADABLE = 3;
   static final int WRONG_USE = 64;
+
+  /** By version of the recording: the release that wrote it. */
+  private static final Map<Integer, String> RELEASES = Map.of(1, "cadcf2c8", 2, "255c56e3");
 
   @Spec private CommandSpec spec;
 
@@ -58,6 +65,10 @@ public final class ReplayCommand implements Callable<Integer> {
       return unreadable("it is a directory");
     }
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+      String release = RELEASES.get(peekVersion(in));
+      if (release != null) {
+        return ofRelease(release);
+      }
       ProgressLine progress =
           new ProgressLine(new StatusLine(spec.commandLine().getErr()), Files.size(file));
       Replay.Result result;
@@ -75,6 +86,29 @@ public final class ReplayCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       return unreadable(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The version of the recording that a stream begins with; 0 if it is none. */
+  private static int peekVersion(InputStream in) throws IOException {
+    int bytes = Integer.BYTES + Short.BYTES;
+    in.mark(bytes);
+    ByteBuffer head = ByteBuffer.wrap(in.readNBytes(bytes));
+    in.reset();
+    return head.limit() == bytes && head.getInt() == Recording.MAGIC ? head.getShort() : 0;
+  }
+
+  private int ofRelease(String release) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(
+        "apex replay: " + file + ": this recording is in the format of release " + release + ".");
+    err.println("Only the build that made a recording can replay it. In a clone of ApexKV:");
+    err.println("  git worktree add ../apexkv-" + release + " " + release);
+    err.println(
+        "  ../apexkv-"
+            + release
+            + "/apex replay "
+            + ShellLine.quoted(file.toAbsolutePath().toString()));
+    return UNREADABLE;
   }
 
   private int unreadable(String why) {

@@ -43,6 +43,15 @@ final class ReplayCommandTest {
   }
 
   @Test
+  void aRecordingOfAReleaseNamesThatBuild() throws IOException {
+    Path first = Files.write(folder.resolve("1"), new byte[] {'A', 'P', 'X', 'R', 0, 1, 0, 0});
+    refused(first, "this recording is in the format of release cadcf2c8.");
+    Path second = Files.write(folder.resolve("2"), new byte[] {'A', 'P', 'X', 'R', 0, 2, 2, 1});
+    refused(second, "this recording is in the format of release 255c56e3.");
+    assertTrue(err.toString().contains("apexkv-255c56e3/apex replay " + second), err::toString);
+  }
+
+  @Test
   void wrongUseIsItsOwnExitCode() {
     assertEquals(64, new CommandLine(new ReplayCommand()).setErr(new PrintWriter(err)).execute());
   }
