@@ -85,7 +85,7 @@ class QuorumKeyspaceTest {
     MiniKeyspace carts = create(false);
     MiniClient client = operator.client(1);
     carts.send(client, CAS, "a");
-    assertBegins("UNSUPPORTED: a quorum keyspace has only GET, PUT and DEL", client.text());
+    assertBegins("UNSUPPORTED: a quorum keyspace has only GET, PUT, DEL and SCAN", client.text());
     assertEquals("-", carts.put(1, "k".repeat(4090), "v".repeat(8 << 10)));
     assertEquals(8 << 10, carts.get(2, "k".repeat(4090)).length());
     assertBegins("TOO_LARGE", carts.put(1, "k".repeat(4091), ""));

@@ -3,9 +3,18 @@ package io.apexkv.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.MergedScan;
+import io.apexkv.client.core.Page;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Stamped;
+import java.util.List;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The keys of one quorum keyspace; see {@link ApexClient#keyspace}. <b>It is not linearizable:</b>
@@ -112,6 +121,43 @@ public final class QuorumKeyspace {
   /** See {@link #delete(byte[])}. */
   public CompletableFuture<Stamped> deleteAsync(String key) {
     return deleteAsync(key.getBytes(UTF_8));
+  }
+
+  /**
+   * The keys of a scan, in their order. The stream holds one page at a time, and needs no closing.
+   * It is no snapshot. Each key is read as {@link #get} reads it, but never sloppily.
+   *
+   * @throws FailedException from the stream, if any partition has too few copies for a read
+   */
+  public Stream<KeyValue> scan(Scan scan) {
+    MergedScan pages = new MergedScan(scan, List.of(0L), (none, rest) -> () -> scanPage(rest));
+    int traits = Spliterator.ORDERED | Spliterator.NONNULL;
+    return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, traits), false);
+  }
+
+  /** The keys that begin with a prefix, with their values; see {@link #scan(Scan)}. */
+  public Stream<KeyValue> scan(String prefix) {
+    return scan(Scan.prefix(prefix));
+  }
+
+  /** The keys of a scan without their values; see {@link #scan(Scan)}. */
+  public Stream<byte[]> keys(Scan scan) {
+    return scan(scan.keysOnly()).map(KeyValue::key);
+  }
+
+  /** The keys that begin with a prefix; see {@link #scan(Scan)}. */
+  public Stream<String> keys(String prefix) {
+    return scan(Scan.prefix(prefix).keysOnly()).map(KeyValue::keyText);
+  }
+
+  /** The first keys of a scan. {@link Scan#after} tells how to go on. */
+  public Page scanPage(Scan scan) {
+    return client.await(scanPageAsync(scan), false);
+  }
+
+  /** See {@link #scanPage}. */
+  public CompletableFuture<Page> scanPageAsync(Scan scan) {
+    return client.ask(ClientRequest.scanIn(name, scan), Page.class::cast);
   }
 
   private CompletableFuture<Stamped> ask(ClientRequest request) {

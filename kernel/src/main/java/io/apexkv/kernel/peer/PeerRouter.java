@@ -79,7 +79,9 @@ public final class PeerRouter {
           PeerFrame.ASK,
           PeerFrame.ASK_ANSWER,
           PeerFrame.COMPARE,
-          PeerFrame.COMPARE_ANSWER ->
+          PeerFrame.COMPARE_ANSWER,
+          PeerFrame.LIST,
+          PeerFrame.LIST_ANSWER ->
           acceptForNode(service, nowNanos, peer, buffer, offset, length);
       case PeerFrame.FETCH, PeerFrame.PIECE ->
           acceptForNode(transfers, nowNanos, peer, buffer, offset, length);

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 
 /** The errors with which calls end. A write has failed only if it was never sent. */
@@ -11,6 +12,10 @@ final class CallErrors {
   static final String NO_ROOM = "BUSY: too many requests wait for their copies; try again";
 
   private CallErrors() {}
+
+  static String unplaced(Keyspace keyspace) {
+    return "BUSY: keyspace '" + keyspace.name() + "' is new, and has no copies yet; try again";
+  }
 
   static String dropped(QuorumCall call) {
     return (mayBeStored(call) ? "UNKNOWN" : "REFUSED") + ": the keyspace was dropped";

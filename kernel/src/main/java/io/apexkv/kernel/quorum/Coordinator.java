@@ -21,13 +21,8 @@ import java.util.Objects;
  * CallPlan}). Inputs only change a call; it acts in {@link #flush}.
  */
 final class Coordinator implements Copies.AnswerSink {
-  /** A call may take so many election timeouts, and at most 4 s: like a forwarded request. */
-  private static final int TIMEOUTS = 16;
-
-  private static final long MOST_NANOS = 4_000_000_000L;
-
   /** Servers that seem away may be heard again soon: calls wait for so many election timeouts. */
-  private static final int TIMEOUTS_WITHOUT_QUORUM = 2;
+  static final int TIMEOUTS_WITHOUT_QUORUM = 2;
 
   /** Values that one flush reads, so that it does not take long. */
   private static final int FLUSH_BYTES = 4 << 20;
@@ -63,7 +58,7 @@ final class Coordinator implements Copies.AnswerSink {
     local = new Copies(context, this);
     plan = new CallPlan(context, neighbours);
     sender = new CallSender(context, kept, this::recycle);
-    patienceNanos = Math.min(TIMEOUTS * context.timeoutNanos, MOST_NANOS);
+    patienceNanos = context.patienceNanos;
   }
 
   /** This server's side as a copy. */

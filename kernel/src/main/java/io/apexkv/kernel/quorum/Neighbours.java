@@ -1,6 +1,5 @@
 package io.apexkv.kernel.quorum;
 
-import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceCodec;
@@ -52,14 +51,8 @@ final class Neighbours {
   void tell(KeyspaceReport own) {
     heard.put(context.config.node(), new Heard(own, context.nowNanos));
     ByteBuffer bytes = KeyspaceCodec.encode(own);
-    RowWriter out = context.out;
     for (ServerRow server : context.map.servers()) {
-      out.begin(server.id(), PeerFrame.HOLDINGS);
-      int body = out.add(bytes.capacity());
-      if (body >= 0) {
-        Bytes.copy(bytes, 0, out.buffer(), body, bytes.capacity());
-      }
-      out.end();
+      context.out.send(server.id(), PeerFrame.HOLDINGS, bytes);
     }
   }
 

@@ -19,6 +19,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -33,6 +34,7 @@ public final class QuorumNode {
   private final QuorumContext context;
   private final Neighbours neighbours;
   private final Coordinator coordinator;
+  private final QuorumScans scans;
   private final Handoff handoff;
   private final Comparison comparison;
   private final AntiEntropy antiEntropy;
@@ -66,6 +68,7 @@ public final class QuorumNode {
     context = new QuorumContext(config, log, engine, outbox, traces, scratch);
     neighbours = new Neighbours(context);
     coordinator = new Coordinator(context, neighbours, kept);
+    scans = new QuorumScans(context, coordinator);
     handoff = new Handoff(context, coordinator);
     comparison = new Comparison(context);
     antiEntropy = new AntiEntropy(context);
@@ -138,7 +141,7 @@ public final class QuorumNode {
       int cookie) {
     boolean isRead = request.code() == ClientCommand.GET;
     if (!context.keyspaces.containsKey(keyspace.id())) {
-      return "BUSY: keyspace '" + keyspace.name() + "' is new, and has no copies yet; try again";
+      return CallErrors.unplaced(keyspace);
     }
     if (!isRead && neighbours.isOwnClockWrong()) {
       return CallErrors.WRONG_CLOCK;
@@ -167,6 +170,18 @@ public final class QuorumNode {
     return coordinator.begin(listener, cookie, lane) ? null : CallErrors.NO_ROOM;
   }
 
+  /**
+   * Begins a page of a client's SCAN.
+   *
+   * @return null, and the listener will hear the result; or else the whole message of an error
+   */
+  public @Nullable String scan(
+      Keyspace keyspace, ScanRange range, PageListener listener, int cookie) {
+    return context.keyspaces.containsKey(keyspace.id())
+        ? scans.begin(keyspace.id(), range, listener, cookie)
+        : CallErrors.unplaced(keyspace);
+  }
+
   /** The answer to GET_KEYSPACES. */
   public KeyspaceReport report() {
     return report(inventory.holdings(true), neighbours.clocks());
@@ -188,6 +203,8 @@ public final class QuorumNode {
       case PeerFrame.ASK_ANSWER -> coordinator.accept(peer, buffer, body, end);
       case PeerFrame.COMPARE -> comparison.accept(peer, buffer, body, end);
       case PeerFrame.COMPARE_ANSWER -> antiEntropy.accept(peer, buffer, body, end);
+      case PeerFrame.LIST -> scans.acceptQuestion(peer, buffer.slice(body, end - body));
+      case PeerFrame.LIST_ANSWER -> scans.acceptAnswer(peer, buffer.slice(body, end - body));
       default -> {
         hasNews = true;
         yield neighbours.accept(peer, buffer, body, end);
@@ -241,6 +258,7 @@ public final class QuorumNode {
     }
     antiEntropy.flush();
     cleaner.flush();
+    scans.flush();
     context.ahead.touch();
     coordinator.flush();
     if (handoff.flush()) {
@@ -279,6 +297,7 @@ public final class QuorumNode {
     }
     findReachable();
     coordinator.touchAll();
+    scans.tick();
     handoff.tick();
     antiEntropy.tick();
     cleaner.tick();
@@ -299,7 +318,7 @@ public final class QuorumNode {
 
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
-    if (coordinator.hasMore()) {
+    if (coordinator.hasMore() || scans.hasMore()) {
       return context.nowNanos;
     }
     return Math.min(tickAtNanos, cleaner.nextDeadlineNanos());

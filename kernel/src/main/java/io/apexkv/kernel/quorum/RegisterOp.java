@@ -2,6 +2,7 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -163,6 +164,15 @@ public final class RegisterOp {
   /** Sets the stamp of an operation that has its lengths. */
   static void putStamp(ByteBuffer buffer, int op, long time, int origin) {
     buffer.putLong(op + TIME, time).putInt(value(buffer, op), origin);
+  }
+
+  /** Writes the READ of a client's key, at the beginning of a buffer. */
+  static void putRead(ByteBuffer buffer, int keyspace, byte[] clientKey) {
+    int at = key(0) + StoredKey.PREFIX_BYTES;
+    int leaf = Keyspace.leafOf(buffer.put(at, clientKey), at, clientKey.length);
+    putKind(buffer, 0, Kind.READ, 0);
+    putLengths(buffer, 0, StoredKey.PREFIX_BYTES + clientKey.length, 0);
+    StoredKey.putPrefix(buffer, key(0), keyspace, StoredKey.COPY, leaf);
   }
 
   /** Writes an operation with the key and the stamp of an item; returns its bytes. */

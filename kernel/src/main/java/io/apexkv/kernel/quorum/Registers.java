@@ -18,6 +18,11 @@ final class Registers {
   /** About what the engine needs for an item, besides its key and value. */
   private static final int ITEM_BYTES = 80;
 
+  /** Hears a stored key, in a range of a buffer. */
+  interface KeyListener {
+    void added(ByteBuffer buffer, int key, int keyLength);
+  }
+
   private final Engine engine;
   private final ValueRef item = new ValueRef();
 
@@ -27,6 +32,7 @@ final class Registers {
   /** Hears the time of each write that is stored. */
   private final LongConsumer times;
 
+  private KeyListener newKeys = (buffer, key, keyLength) -> {};
   private long hintBytes;
 
   Registers(Engine empty, LongConsumer times) {
@@ -50,6 +56,11 @@ final class Registers {
             return super.clear();
           }
         };
+  }
+
+  /** Sets who hears of each key that an entry adds. */
+  void onNewKey(KeyListener listener) {
+    newKeys = listener;
   }
 
   /** Where the items are. A snapshot may load into it; nobody else changes it. */
@@ -158,6 +169,8 @@ final class Registers {
         return isFarBehind(buffer, op) ? CopyAnswer.BEHIND : CopyAnswer.HAS;
       }
       countOut(item);
+    } else {
+      newKeys.added(buffer, key, keyLength);
     }
     long time = RegisterOp.time(buffer, op);
     int value = RegisterOp.value(buffer, op);

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -56,6 +57,17 @@ final class RowWriter {
     }
     usedBytes += bytes;
     return body + usedBytes - bytes;
+  }
+
+  /** Sends a frame whose body fills a buffer; false if there is no room. */
+  boolean send(int toPeer, int frameKind, ByteBuffer whole) {
+    begin(toPeer, frameKind);
+    int at = add(whole.capacity());
+    if (at >= 0) {
+      Bytes.copy(whole, 0, buffer(), at, whole.capacity());
+    }
+    end();
+    return at >= 0;
   }
 
   /** Bytes of the rows so far. */

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.CallListener;
+import io.apexkv.kernel.quorum.PageListener;
 import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.quorum.RegisterOp;
 import io.apexkv.kernel.quorum.Stamp;
@@ -15,15 +16,16 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Understands IN_KEYSPACE, gives it to the {@link QuorumNode}, and answers it. */
-final class KeyspaceRequests implements CallListener {
+final class KeyspaceRequests implements CallListener, PageListener {
   private static final String OTHER_OPERATION =
-      "UNSUPPORTED: a quorum keyspace has only GET, PUT and DEL, because its copies agree on no"
-          + " order of writes. Use the default keyspace for CAS, transactions, sessions, scans and"
+      "UNSUPPORTED: a quorum keyspace has only GET, PUT, DEL and SCAN, because its copies agree on"
+          + " no order of writes. Use the default keyspace for CAS, transactions, sessions and"
           + " watches";
 
   private static final String READS_MAP = "RECOVERING: this node still reads the cluster's map";
@@ -31,6 +33,10 @@ final class KeyspaceRequests implements CallListener {
   private final ServiceContext context;
   private final MapService maps;
   private final Operation operation = new Operation();
+  private final ScanRange range = new ScanRange();
+
+  /** The code of the operation that was parsed last. */
+  private int code;
 
   /** By cookie: who waits. */
   private final ArrayList<Request> waiting = new ArrayList<>();
@@ -68,12 +74,20 @@ final class KeyspaceRequests implements CallListener {
       return "MALFORMED: IN_KEYSPACE has a name of 1 to 32 bytes, and then an operation";
     }
     int parts = payload + Integer.BYTES + nameLength + 1;
-    int code = frame.get(parts - 1) & 0xFF;
+    code = frame.get(parts - 1) & 0xFF;
+    String refusal =
+        code == ClientCommand.SCAN
+            ? range.parse(frame, parts, payload + length - parts)
+            : parseOperation(frame, parts, payload + length - parts);
+    return refusal == null ? problemOfNode(request) : refusal;
+  }
+
+  private @Nullable String parseOperation(ByteBuffer frame, int parts, int length) {
     if (code != ClientCommand.GET && code != ClientCommand.PUT && code != ClientCommand.DEL) {
       return OTHER_OPERATION;
     }
     int maxValueBytes = context.config.limits().maxValueBytes();
-    String refusal = operation.parse(code, frame, parts, payload + length - parts, maxValueBytes);
+    String refusal = operation.parse(code, frame, parts, length, maxValueBytes);
     if (refusal != null) {
       return refusal;
     }
@@ -83,6 +97,10 @@ final class KeyspaceRequests implements CallListener {
           + " bytes, this one has "
           + operation.keyLength();
     }
+    return null;
+  }
+
+  private @Nullable String problemOfNode(Request request) {
     if (context.state != NodeState.SERVING) {
       return context.state == NodeState.STOPPING ? Routes.STOPPING : context.recovering();
     }
@@ -133,10 +151,13 @@ final class KeyspaceRequests implements CallListener {
       waiting.add(new Request());
     }
     int cookie = (int) freeCookies.last();
-    String refusal = node.begin(keyspace, request.origin, operation, frame, this, cookie);
+    String refusal =
+        code == ClientCommand.SCAN
+            ? node.scan(keyspace, range, this, cookie)
+            : node.begin(keyspace, request.origin, operation, frame, this, cookie);
     if (refusal == null) {
       freeCookies.removeLast();
-      request.command = operation.code();
+      request.command = code;
       request.copyTo(waiting.get(cookie));
       context.admission.admit(request);
       context.admission.keep(request.origin, KeptFrames.BLOCK_BYTES);
@@ -168,6 +189,11 @@ final class KeyspaceRequests implements CallListener {
       Bytes.copy(op, value, answers.buffer(), payload + KeyspaceFrames.VALUE_AT, valueLength);
       answers.endRead(request, ClientAnswer.STAMPED, payloadBytes);
     }
+  }
+
+  @Override
+  public void paged(int cookie, ByteBuffer page) {
+    context.answers.whole(finish(cookie), ClientAnswer.PAGE, page);
   }
 
   @Override

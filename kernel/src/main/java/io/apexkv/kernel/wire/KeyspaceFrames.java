@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
  * The payloads of IN_KEYSPACE and of its answer STAMPED: see {@code docs/wire-protocol.md}.
  *
  * <pre>
- *   IN_KEYSPACE   name · operation u8 (GET, PUT or DEL) · that command's payload
+ *   IN_KEYSPACE   name · operation u8 (GET, PUT, DEL or SCAN) · that command's payload
  *   STAMPED       time u64 · origin u32 · flags u8 · value (empty without flag 1)
  * </pre>
+ *
+ * The answer to a SCAN is a PAGE.
  */
 public final class KeyspaceFrames {
   /** Longest key of a quorum keyspace: a server stores six bytes before each. */

@@ -45,6 +45,8 @@ public final class PeerFrame {
   public static final int ASK_ANSWER = 72;
   public static final int COMPARE = 73;
   public static final int COMPARE_ANSWER = 74;
+  public static final int LIST = 75;
+  public static final int LIST_ANSWER = 76;
 
   /** What {@link #lengthOf} answers while the length field itself is incomplete. */
   public static final int INCOMPLETE = 0;

@@ -72,7 +72,7 @@ final class HttpRefusal extends Exception {
     return new HttpRefusal(
         400,
         "UNSUPPORTED",
-        "A quorum keyspace has only plain GET, PUT and DELETE of one key. For "
+        "A quorum keyspace has only lists, and plain GET, PUT and DELETE of one key. For "
             + what
             + ", use the default keyspace.");
   }

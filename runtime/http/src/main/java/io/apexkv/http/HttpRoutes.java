@@ -32,7 +32,7 @@ final class HttpRoutes {
     guard = new BrowserGuard(settings, node.settings());
     client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));
     keys = new KeyEndpoint(client, node.localAddress());
-    lists = new ListEndpoint(client);
+    lists = new ListEndpoint(client, node.localAddress());
     watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
     keyspaces = new KeyspacesEndpoint(node, survey);

@@ -24,30 +24,43 @@ final class ListEndpoint {
   private static final int PAGES_AT_ONCE = 4;
 
   private final Quota lists = new Quota(4, "lists of keys");
-  private final Supplier<ApexClient> client;
 
-  ListEndpoint(Supplier<ApexClient> client) {
+  /** Without a leader, waiting lists of the default keyspace take all the places above. */
+  private final Quota quorumLists = new Quota(4, "lists of quorum keyspaces");
+
+  private final Supplier<ApexClient> client;
+  private final QuorumKeys quorumKeys;
+
+  ListEndpoint(Supplier<ApexClient> client, String ownAddress) {
     this.client = client;
+    quorumKeys = new QuorumKeys(client, ownAddress);
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
-    QueryString query = new QueryString(call, "prefix", "from", "to", "limit", "reverse", "keys");
+    QueryString query =
+        new QueryString(
+            call, "prefix", "from", "to", "limit", "reverse", "keys", QueryString.KEYSPACE);
+    boolean isQuorum = QueryString.namesQuorumKeyspace(call);
     boolean isBackwards = query.flag("reverse");
     boolean keysOnly = query.flag("keys");
     int limit = limit(query);
     Scan scan = Scan.prefix(query.key("prefix")).from(query.key("from")).to(query.key("to"));
     scan = isBackwards ? scan.backwards() : scan;
     scan = keysOnly ? scan.keysOnly() : scan;
-    try (Quota.Claim claim = lists.claim()) {
+    try (Quota.Claim claim = (isQuorum ? quorumLists : lists).claim()) {
       claim.take();
       FirstKeys first = new FirstKeys(isBackwards, limit);
-      read(scan.limit(limit), first);
+      if (isQuorum) {
+        first.add(quorumKeys.page(query.keyspace(), scan.limit(limit)));
+      } else {
+        read(scan.limit(limit), first);
+      }
       byte[] rest = first.rest();
       StreamedAnswer answer = call.stream("application/json");
       answer.object(
           json -> {
             json.writeArrayPropertyStart("items");
-            first.items().forEach(item -> write(json, item, keysOnly));
+            first.items().forEach(item -> write(json, item, keysOnly, isQuorum));
             json.writeEndArray();
             if (rest != null) {
               String bound = isBackwards ? "to" : "from";
@@ -94,12 +107,16 @@ final class ListEndpoint {
     return KeyEndpoint.ask(client.get(), ClientRequest.scan(group, scan));
   }
 
-  private static void write(JsonGenerator json, KeyValue item, boolean keysOnly) {
+  private static void write(JsonGenerator json, KeyValue item, boolean keysOnly, boolean isQuorum) {
     json.writeStartObject();
     StreamedAnswer.bytes(json, "key", item.key());
     if (!keysOnly) {
       StreamedAnswer.bytes(json, "value", item.value());
-      json.writeNumberProperty("version", item.version());
+      if (isQuorum) {
+        json.writeStringProperty("stamp", QuorumKeys.text(item.stamp()));
+      } else {
+        json.writeNumberProperty("version", item.version());
+      }
     }
     json.writeEndObject();
   }

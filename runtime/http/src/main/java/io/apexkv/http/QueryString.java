@@ -31,7 +31,7 @@ final class QueryString {
       throw HttpRefusal.malformed("The URL has a #. In a key, write it as %23.");
     }
     if (namesQuorumKeyspace(call) && !List.of(known).contains(KEYSPACE)) {
-      throw HttpRefusal.onlyInDefaultKeyspace("lists and watches");
+      throw HttpRefusal.onlyInDefaultKeyspace("watches");
     }
     for (String parameter : parameters(call)) {
       String[] parts = parameter.split("=", 2);

@@ -3,6 +3,9 @@ package io.apexkv.http;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Page;
+import io.apexkv.client.core.QuorumStamp;
+import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.Stamped;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.KeyspaceFrames;
@@ -10,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What the {@link KeyEndpoint} does differently with {@code ?keyspace=}. */
+/** What the endpoints for keys and lists do differently with {@code ?keyspace=}. */
 final class QuorumKeys {
 
   private static final List<String> CONDITIONS =
@@ -48,8 +51,18 @@ final class QuorumKeys {
    * one had just been cut off.
    */
   Stamped ask(ClientRequest request) throws HttpRefusal {
+    return (Stamped) answer(request);
+  }
+
+  /** The first keys of a scan. */
+  Page page(String keyspace, Scan scan) throws HttpRefusal {
+    return (Page) answer(ClientRequest.scanIn(keyspace, scan));
+  }
+
+  private Outcome answer(ClientRequest request) throws HttpRefusal {
     return switch (KeyEndpoint.ask(client.get(), request.through(ownAddress)).join()) {
       case Stamped stamped -> stamped;
+      case Page page -> page;
       case Outcome.Failed(String message) when ErrorWord.of(message) == ErrorWord.REFUSED ->
           throw new HttpRefusal( // not 404, which clients take for an absent key
               400,
@@ -64,12 +77,14 @@ final class QuorumKeys {
     };
   }
 
-  /** The stamp has a fixed width, so the higher one is also higher as text. */
-  static void setHeaders(HttpCall call, Stamped answer) {
+  /** It has a fixed width, so the higher stamp is also higher as text. */
+  static String text(QuorumStamp stamp) {
     HexFormat hex = HexFormat.of();
-    call.setHeader(
-        "Apex-Stamp",
-        hex.toHexDigits(answer.stamp().time()) + "-" + hex.toHexDigits(answer.stamp().origin()));
+    return hex.toHexDigits(stamp.time()) + "-" + hex.toHexDigits(stamp.origin());
+  }
+
+  static void setHeaders(HttpCall call, Stamped answer) {
+    call.setHeader("Apex-Stamp", text(answer.stamp()));
     call.setHeader("Apex-Sloppy", Boolean.toString(answer.isSloppy()));
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
@@ -44,6 +45,8 @@ class QuorumKeysTest {
       admin.change(keyspace("all", 3, 1, 3, false));
       admin.change(keyspace("carts", 1, 1, 1, true));
       await(() -> node.put("k?keyspace=all", "v").status() == 204);
+      await(() -> node.put("l?keyspace=all", "w").status() == 204);
+      await(() -> node.ask("GET /v1/kv?keyspace=all").status() == 200);
       await(() -> node.ask("GET /v1/kv/k?keyspace=carts").status() == 404);
       await(() -> keyspaces().at("/keyspaces/2/nodes").size() == 3);
     } finally {
@@ -74,6 +77,11 @@ class QuorumKeysTest {
 
   private JsonNode keyspaces() throws IOException {
     return node.ask("GET /v1/keyspaces").json();
+  }
+
+  /** HTTP 1.0 has no chunks. */
+  private JsonNode list(String path) throws IOException {
+    return node.raw("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n").json();
   }
 
   @AfterAll
@@ -110,6 +118,21 @@ class QuorumKeysTest {
   }
 
   @Test
+  void aListNeedsAReadQuorumOfEveryPartition() throws IOException {
+    JsonNode first = list("/v1/kv?keyspace=all&limit=1");
+    assertEquals("k", first.at("/items/0/key").asString());
+    assertEquals("v", first.at("/items/0/value").asString());
+    assertEquals(
+        node.ask("GET /v1/kv/k?keyspace=all").header("Apex-Stamp"),
+        first.at("/items/0/stamp").asString());
+    JsonNode last = list(first.get("next").asString());
+    assertEquals(List.of("l"), last.findValuesAsString("key"));
+    assertFalse(last.has("next"));
+    node.ask("GET /v1/kv?keyspace=carts").assertRefused(503, "NO_QUORUM");
+    node.ask("GET /v1/kv?keyspace=cards").assertRefused(400, "NO_SUCH_KEYSPACE");
+  }
+
+  @Test
   void aWriteWithoutAQuorumIsNotApplied() throws IOException {
     RawAnswer answer = node.put("k?keyspace=all", "other");
     answer.assertRefused(503, "NO_QUORUM");
@@ -123,7 +146,7 @@ class QuorumKeysTest {
       node.put("a?keyspace=carts", "v", condition).assertRefused(400, "UNSUPPORTED");
     }
     node.put("a?keyspace=carts&ttl=5", "v").assertRefused(400, "UNSUPPORTED");
-    for (String path : List.of("kv/a?stale&", "kv/a?replica&", "kv?", "watch?", "watch/a?")) {
+    for (String path : List.of("kv/a?stale&", "kv/a?replica&", "watch?", "watch/a?")) {
       node.ask("GET /v1/" + path + "keyspace=carts").assertRefused(400, "UNSUPPORTED");
     }
   }
@@ -143,7 +166,7 @@ class QuorumKeysTest {
     JsonNode list = keyspaces().get("keyspaces");
     assertEquals(List.of("default", "all", "carts"), list.findValuesAsString("name"));
     assertEquals(3, list.at("/1/write").asInt());
-    assertEquals(1, list.at("/1/nodes/0/keys").asInt());
+    assertEquals(2, list.at("/1/nodes/0/keys").asInt());
     await(() -> node.ask("GET /dashboard/state").json().at("/quorum/keyspaces").size() == 3);
   }
 }

@@ -392,7 +392,7 @@ public final class ClientCore {
         return answer == ClientAnswer.SESSION && opened(call, link, frame, payload, payloadBytes);
       }
       Outcome outcome =
-          AnswerCodec.decode(call.request.code(), answer, frame, payload, payloadBytes);
+          AnswerCodec.decode(call.request.answeredAs(), answer, frame, payload, payloadBytes);
       if (outcome == null) {
         return false;
       }

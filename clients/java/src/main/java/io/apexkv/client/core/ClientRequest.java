@@ -48,6 +48,8 @@ public final class ClientRequest {
   /** Of IN_KEYSPACE. */
   private int keyHash;
 
+  private boolean isKeyspaceScan;
+
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
     this(code, address, frame, keyLength, ReadFrom.LEADER);
   }
@@ -194,19 +196,34 @@ public final class ClientRequest {
     return inKeyspace(keyspace, ClientCommand.DEL, key, 0);
   }
 
-  private static ClientRequest inKeyspace(String name, int operation, byte[] key, int moreBytes) {
+  /** Reads the first keys of a scan in a quorum keyspace. Ends with a {@link Page}. */
+  public static ClientRequest scanIn(String keyspace, Scan scan) {
+    ByteBuffer frame = keyspaceFrame(keyspace, ClientCommand.SCAN, scan.payloadBytes());
+    scan.encode(0, frame.slice(frame.capacity() - scan.payloadBytes(), scan.payloadBytes()));
+    ClientRequest request = new ClientRequest(ClientCommand.IN_KEYSPACE, null, frame, 0);
+    request.isKeyspaceScan = true;
+    request.keyHash = keyspace.hashCode();
+    return request;
+  }
+
+  /** An IN_KEYSPACE that ends with room for the parts of its operation. */
+  private static ByteBuffer keyspaceFrame(String name, int operation, int partsBytes) {
     checkKeyspace(name);
+    ByteBuffer frame = ByteBuffer.allocate(HEADER + 4 + name.length() + 1 + partsBytes);
+    frame.putInt(HEADER, name.length());
+    for (int i = 0; i < name.length(); i++) {
+      frame.put(HEADER + 4 + i, (byte) name.charAt(i));
+    }
+    return frame.put(HEADER + 4 + name.length(), (byte) operation);
+  }
+
+  private static ClientRequest inKeyspace(String name, int operation, byte[] key, int moreBytes) {
     if (key.length < 1 || key.length > KeyspaceFrames.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
           "a key of a quorum keyspace has 1 to 4090 bytes, this one has " + key.length);
     }
     int keyAt = HEADER + 4 + name.length() + 1;
-    ByteBuffer frame = ByteBuffer.allocate(keyAt + 4 + key.length + moreBytes);
-    frame.putInt(HEADER, name.length());
-    for (int i = 0; i < name.length(); i++) {
-      frame.put(HEADER + 4 + i, (byte) name.charAt(i));
-    }
-    frame.put(keyAt - 1, (byte) operation);
+    ByteBuffer frame = keyspaceFrame(name, operation, 4 + key.length + moreBytes);
     string(frame, keyAt, key);
     ClientRequest request = new ClientRequest(ClientCommand.IN_KEYSPACE, null, frame, 0);
     request.hasWrites = operation != ClientCommand.GET;
@@ -227,6 +244,7 @@ public final class ClientRequest {
     }
     ClientRequest request = new ClientRequest(code, coordinator, frame, 0);
     request.hasWrites = hasWrites;
+    request.isKeyspaceScan = isKeyspaceScan;
     return request;
   }
 
@@ -368,6 +386,11 @@ public final class ClientRequest {
   /** Whether it is for a quorum keyspace, so that any node can take it. */
   boolean isInKeyspace() {
     return code == ClientCommand.IN_KEYSPACE;
+  }
+
+  /** The command whose answers it gets. */
+  int answeredAs() {
+    return isKeyspaceScan ? ClientCommand.SCAN : code;
   }
 
   /** Of a request in a quorum keyspace: the same for equal keys. */

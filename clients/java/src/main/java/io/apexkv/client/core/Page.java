@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param items in the order of the scan. There may be fewer than its limit, even none, though more
  *     keys follow
- * @param index the page shows the state after this entry of the group's log
+ * @param index the page shows the state after this entry of the group's log. It is 0 in a quorum
+ *     keyspace, where each key is read at its own moment
  * @param rest where the scan goes on: the next {@code from}, or backwards the next {@code to};
  *     empty if no keys follow
  */

@@ -34,7 +34,6 @@ record ChosenKeyspace(String name) {
     return switch (statement) {
       case Statement.Operation each -> isPlain(each) ? null : each.verb();
       case Statement.Transact each -> each.verb();
-      case Statement.Listing each -> each.verb();
       case Statement.Follow _ -> Verb.WATCH;
       default -> null;
     };
@@ -51,7 +50,7 @@ record ChosenKeyspace(String name) {
     return new Outcome.Failed(
         "UNSUPPORTED: quorum keyspace "
             + name
-            + " has only plain GET, PUT and DEL. For the rest: USE default");
+            + " has only plain GET, PUT and DEL, and scans. For the rest: USE default");
   }
 
   /** Asks for an operation that is supported. */

@@ -92,7 +92,8 @@ public final class CliCommand implements Callable<Integer> {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "Begins in this quorum keyspace, as after USE. It has only GET, PUT and DEL.")
+      description =
+          "Begins in this quorum keyspace, as after USE. It has no transactions or watches.")
   private String keyspace = ChosenKeyspace.DEFAULT.name();
 
   @Option(

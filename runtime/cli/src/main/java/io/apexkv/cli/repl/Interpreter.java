@@ -96,7 +96,7 @@ final class Interpreter {
       case Statement.Exit() -> Result.FINE;
       case Statement.Operation operation -> operation(operation);
       case Statement.Transact transact -> transact(transact);
-      case Statement.Listing listing -> new ScanRun(target, screen, form, listing).run();
+      case Statement.Listing listing -> new ScanRun(target, screen, form, listing, keyspace).run();
       case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
       case Statement.Use(ChosenKeyspace chosen) -> {
         use(chosen);

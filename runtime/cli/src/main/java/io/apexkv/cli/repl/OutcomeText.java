@@ -64,6 +64,14 @@ record OutcomeText(String word, String text, Style style, Result result) {
     };
   }
 
+  /** Writes a stamp as a text that sorts as stamps do, because many parsers round large numbers. */
+  static void write(QuorumStamp stamp, JsonGenerator json) {
+    json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
+    if (stamp.server() != 0) {
+      json.writeStringProperty("written", stamp.instant().toString());
+    }
+  }
+
   private static OutcomeText stamped(Stamped stamped, boolean write, boolean terminal) {
     Outcome found = stamped.value().<Outcome>map(Outcome.Value::new).orElse(new Outcome.NotFound());
     OutcomeText plain = of(write ? new Outcome.Done() : found, write, terminal);
@@ -113,12 +121,7 @@ record OutcomeText(String word, String text, Style style, Result result) {
       }
       case Stamped stamped -> {
         stamped.value().ifPresent(value -> ValueText.write("value", value, json));
-        // A text that sorts as stamps do, because many parsers round large numbers.
-        QuorumStamp stamp = stamped.stamp();
-        json.writeStringProperty("stamp", "%016x%08x".formatted(stamp.time(), stamp.origin()));
-        if (stamp.server() != 0) {
-          json.writeStringProperty("written", stamp.instant().toString());
-        }
+        write(stamped.stamp(), json);
         json.writeBooleanProperty("sloppy", stamped.isSloppy());
       }
       case Outcome.Failed(String message) -> json.writeStringProperty("message", message);

@@ -11,6 +11,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Page;
 import java.util.Iterator;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** Runs SCAN or KEYS, and prints a line for each key as its page comes. */
 final class ScanRun {
@@ -32,13 +33,19 @@ final class ScanRun {
   private final Screen screen;
   private final Interpreter.Form form;
   private final Statement.Listing listing;
+  private final ChosenKeyspace keyspace;
 
   ScanRun(
-      Interpreter.Target target, Screen screen, Interpreter.Form form, Statement.Listing listing) {
+      Interpreter.Target target,
+      Screen screen,
+      Interpreter.Form form,
+      Statement.Listing listing,
+      ChosenKeyspace keyspace) {
     this.target = target;
     this.screen = screen;
     this.form = form;
     this.listing = listing;
+    this.keyspace = keyspace;
   }
 
   /** To find no key is fine. */
@@ -68,6 +75,12 @@ final class ScanRun {
   }
 
   private Iterator<KeyValue> items() {
+    if (!keyspace.isDefault()) {
+      return new MergedScan(
+          listing.scan(),
+          List.of(0L),
+          (_, scan) -> () -> ask(ClientRequest.scanIn(keyspace.name(), scan), Page.class));
+    }
     Outcome.Described cluster = ask(ClientRequest.describe(null), Outcome.Described.class);
     List<Long> groups = listing.scan().groups(cluster.description().placement());
     return new MergedScan(
@@ -98,9 +111,17 @@ final class ScanRun {
               ValueText.write("key", item.key(), json);
               if (hasValue) {
                 ValueText.write("value", item.value(), json);
-                json.writeNumberProperty("version", item.version());
-                json.writeNumberProperty("created", item.created());
+                writeHistory(item, json);
               }
             }));
+  }
+
+  private void writeHistory(KeyValue item, JsonGenerator json) {
+    if (keyspace.isDefault()) {
+      json.writeNumberProperty("version", item.version());
+      json.writeNumberProperty("created", item.created());
+    } else {
+      OutcomeText.write(item.stamp(), json);
+    }
   }
 }

@@ -140,7 +140,7 @@ enum Verb {
       "SUBSCRIBE PSUBSCRIBE MONITOR"),
   USE(
       "USE keyspace",
-      "chooses a quorum keyspace for GET, PUT and DEL; USE default: goes back",
+      "chooses a quorum keyspace for the next commands; USE default: goes back",
       "USE carts",
       1,
       "SELECT KEYSPACE"),

@@ -139,7 +139,7 @@ class InterpreterTest {
         List.of("OK", "OK  (sloppy)", "v", "(not found)  (sloppy: it may be out of date)"),
         out.toString().lines().toList());
 
-    for (String line : List.of("CAS k a b", "INCR k", "SCAN", "WATCH k", "GET k --stale")) {
+    for (String line : List.of("CAS k a b", "INCR k", "WATCH k", "GET k --stale")) {
       out.getBuffer().setLength(0);
       interpreter.run(Statement.parse(line));
       assertTrue(out.toString().contains("has only plain GET, PUT and DEL"), line);

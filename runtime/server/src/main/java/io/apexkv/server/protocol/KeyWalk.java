@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * A walk through the keys of all groups, page by page. Each page is a linearizable read. The walk
- * as a whole is not: it finds each key once that is there all the time.
+ * as a whole is not: it finds each key once that is there all the time. A quorum keyspace counts as
+ * one partition, whose pages are quorum reads.
  */
 final class KeyWalk {
 
@@ -43,7 +44,7 @@ final class KeyWalk {
   }
 
   boolean hasEnded() {
-    return partition == talk.port.placement.partitions();
+    return partition >= (talk.isInQuorumKeyspace() ? 1 : talk.port.placement.partitions());
   }
 
   /** The keys with the pattern's prefix so far, matching or not. */
@@ -58,7 +59,8 @@ final class KeyWalk {
    */
   void ask(long mostKeys) {
     int limit = (int) Math.min(mostKeys, ScanRange.MOST_KEYS);
-    talk.port.frame.scan(talk.port.placement.groupAt(partition), limit, pattern.prefix(), from);
+    long group = talk.isInQuorumKeyspace() ? 0 : talk.port.placement.groupAt(partition);
+    talk.port.frame.scan(group, limit, pattern.prefix(), from);
     talk.request();
   }
 

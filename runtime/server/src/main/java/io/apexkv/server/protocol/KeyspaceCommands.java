@@ -6,7 +6,7 @@ import java.util.Set;
 /** What a connection may do in a quorum keyspace. A command that is not listed here is refused. */
 final class KeyspaceCommands {
 
-  /** Each needs one GET or DEL for each of its keys. */
+  /** Each needs one GET or DEL for each of its keys, or the pages of a SCAN. */
   private static final Set<RedisCommand> PLAIN =
       EnumSet.of(
           RedisCommand.GET,
@@ -15,7 +15,9 @@ final class KeyspaceCommands {
           RedisCommand.STRLEN,
           RedisCommand.TYPE,
           RedisCommand.DEL,
-          RedisCommand.UNLINK);
+          RedisCommand.UNLINK,
+          RedisCommand.SCAN,
+          RedisCommand.KEYS);
 
   private static final int PLAIN_SET_WORDS = 3;
 
@@ -59,6 +61,7 @@ final class KeyspaceCommands {
     return RedisError.failed(
         "UNSUPPORTED: a quorum keyspace has no "
             + what
-            + ". It only reads, sets and deletes single keys; for more, use SELECT default");
+            + ". It only lists keys, and reads, sets and deletes single ones; for more, use SELECT"
+            + " default");
   }
 }

@@ -81,7 +81,6 @@ final class TextCommands {
           "expected PING, GET key, SET key value, DEL key, KEYS [prefix] or SELECT keyspace; for a"
               + " command of Redis, end the line with CR LF");
     }
-    KeyspaceCommands.require(RedisCommand.KEYS, words, talk);
     return KeyListing.text(talk, words.count() == 2 ? words.bytes(1) : new byte[0]);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class KeyspaceCommandsTest {
 
   private static final Set<String> SERVED =
-      Set.of("GET", "SET", "DEL", "UNLINK", "EXISTS", "MGET", "STRLEN", "TYPE");
+      Set.of("GET", "SET", "DEL", "UNLINK", "EXISTS", "MGET", "STRLEN", "TYPE", "KEYS");
 
   private final RedisPort port = new RedisPort(Placement.dealt(1), () -> 0);
 
@@ -46,7 +46,7 @@ class KeyspaceCommandsTest {
           assertTrue(client.requests.isEmpty(), line);
           boolean needsKeys =
               command.isAboutKeys()
-                  || command.family == RedisCommand.Family.WALK
+                  || (command.family == RedisCommand.Family.WALK && command != RedisCommand.SCAN)
                   || command == RedisCommand.WATCH;
           assertEquals(needsKeys, client.replies().startsWith("-ERR UNSUPPORTED: a quorum"), line);
         }
@@ -57,7 +57,19 @@ class KeyspaceCommandsTest {
   private static void assertIsPlainInKeyspace(ByteBuffer frame) {
     assertEquals(ClientCommand.IN_KEYSPACE, ClientFrame.command(frame, 0));
     int operation = frame.get(ClientFrame.HEADER_BYTES + Integer.BYTES + "carts".length());
-    assertTrue(Set.of(ClientCommand.GET, ClientCommand.PUT, ClientCommand.DEL).contains(operation));
+    assertTrue(
+        Set.of(ClientCommand.GET, ClientCommand.PUT, ClientCommand.DEL, ClientCommand.SCAN)
+            .contains(operation));
+  }
+
+  @Test
+  void aScanAsksTheKeyspace() {
+    ScriptedConnection client = inCarts();
+    client.receive("SCAN 0 MATCH cart:*\r\n");
+    assertEquals(1, client.requests.size());
+    client.requests.forEach(KeyspaceCommandsTest::assertIsPlainInKeyspace);
+    client.error("NO_QUORUM: too few");
+    assertEquals("-ERR NO_QUORUM: too few\r\n", client.replies());
   }
 
   @Test

@@ -27,6 +27,8 @@ public enum FrameKind {
   ASK_ANSWER(PeerFrame.ASK_ANSWER),
   COMPARE(PeerFrame.COMPARE),
   COMPARE_ANSWER(PeerFrame.COMPARE_ANSWER),
+  LIST(PeerFrame.LIST),
+  LIST_ANSWER(PeerFrame.LIST_ANSWER),
 
   /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
   MESSAGE(100);

@@ -1,0 +1,121 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.util.ArrayList;
+import java.util.List;
+
+/** This server's side of scans as a copy: it answers the questions of {@link Listing}. */
+final class Lister {
+  /** Most questions that wait for a walk, or for room to be answered. Further ones are repeated. */
+  private static final int MOST_WAITING = 64;
+
+  /** Takes the answers for this server's own scans. */
+  interface AnswerSink {
+    void answered(int server, Listing.Answer answer);
+  }
+
+  private record Asked(int server, Listing.Question question, long atNanos) {}
+
+  private final QuorumContext context;
+  private final AnswerSink own;
+  private final SortedKeys sorted;
+  private final ValueRef item = new ValueRef();
+  private final List<Asked> waiting = new ArrayList<>();
+
+  Lister(QuorumContext context, AnswerSink own) {
+    this.context = context;
+    this.own = own;
+    sorted = new SortedKeys(context);
+  }
+
+  /** Takes a question, which a flush will answer. False if too many wait. */
+  boolean ask(int server, Listing.Question question) {
+    for (Asked asked : waiting) {
+      if (asked.server() == server && asked.question().id() == question.id()) {
+        return true;
+      }
+    }
+    return waiting.size() < MOST_WAITING
+        && waiting.add(new Asked(server, question, context.nowNanos));
+  }
+
+  /** Whether {@link #flush} has something to do at once. */
+  boolean hasMore() {
+    return sorted.isWalking();
+  }
+
+  void tick() {
+    sorted.tick();
+  }
+
+  void flush() {
+    sorted.step();
+    for (int i = 0; i < waiting.size(); i++) {
+      Asked asked = waiting.get(i);
+      if (context.nowNanos - asked.atNanos() >= context.patienceNanos || answer(asked)) {
+        waiting.remove(i--);
+      }
+    }
+  }
+
+  /** False if it has to wait. */
+  private boolean answer(Asked asked) {
+    Listing.Answer answer = list(asked.question());
+    if (answer == null) {
+      return false;
+    }
+    if (asked.server() == context.config.node()) {
+      own.answered(asked.server(), answer);
+      return true;
+    }
+    return context.out.send(asked.server(), PeerFrame.LIST_ANSWER, answer.encode())
+        || !context.out.isConnected(asked.server());
+  }
+
+  /** Null until there is a window for the question. */
+  private Listing.@Nullable Answer list(Listing.Question question) {
+    if (!context.log.isReady()
+        || !context.keyspaces.containsKey(question.keyspace())
+        || context.registers.note(question.keyspace()).epoch() != question.epoch()) {
+      return new Listing.Answer(question.id(), false, KeyRange.NO_BOUND, List.of());
+    }
+    KeyWindow window = sorted.windowFor(question);
+    return window == null ? null : list(question, window);
+  }
+
+  private Listing.Answer list(Listing.Question question, KeyWindow window) {
+    KeyRange range = question.range();
+    byte[] end = range.endsAfter(window.range().end()) ? window.range().end() : KeyRange.NO_BOUND;
+    List<byte[]> keys = new ArrayList<>();
+    int roomBytes = Math.min(Comparison.LIST_BYTES, context.config.limits().appendBytes());
+    int valueBytes = 0;
+    for (byte[] key : from(window, range)) {
+      if (!range.contains(key)) {
+        break;
+      }
+      if (keys.size() == question.mostKeys()
+          || roomBytes <= 0
+          || valueBytes >= question.mostValueBytes()) {
+        end = range.endBefore(key);
+        break;
+      }
+      RegisterOp.putRead(context.scratch, question.keyspace(), key);
+      if (context.registers.find(context.scratch, 0, item)) {
+        keys.add(key);
+        roomBytes -= Listing.bytes(key);
+        valueBytes += item.length();
+      }
+    }
+    return new Listing.Answer(question.id(), true, end, keys);
+  }
+
+  /** The keys of a window from the start of a range on. */
+  private static Iterable<byte[]> from(KeyWindow window, KeyRange range) {
+    if (!range.isBackwards()) {
+      return window.keys().tailSet(range.lower(), true);
+    }
+    return range.upper().length == 0 ? window.keys() : window.keys().tailSet(range.upper(), false);
+  }
+}
