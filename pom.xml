@@ -411,6 +411,86 @@
       </properties>
     </profile>
 
+    <!-- -Dlibrary: the jars as applications get them, in target/library. A module that applications use names the
+         plugins for sources and javadoc in a profile of the same name. -->
+    <profile>
+      <id>library</id>
+      <activation>
+        <property>
+          <name>library</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-jar-plugin</artifactId>
+              <configuration>
+                <outputDirectory>${project.build.directory}/library</outputDirectory>
+                <forceCreation>true</forceCreation>
+              </configuration>
+            </plugin>
+            <plugin>
+              <artifactId>maven-source-plugin</artifactId>
+              <version>3.4.0</version>
+              <configuration>
+                <outputDirectory>${project.build.directory}/library</outputDirectory>
+                <excludeResources>true</excludeResources>
+                <forceCreation>true</forceCreation>
+              </configuration>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>jar-no-fork</goal>
+                  </goals>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <version>3.12.0</version>
+              <configuration>
+                <jarOutputDirectory>${project.build.directory}/library</jarOutputDirectory>
+                <doclint>all,-missing</doclint>
+                <failOnWarnings>true</failOnWarnings>
+                <detectOfflineLinks>false</detectOfflineLinks>
+                <quiet>true</quiet>
+                <use>false</use>
+                <additionalOptions>--no-fonts</additionalOptions>
+                <additionalJOptions>-J-XX:TieredStopAtLevel=1,-J-XX:+UseSerialGC</additionalJOptions>
+              </configuration>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>jar</goal>
+                  </goals>
+                </execution>
+              </executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <version>3.6.2</version>
+              <configuration>
+                <artifactSet>
+                  <includes>io.apexkv:apexkv-kernel</includes>
+                </artifactSet>
+                <createSourcesJar>true</createSourcesJar>
+                <outputDirectory>${project.build.directory}/library</outputDirectory>
+                <dependencyReducedPomLocation>${project.build.directory}/library/pom.xml</dependencyReducedPomLocation>
+              </configuration>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>shade</goal>
+                  </goals>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
     <profile>
       <id>analysis</id>
       <activation>

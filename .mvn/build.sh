@@ -177,7 +177,7 @@ drop_damaged_downloads() {
 clean_up() {
   for module in $modules; do
     made=$home/$module/target
-    rm -rf "$made/classes" "$made"/maven-* "$made/lib" "$made"/*.jar
+    rm -rf "$made/classes" "$made"/maven-* "$made/lib" "$made/library" "$made"/*.jar
   done
   drop_damaged_downloads || true
 }

@@ -35,4 +35,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dlibrary: also sources and javadoc jars. -->
+    <profile>
+      <id>library</id>
+      <activation>
+        <property>
+          <name>library</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- What applications meet in the signatures of the other modules. -->
+              <sourceFileIncludes>
+                <include>io/apexkv/kernel/*.java</include>
+                <include>io/apexkv/kernel/base/*.java</include>
+                <include>io/apexkv/kernel/wire/*.java</include>
+              </sourceFileIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,6 +15,15 @@
   <name>ApexKV Java client</name>
   <description>A pipelined client whose session and retry core is pure, so that the simulator drives it too</description>
 
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+
+    <!-- When the library is compiled and packed. `./mvnw verify` does neither. -->
+    <library.compile>none</library.compile>
+    <library.pack>none</library.pack>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.apexkv</groupId>
@@ -22,9 +31,78 @@
     </dependency>
   </dependencies>
 
+  <!-- The library is the client as applications get it: one jar for Java 17, without dependencies. It holds two whole
+       packages of the kernel, base and wire. ./apex and the tests use the plain jar in target. -->
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>library</id>
+            <phase>${library.compile}</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../../kernel/src/main/java</root>
+              </compileSourceRoots>
+              <includes>
+                <include>io/apexkv/client/**/*.java</include>
+                <include>io/apexkv/kernel/base/*.java</include>
+                <include>io/apexkv/kernel/wire/*.java</include>
+              </includes>
+              <implicit>none</implicit>
+              <outputDirectory>${project.build.directory}/library/classes</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>library</id>
+            <phase>${library.pack}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classesDirectory>${project.build.directory}/library/classes</classesDirectory>
+              <outputDirectory>${project.build.directory}/library</outputDirectory>
+              <attach>false</attach>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+                <manifestEntries>
+                  <Automatic-Module-Name>io.apexkv.client</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
-    <!-- -Dlibrary: the client as applications get it. One jar without dependencies, which holds the
-         classes of the kernel that know the wire format, and its sources and javadoc jars. -->
+    <!-- ./apex leaves the library's jar in target/library. -->
+    <profile>
+      <id>fast</id>
+      <activation>
+        <property>
+          <name>fast</name>
+        </property>
+      </activation>
+      <properties>
+        <library.compile>prepare-package</library.compile>
+        <library.pack>package</library.pack>
+      </properties>
+    </profile>
+
+    <!-- -Dlibrary: the library's jar replaces the plain one, and Maven installs it. Shading only adds the kernel's
+         sources, and takes the kernel out of the POM. -->
     <profile>
       <id>library</id>
       <activation>
@@ -32,86 +110,31 @@
           <name>library</name>
         </property>
       </activation>
+      <properties>
+        <library.compile>prepare-package</library.compile>
+        <library.pack>package</library.pack>
+      </properties>
       <build>
-        <!-- ./apex and the tests use the plain jar in target. -->
-        <directory>${project.basedir}/target/library</directory>
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
-            <configuration>
-              <excludeResources>true</excludeResources>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <quiet>true</quiet>
-              <additionalOptions>--no-fonts</additionalOptions>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <forceCreation>true</forceCreation>
-              <archive>
-                <manifestEntries>
-                  <Automatic-Module-Name>io.apexkv.client</Automatic-Module-Name>
-                </manifestEntries>
-              </archive>
-            </configuration>
           </plugin>
           <plugin>
             <artifactId>maven-shade-plugin</artifactId>
-            <version>3.6.2</version>
             <configuration>
-              <dependencyReducedPomLocation>${project.build.directory}/pom.xml</dependencyReducedPomLocation>
               <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/sources/**</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                  </excludes>
-                </filter>
                 <filter>
                   <artifact>io.apexkv:apexkv-kernel</artifact>
                   <includes>
-                    <include>io/apexkv/kernel/base/**</include>
-                    <include>io/apexkv/kernel/wire/**</include>
-                    <include>io/apexkv/kernel/Limits*</include>
-                    <include>io/apexkv/kernel/Memory.class</include>
-                    <include>io/apexkv/kernel/Member.class</include>
-                    <include>io/apexkv/kernel/*Id.class</include>
+                    <include>io/apexkv/kernel/base/*.java</include>
+                    <include>io/apexkv/kernel/wire/*.java</include>
                   </includes>
                 </filter>
               </filters>
             </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>shade</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

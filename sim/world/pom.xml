@@ -98,5 +98,48 @@
         </dependency>
       </dependencies>
     </profile>
+
+    <!-- -Dlibrary: the jar holds those packages of the kernel that the client's library does not hold. So no package
+         is in two jars of an application, which the module path would refuse. -->
+    <profile>
+      <id>library</id>
+      <activation>
+        <property>
+          <name>library</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- What applications program against. -->
+              <sourceFileIncludes>
+                <include>io/apexkv/sim/guest/*.java</include>
+                <include>io/apexkv/sim/plan/*.java</include>
+              </sourceFileIncludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <configuration>
+              <filters>
+                <filter>
+                  <artifact>io.apexkv:apexkv-kernel</artifact>
+                  <excludes>
+                    <exclude>io/apexkv/kernel/base/**</exclude>
+                    <exclude>io/apexkv/kernel/wire/**</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
