@@ -6,6 +6,8 @@ import io.apexkv.cli.backup.RestoreCommand;
 import io.apexkv.cli.chaos.ChaosCommand;
 import io.apexkv.cli.chaos.DemoCommand;
 import io.apexkv.cli.dist.DistCommand;
+import io.apexkv.cli.exchange.ExportCommand;
+import io.apexkv.cli.exchange.ImportCommand;
 import io.apexkv.cli.local.DownCommand;
 import io.apexkv.cli.local.KillCommand;
 import io.apexkv.cli.local.LogsCommand;
@@ -117,6 +119,7 @@ public final class Main {
           "check",
           "replay",
           "bench",
+          "export",
           "inspect");
 
   private static final Map<String, String> OTHER_NAMES = Map.of("start", "up", "stop", "down");
@@ -132,6 +135,8 @@ public final class Main {
           TransferCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
+          ExportCommand.class,
+          ImportCommand.class,
           MigrateCommand.class,
           VerifyCommand.class,
           InspectCommand.class,

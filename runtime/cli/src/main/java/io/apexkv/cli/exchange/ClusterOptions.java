@@ -1,0 +1,43 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.OptionRange;
+import io.apexkv.cli.local.DirOption;
+import io.apexkv.cli.local.Reachable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options of {@code export} and {@code import} that say how to reach the cluster. */
+final class ClusterOptions {
+
+  private static final int MOST_SECONDS = 86_400;
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
+              + " local cluster.")
+  private List<String> servers = List.of();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description = "How long one request may take, with its retries. Default: ${DEFAULT-VALUE}.")
+  private int timeoutSeconds;
+
+  Duration timeout() {
+    OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
+    return Duration.ofSeconds(timeoutSeconds);
+  }
+
+  ClusterAccess connect(DirOption dir) throws IOException {
+    Duration timeout = timeout();
+    return new ClusterAccess(
+        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers),
+        timeout);
+  }
+}

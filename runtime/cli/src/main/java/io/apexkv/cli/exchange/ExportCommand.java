@@ -1,0 +1,197 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.local.DirOption;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.FileName;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex export}: writes the keys of a running cluster as JSON lines. */
+@Command(
+    name = "export",
+    description = {
+      "Writes the keys of a running cluster as JSON lines.",
+      "Each line has a key with its value, expiry and keyspace. 'apex import' reads them.",
+      "An export is no snapshot: it has every key that exists for the whole time, and may or may"
+          + " not have writes that happen meanwhile. Keys of leases become plain keys that expire."
+          + " Locks are left out."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {
+      "0:The export is complete.",
+      "1:The export failed. No file was made; standard output lacks the end line.",
+      "3:No node answers.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footerHeading = HelpText.EXAMPLES,
+    footer = {
+      "  ./apex export keys.jsonl",
+      "  ./apex export --keyspace default --prefix user: users.jsonl.gz",
+      "  ./apex export | ./apex import --servers 10.0.0.1:7001"
+    })
+public final class ExportCommand implements Callable<Integer> {
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description =
+          "The file to make. It must not exist. A name that ends with .gz gives a gzip file."
+              + " Default: -, which is standard output.")
+  private String target = "-";
+
+  @Option(
+      names = "--keyspace",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Only these keyspaces; 'default' is the linearizable one. Default: all.")
+  private List<String> chosen = List.of();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Only keys that begin with this text. Default: all.")
+  private String prefix = "";
+
+  @Option(
+      names = "--json",
+      description =
+          "Writes the summary as one JSON object. Without FILE, it goes to standard error.")
+  private boolean json;
+
+  @Mixin private ClusterOptions cluster;
+
+  @Mixin private DirOption dir;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    long beganNanos = System.nanoTime();
+    Path file = target.equals("-") ? null : FileName.of(target);
+    if (file != null) {
+      ExportOutput.requireNew(file);
+    }
+    Screen screen = Screen.of(spec);
+    ExportRun run;
+    try {
+      run = export(scan(), file, screen);
+    } catch (ApexException failed) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          (file == null ? "the export is not complete: " : "no file was made: ")
+              + failed.getMessage()
+              + ".",
+          "Check the cluster with './apex status', then export again.");
+    }
+    PrintWriter summary = file == null ? screen.err() : screen.out();
+    if (json) {
+      summary.println(facts(run).json());
+    } else {
+      sentences(run, System.nanoTime() - beganNanos).forEach(summary::println);
+    }
+    return ExitCodes.OK;
+  }
+
+  private Scan scan() {
+    try {
+      return Scan.prefix(ByteText.bytes(prefix));
+    } catch (IllegalArgumentException tooLong) {
+      throw new UserMistake("--prefix is longer than any key.", "Give a shorter one.");
+    }
+  }
+
+  private ExportRun export(Scan scan, @Nullable Path file, Screen screen) throws IOException {
+    try (ClusterAccess access = cluster.connect(dir)) {
+      Map<String, KeyspaceSettings> settings = access.keyspaces();
+      List<String> keyspaces = choose(settings);
+      // A bar would mix with lines that go to the same terminal.
+      boolean hasBar = file != null || !screen.terminal();
+      Screen silent = new Screen(screen.out(), new PrintWriter(Writer.nullWriter()), false, false);
+      try (ExportOutput output = file == null ? ExportOutput.to(screen) : ExportOutput.to(file);
+          ProgressLine line = new ProgressLine(hasBar ? screen : silent)) {
+        ExportRun run = new ExportRun(access.client(), scan, output, new KeyProgress(line));
+        if (hasBar && line.moves()) {
+          run.beginCounting(keyspaces);
+        }
+        run.run(keyspaces, settings);
+        return run;
+      }
+    }
+  }
+
+  private List<String> choose(Map<String, KeyspaceSettings> settings) {
+    List<String> all = new ArrayList<>(List.of(KeyspaceSettings.DEFAULT_NAME));
+    all.addAll(settings.keySet());
+    for (String name : chosen) {
+      if (!all.contains(name)) {
+        throw new UserMistake(
+            "there is no keyspace '" + name + "'.",
+            "Give one of these: " + String.join(", ", all) + ".");
+      }
+    }
+    return chosen.isEmpty() ? all : all.stream().filter(chosen::contains).toList();
+  }
+
+  private Facts facts(ExportRun run) {
+    List<Facts> keyspaces = new ArrayList<>();
+    run.keysByKeyspace()
+        .forEach((name, keys) -> keyspaces.add(new Facts().add("name", name).add("keys", keys)));
+    return new Facts()
+        .add("file", target)
+        .add("keys", run.keys())
+        .add("expiringKeys", run.expiring())
+        .add("locksLeftOut", run.locks())
+        .add("keyspaces", keyspaces);
+  }
+
+  private List<String> sentences(ExportRun run, long tookNanos) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "exported %s%s in %s"
+            .formatted(
+                Amounts.count(run.keys(), "key"),
+                target.equals("-") ? "" : " to " + target,
+                Amounts.took(tookNanos)));
+    if (run.keysByKeyspace().size() > 1) {
+      run.keysByKeyspace()
+          .forEach((name, keys) -> lines.add("  " + name + ": " + Amounts.count(keys, "key")));
+    }
+    lines.add("It is no snapshot: writes during the export may or may not be in it.");
+    if (run.expiring() > 0) {
+      lines.add(
+          "With an expiry: " + Amounts.count(run.expiring(), "key") + ". No key keeps its lease.");
+    }
+    if (run.locks() > 0) {
+      lines.add(
+          "Left out: " + Amounts.count(run.locks(), "lock") + ". Locks belong to running clients.");
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,123 @@
+package io.apexkv.cli.exchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.server.disk.FileWrites;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.zip.GZIPOutputStream;
+
+/** Where the lines of an export go. */
+abstract class ExportOutput implements Closeable {
+
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final OutputStream lines;
+
+  private ExportOutput(OutputStream target) {
+    lines = new BufferedOutputStream(target, BUFFER_BYTES);
+  }
+
+  static ExportOutput to(Screen screen) {
+    return new ToScreen(screen);
+  }
+
+  /** A file that only its owner can read. It has another name until it is whole and durable. */
+  static ExportOutput to(Path file) throws IOException {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Path temporary = Files.createTempFile(directory, "apex-export-", ".part");
+    temporary.toFile().deleteOnExit(); // also after Ctrl-C
+    OutputStream plain = Files.newOutputStream(temporary);
+    boolean isPacked = file.toString().endsWith(".gz");
+    return new ToFile(
+        isPacked ? new GZIPOutputStream(plain, BUFFER_BYTES) : plain, temporary, file);
+  }
+
+  /**
+   * @throws UserMistake if the file exists, or its directory does not
+   */
+  static void requireNew(Path file) {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new UserMistake(
+          "'" + file + "' exists, and an export never overwrites a file.",
+          "Give a new name, or none for standard output.");
+    }
+    Path parent = file.getParent();
+    if (parent != null && !Files.isDirectory(parent)) {
+      throw new UserMistake("there is no directory '" + parent + "'.", "Make it first.");
+    }
+  }
+
+  final void write(String line) throws IOException {
+    lines.write(line.getBytes(UTF_8));
+    lines.write('\n');
+  }
+
+  /** The last line is written. */
+  void commit() throws IOException {
+    lines.close();
+  }
+
+  private static final class ToScreen extends ExportOutput {
+
+    ToScreen(Screen screen) {
+      super(
+          new OutputStream() {
+            @Override
+            public void write(int b) {
+              screen.write(new byte[] {(byte) b});
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+              screen.write(Arrays.copyOfRange(bytes, offset, offset + length));
+            }
+          });
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static final class ToFile extends ExportOutput {
+    private final OutputStream stream;
+    private final Path temporary;
+    private final Path file;
+
+    ToFile(OutputStream stream, Path temporary, Path file) {
+      super(stream);
+      this.stream = stream;
+      this.temporary = temporary;
+      this.file = file;
+    }
+
+    @Override
+    void commit() throws IOException {
+      super.commit();
+      try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+      requireNew(file); // somebody may have made it meanwhile
+      Files.move(temporary, file);
+      FileWrites.syncDirectory(Objects.requireNonNull(temporary.getParent()));
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (stream) {
+        Files.deleteIfExists(temporary);
+      }
+    }
+  }
+}

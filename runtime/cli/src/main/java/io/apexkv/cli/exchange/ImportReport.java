@@ -1,0 +1,114 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.cli.text.ValueText;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Names what an import leaves out, at once, and sums up at the end. It keeps only counts. */
+final class ImportReport {
+
+  /** A terminal shows so many of each cause. A file or a pipe gets all. */
+  private static final int MOST_ON_TERMINAL = 20;
+
+  private static final int MOST_SHOWN_BYTES = 200;
+
+  private final Screen screen;
+  private final ProgressLine line;
+  private final boolean json;
+  private final Map<LeftOut.Cause, Long> counts = new EnumMap<>(LeftOut.Cause.class);
+
+  ImportReport(Screen screen, ProgressLine line, boolean json) {
+    this.screen = screen;
+    this.line = line;
+    this.json = json;
+  }
+
+  /** Bytes of the input for a message: not too long, and harmless on a terminal. */
+  static String shown(byte[] bytes) {
+    int length = Math.min(bytes.length, MOST_SHOWN_BYTES);
+    String text = ValueText.shown(Arrays.copyOf(bytes, length), true);
+    return (text.startsWith("\"") ? text : "'" + text + "'") + (length < bytes.length ? "..." : "");
+  }
+
+  void leftOut(LeftOut what) {
+    long count = counts.merge(what.cause(), 1L, Long::sum);
+    if (json) {
+      write(facts(what));
+    } else if (!line.moves() || count <= MOST_ON_TERMINAL) {
+      say(sentence(what));
+    } else if (count == MOST_ON_TERMINAL + 1) {
+      say("More of this kind are only counted. To list all, add --json or 2> FILE.");
+    }
+  }
+
+  void note(String sentence) {
+    if (json) {
+      write(new Facts().add("note", sentence));
+    } else {
+      say(sentence);
+    }
+  }
+
+  /** Whether nothing was left out. */
+  boolean isClean() {
+    return counts.isEmpty();
+  }
+
+  /**
+   * @param isFinished whether the source was read to its end, and all writes have ended
+   */
+  void sumUp(long imported, boolean isFinished, long tookNanos) {
+    long leftOut = counts.values().stream().mapToLong(Long::longValue).sum();
+    line.close();
+    if (json) {
+      write(
+          new Facts()
+              .add("imported", imported)
+              .add("leftOut", leftOut)
+              .add("finished", isFinished));
+      return;
+    }
+    screen.say("imported " + Amounts.count(imported, "key") + " in " + Amounts.took(tookNanos));
+    if (leftOut > 0) {
+      List<String> causes = new ArrayList<>();
+      counts.forEach((cause, count) -> causes.add(cause.words + " " + count));
+      screen.say("left out " + leftOut + ": " + String.join(", ", causes));
+    }
+  }
+
+  private static Facts facts(LeftOut what) {
+    Facts facts = new Facts().add("cause", what.cause().words);
+    if (!what.place().isEmpty()) {
+      facts.add("place", what.place());
+    }
+    if (what.key() != null) {
+      facts.add("key", what.key());
+    }
+    return facts.add("problem", what.problem());
+  }
+
+  private static String sentence(LeftOut what) {
+    String place = what.place().isEmpty() ? "" : what.place() + ": ";
+    String key = what.key() == null ? "" : "key " + shown(what.key()) + ": ";
+    return place + key + what.problem();
+  }
+
+  private void write(Facts facts) {
+    line.close();
+    screen.say(ExportFormat.escapeControls(facts.json()));
+  }
+
+  private void say(String sentence) {
+    Paragraph.lines(ExportFormat.escapeControls(sentence), TerminalWidth.ofErrors())
+        .forEach(line::say);
+  }
+}

@@ -1,0 +1,159 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.exchange.LeftOut.Cause;
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.sim.cli.shell.ByteText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/** One import: it decides what the cluster can take, and creates the keyspaces that it lacks. */
+final class ImportRun implements ImportSource.Receiver {
+
+  private final ImportSource source;
+  private final ClusterAccess cluster;
+  private final ImportReport report;
+  private final KeyProgress progress;
+  private final ImportWrites writes;
+  private final Map<String, KeyspaceSettings> keyspaces;
+
+  ImportRun(
+      ImportSource source,
+      ClusterAccess cluster,
+      Duration timeout,
+      ImportReport report,
+      KeyProgress progress)
+      throws IOException {
+    this.source = source;
+    this.cluster = cluster;
+    this.report = report;
+    this.progress = progress;
+    writes = new ImportWrites(cluster.client()::submit, timeout, this::showProgress);
+    keyspaces = cluster.keyspaces();
+  }
+
+  /** Whether keys can go to a keyspace. */
+  boolean has(String keyspace) {
+    return keyspace.equals(KeyspaceSettings.DEFAULT_NAME) || keyspaces.containsKey(keyspace);
+  }
+
+  /**
+   * Reads the source, and waits for all writes.
+   *
+   * @throws UserMistake if it stops before the end
+   */
+  void run() {
+    try {
+      source.read(this);
+    } catch (IOException unreadable) {
+      writes.finish();
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "the import has stopped: " + unreadable.getMessage() + ".",
+          "When that is mended, run the same import again.");
+    }
+    writes.finish();
+  }
+
+  long imported() {
+    return writes.written();
+  }
+
+  @Override
+  public void key(String place, PlainKey key) {
+    LeftOut problem = problem(place, key);
+    if (problem == null) {
+      writes.add(place, key);
+    } else {
+      leftOut(problem);
+    }
+  }
+
+  private @Nullable LeftOut problem(String place, PlainKey key) {
+    boolean isQuorum = !key.keyspace().equals(KeyspaceSettings.DEFAULT_NAME);
+    int mostKeyBytes = isQuorum ? KeyspaceFrames.MAX_KEY_BYTES : Limits.MAX_KEY_BYTES;
+    byte[] name = key.key();
+    if (name.length == 0) {
+      return new LeftOut(Cause.INVALID, place, name, "a key needs at least 1 byte");
+    }
+    if (name.length > mostKeyBytes) {
+      return LeftOut.tooLarge(place, name, "key", name.length, mostKeyBytes);
+    }
+    if (key.value().length > ClientRequest.MAX_VALUE_BYTES) {
+      return LeftOut.tooLarge(
+          place, name, "value", key.value().length, ClientRequest.MAX_VALUE_BYTES);
+    }
+    if (!has(key.keyspace())) {
+      String keyspace = ImportReport.shown(ByteText.bytes(key.keyspace()));
+      String problem = "there is no keyspace " + keyspace + "; see 'apex keyspace create'";
+      return new LeftOut(Cause.KEYSPACE, place, name, problem);
+    }
+    Instant expiry = key.expiry();
+    if (expiry != null && isQuorum) {
+      return new LeftOut(
+          Cause.KEYSPACE, place, name, "it has an expiry, but a quorum keyspace has none");
+    }
+    if (expiry != null
+        && expiry.isAfter(Instant.now().plusMillis(ClauseKind.MOST_TIME_TO_LIVE_MILLIS))) {
+      return new LeftOut(Cause.TOO_LARGE, place, name, "its expiry is more than 100 years away");
+    }
+    return null;
+  }
+
+  @Override
+  public void keyspace(String place, KeyspaceSettings settings) {
+    KeyspaceSettings present = keyspaces.get(settings.name());
+    if (present == null) {
+      create(place, settings);
+    } else if (!present.equals(settings)) {
+      note("keyspace " + settings.name() + " exists with other settings, and keeps them");
+    }
+  }
+
+  /** If the cluster refuses, one message says more than one for each key of the keyspace. */
+  private void create(String place, KeyspaceSettings settings) {
+    try {
+      cluster.create(settings);
+    } catch (UserMistake refused) {
+      writes.finish();
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "the import has stopped at %s, because it can't create the keyspace %s: %s"
+              .formatted(
+                  place, settings.name(), refused.paragraph().replace(" Nothing was changed.", "")),
+          "To choose other settings, run 'apex keyspace create', and then the same import again.");
+    }
+    keyspaces.put(settings.name(), settings);
+    note(
+        "created keyspace %s: N = %d, R = %d, W = %d%s"
+            .formatted(
+                settings.name(),
+                settings.copies(),
+                settings.read(),
+                settings.write(),
+                settings.isSloppy() ? ", sloppy" : ""));
+  }
+
+  @Override
+  public void leftOut(LeftOut what) {
+    report.leftOut(what);
+    showProgress();
+  }
+
+  @Override
+  public void note(String sentence) {
+    report.note(sentence);
+  }
+
+  private void showProgress() {
+    progress.show(writes.written(), source.done(), source.all());
+  }
+}

@@ -1,0 +1,149 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.io.Reader;
+
+/**
+ * Cuts text into JSON objects, so that one invalid object does not cost the others. A parser could
+ * not go on after an error. The objects may stand one on a line, over several lines, or in an
+ * array.
+ *
+ * <p>An object ends at its closing brace. A broken one ends at the end of a line inside a string,
+ * or before a line that begins with an opening brace. Other text counts up to the end of its line.
+ */
+final class JsonSplitter {
+
+  /** Enough for the longest key and value with each byte escaped. */
+  static final int MOST_CHARS = 7 << 20;
+
+  private static final int END = -1;
+  private static final char BYTE_ORDER_MARK = 0xFEFF;
+  private static final char RECORD_SEPARATOR = 0x1E;
+
+  enum Shape {
+    OBJECT,
+    UNCLOSED,
+    TOO_LONG,
+    OTHER_TEXT
+  }
+
+  /**
+   * @param place where it begins
+   * @param text at most {@link #MOST_CHARS} of it
+   */
+  record TextPiece(Shape shape, String place, String text) {}
+
+  private final Reader reader;
+  private final char[] buffer = new char[8192];
+  private final StringBuilder text = new StringBuilder();
+  private int position;
+  private int limit;
+  private int previous = '\n';
+  private long line = 1;
+  private long column = 1;
+  private long lineOfLastPiece;
+  private long lineOfOpenArray;
+
+  JsonSplitter(Reader reader) {
+    this.reader = reader;
+  }
+
+  /** The next piece; null at the end. */
+  @Nullable
+  TextPiece next() throws IOException {
+    skipSeparators();
+    if (peek() == END) {
+      return null;
+    }
+    String place = "line " + line + (line == lineOfLastPiece ? ", column " + column : "");
+    lineOfLastPiece = line;
+    text.setLength(0);
+    Shape shape = peek() == '{' ? readObject() : readOtherText();
+    return new TextPiece(
+        text.length() == MOST_CHARS ? Shape.TOO_LONG : shape, place, text.toString());
+  }
+
+  /** The line on which an array begins that has not ended; else 0. */
+  long lineOfOpenArray() {
+    return lineOfOpenArray;
+  }
+
+  /** The line that is being read. */
+  long line() {
+    return line;
+  }
+
+  private void skipSeparators() throws IOException {
+    while (true) {
+      switch (peek()) {
+        case '[' -> lineOfOpenArray = line;
+        case ']' -> lineOfOpenArray = 0;
+        case ' ', '\t', '\r', '\n', ',', BYTE_ORDER_MARK, RECORD_SEPARATOR -> {}
+        default -> {
+          return;
+        }
+      }
+      take();
+    }
+  }
+
+  private Shape readObject() throws IOException {
+    int depth = 0;
+    boolean isInString = false;
+    boolean isEscaped = false;
+    do {
+      int c = peek();
+      if (c == END || (isInString && isLineEnd(c)) || (depth > 0 && c == '{' && column == 1)) {
+        return Shape.UNCLOSED;
+      }
+      keep();
+      if (isEscaped) {
+        isEscaped = false;
+      } else if (c == '"') {
+        isInString = !isInString;
+      } else if (isInString) {
+        isEscaped = c == '\\';
+      } else {
+        depth += c == '{' ? 1 : c == '}' ? -1 : 0;
+      }
+    } while (depth > 0);
+    return Shape.OBJECT;
+  }
+
+  private Shape readOtherText() throws IOException {
+    if (lineOfOpenArray == line) { // the bracket belongs to this text
+      lineOfOpenArray = 0;
+    }
+    while (peek() != END && !isLineEnd(peek())) {
+      keep();
+    }
+    return Shape.OTHER_TEXT;
+  }
+
+  private static boolean isLineEnd(int c) {
+    return c == '\n' || c == '\r';
+  }
+
+  private void keep() {
+    if (text.length() < MOST_CHARS) {
+      text.append(buffer[position]);
+    }
+    take();
+  }
+
+  private int peek() throws IOException {
+    if (position == limit) {
+      limit = Math.max(0, reader.read(buffer));
+      position = 0;
+    }
+    return position < limit ? buffer[position] : END;
+  }
+
+  private void take() {
+    char c = buffer[position++];
+    line += c == '\r' || (c == '\n' && previous != '\r') ? 1 : 0;
+    column = isLineEnd(c) ? 1 : column + 1;
+    previous = c;
+  }
+}

@@ -1,0 +1,34 @@
+package io.apexkv.cli.exchange;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.ProgressLine;
+
+/** Shows on a terminal how many keys are done, with a bar if the total is known. */
+final class KeyProgress {
+
+  private static final long REDRAW_NANOS = 100_000_000;
+
+  private final ProgressLine line;
+  private long dueNanos = System.nanoTime();
+
+  KeyProgress(ProgressLine line) {
+    this.line = line;
+  }
+
+  /**
+   * It may be called for each key.
+   *
+   * @param done how much is done, in any unit
+   * @param all in the same unit; 0 if it is not known
+   */
+  void show(long keys, long done, long all) {
+    if (line.moves() && System.nanoTime() - dueNanos >= 0) {
+      if (all > 0) {
+        line.showBar(done, all, Amounts.count(keys, "key"));
+      } else {
+        line.show(Amounts.count(keys, "key"));
+      }
+      dueNanos = System.nanoTime() + REDRAW_NANOS;
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.apexkv.cli.exchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.kernel.base.Nullable;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+
+/** The fields of one JSON object. Each can be taken once; those that remain are unknown. */
+final class LineFields {
+
+  /** Says what is wrong with a line, and what was expected. */
+  static final class InvalidLine extends Exception {
+    InvalidLine(String problem) {
+      super(problem, null, false, false);
+    }
+  }
+
+  private record FieldValue(JsonToken token, String text) {}
+
+  private final Map<String, FieldValue> fields = new LinkedHashMap<>();
+
+  LineFields(String object) throws InvalidLine {
+    if (!isUnicode(object)) {
+      throw new InvalidLine(
+          "it has bytes that are not valid text; save the file as UTF-8, or use \"valueBase64\"");
+    }
+    try (JsonParser parser = JsonLine.parser(object)) {
+      parser.nextToken();
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+        JsonToken token = parser.nextToken();
+        if (fields.put(name, new FieldValue(token, parser.getString())) != null) {
+          throw new InvalidLine("it has the field " + shown(name) + " twice");
+        }
+        parser.skipChildren();
+      }
+    } catch (JacksonException invalid) {
+      throw new InvalidLine("it is not valid JSON: " + invalid.getOriginalMessage());
+    }
+  }
+
+  static String shown(String text) {
+    return ImportReport.shown(text.getBytes(UTF_8));
+  }
+
+  /** Whether it has no lone surrogate. Java would store a question mark for that. */
+  private static boolean isUnicode(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))
+          && Character.isBmpCodePoint(text.codePointAt(i++))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The fields that nobody has taken. */
+  Set<String> remaining() {
+    return fields.keySet();
+  }
+
+  /** A string; a number, true or false as it is written; null if the field is absent or null. */
+  @Nullable
+  String text(String name) throws InvalidLine {
+    FieldValue field = fields.remove(name);
+    if (field == null || field.token() == JsonToken.VALUE_NULL) {
+      return null;
+    }
+    if (field.token().isStructStart()) {
+      throw new InvalidLine(
+          "\"" + name + "\" is an object or array, expected a string; jq's tojson makes one");
+    }
+    if (!isUnicode(field.text())) {
+      throw new InvalidLine(
+          "\"" + name + "\" has half of a surrogate pair; for any bytes, use Base64");
+    }
+    return field.text();
+  }
+
+  /** The bytes of this field, or of the one whose name ends with Base64. */
+  byte[] bytes(String name) throws InvalidLine {
+    String text = text(name);
+    String encoded = text(name + "Base64");
+    if (text != null && encoded != null) {
+      throw new InvalidLine("it has both \"%s\" and \"%sBase64\"; keep one".formatted(name, name));
+    }
+    if (text != null) {
+      return text.getBytes(UTF_8);
+    }
+    if (encoded == null) {
+      String others = fields.isEmpty() ? "" : "; it has " + shown(String.join(", ", remaining()));
+      throw new InvalidLine("\"" + name + "\" is missing or null" + others);
+    }
+    try {
+      return Base64.getDecoder().decode(encoded.replace("\n", "").replace("\r", ""));
+    } catch (IllegalArgumentException invalid) {
+      throw new InvalidLine("\"" + name + "Base64\" is not Base64: " + invalid.getMessage());
+    }
+  }
+
+  /** A number could be seconds or milliseconds, from now or from 1970, and so it is refused. */
+  @Nullable
+  Instant time(String name) throws InvalidLine {
+    String text = text(name);
+    try {
+      return text == null ? null : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+    } catch (DateTimeParseException invalid) {
+      throw new InvalidLine(
+          "\"%s\" is %s, expected a time with its zone, like \"2030-01-31T12:00:00Z\""
+              .formatted(name, shown(String.valueOf(text))));
+    }
+  }
+
+  long number(String name, long most) throws InvalidLine {
+    String text = text(name);
+    if (text == null || !text.matches("\\d{1,18}") || Long.parseLong(text) > most) {
+      throw new InvalidLine("\"" + name + "\" must be a whole number from 0 to " + most);
+    }
+    return Long.parseLong(text);
+  }
+
+  boolean truth(String name) throws InvalidLine {
+    String text = text(name);
+    if (!"true".equals(text) && !"false".equals(text)) {
+      throw new InvalidLine("\"" + name + "\" must be true or false");
+    }
+    return Boolean.parseBoolean(text);
+  }
+}

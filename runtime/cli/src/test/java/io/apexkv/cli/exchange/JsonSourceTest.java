@@ -1,0 +1,233 @@
+package io.apexkv.cli.exchange;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.UserMistake;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.GZIPOutputStream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+/** What {@code import} makes of a file, without a cluster. */
+class JsonSourceTest {
+
+  private static final String A = "{\"key\":\"a}\",\"value\":\"é\\\"😀\"}";
+  private static final String B = "{\"key\":\"b\",\"value\":\"\\\\\"}";
+  private static final List<String> BOTH = List.of("a}=é\"😀", "b=\\");
+
+  /** Format 1, as users have stored it. Never change these lines. */
+  private static final List<String> EXPORT =
+      """
+      {"apexkv":"begin","format":1}
+      {"keyBase64":"/wA=","value":"v","expiry":"2099-01-31T12:00:00.001Z","keyspace":"default"}
+      {"apexkv":"keyspace","name":"carts","copies":3,"read":3,"write":1,"sloppy":true,\
+      "graceMillis":5000}
+      {"key":"k","valueBase64":"gA==","expiry":null,"keyspace":"carts"}
+      {"apexkv":"end","keys":2}
+      """
+          .lines()
+          .toList();
+
+  private static final class Received implements ImportSource.Receiver {
+    final List<PlainKey> keys = new ArrayList<>();
+    final List<KeyspaceSettings> keyspaces = new ArrayList<>();
+    final List<String> said = new ArrayList<>();
+
+    @Override
+    public void key(String place, PlainKey key) {
+      keys.add(key);
+    }
+
+    @Override
+    public void keyspace(String place, KeyspaceSettings settings) {
+      keyspaces.add(settings);
+    }
+
+    @Override
+    public void leftOut(LeftOut what) {
+      said.add(what.cause() + " " + what.place() + ": " + what.problem());
+    }
+
+    @Override
+    public void note(String sentence) {
+      said.add(sentence);
+    }
+
+    List<String> texts() {
+      return keys.stream()
+          .map(key -> new String(key.key(), UTF_8) + "=" + new String(key.value(), UTF_8))
+          .toList();
+    }
+
+    void assertSaidOnly(String beginning, String part) {
+      assertEquals(1, said.size(), said::toString);
+      assertTrue(said.getFirst().startsWith(beginning), said::toString);
+      assertTrue(said.getFirst().contains(part), said::toString);
+    }
+  }
+
+  @Test
+  void formatOneIsReadAndWrittenAsItWas() throws IOException {
+    Received read = read(String.join("\n", EXPORT));
+    assertEquals(List.of(), read.said);
+    assertArrayEquals(new byte[] {-1, 0}, read.keys.getFirst().key());
+    assertEquals(Instant.ofEpochMilli(4_073_544_000_001L), read.keys.getFirst().expiry());
+    assertEquals(List.of(new KeyspaceSettings("carts", 3, 3, 1, true, 5000)), read.keyspaces);
+    assertEquals(
+        EXPORT,
+        List.of(
+            ExportFormat.begin(),
+            ExportFormat.key(read.keys.get(0)),
+            ExportFormat.keyspace(read.keyspaces.getFirst()),
+            ExportFormat.key(read.keys.get(1)),
+            ExportFormat.end(2)));
+  }
+
+  @Property(tries = 300)
+  void anyBytesAndAnyTextComeBack(@ForAll byte[] key, @ForAll String text) throws IOException {
+    byte[] value = (text + "\u001b\u009b\u2028").getBytes(UTF_8);
+    String line = ExportFormat.key(new PlainKey("default", key, value, null));
+    assertTrue(line.matches("[^\\p{Cc}\\p{Zl}\\p{Zp}]*"), line);
+    PlainKey back = read(line).keys.getFirst();
+    assertArrayEquals(key, back.key());
+    assertArrayEquals(value, back.value());
+  }
+
+  @Test
+  void everyWayToSaveAFileGivesTheSameKeys() throws IOException {
+    String pretty = (A + "," + B).replace("{\"", "{\n  \"").replace("\"}", "\"\n}");
+    for (String text :
+        List.of(
+            A + "\n" + B,
+            A + "\r" + B + "\r",
+            "\r\n \r\n" + A + "\r\n\r\n" + B + " \r\n\r\n",
+            "\uFEFF" + A + "\n\uFEFF" + B,
+            "[" + A + "," + B + "]",
+            "[\n" + pretty + "\n]\n",
+            pretty.replace("},", "}\n"))) {
+      for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+        byte[] bytes = text.getBytes(Charset.forName(charset));
+        for (Received read : List.of(read(bytes), read(gzip(bytes)))) {
+          assertEquals(List.of(), read.said, charset + text);
+          assertEquals(BOTH, read.texts(), charset + text);
+        }
+      }
+    }
+  }
+
+  @Test
+  void anInvalidLineIsNamedWithItsNumberAndCostsNoOther() throws IOException {
+    Map<String, String> problems =
+        Map.ofEntries(
+            Map.entry("{'key':'x','value':'cut", "cut off"),
+            Map.entry("{'key':'x','value':", "cut off"),
+            Map.entry("{'key':'x' 'value':'y'}", "not valid JSON"),
+            Map.entry("['x','y']", "expected a JSON object"),
+            Map.entry("# \u001b[2J", "\\x1b[2J"),
+            Map.entry("{'key':'x','Value':'y'}", "\"value\" is missing or null; it has 'Value'"),
+            Map.entry("{'key':'x','value':null}", "missing or null"),
+            Map.entry("{'key':'x','value':{'a':1}}", "object or array"),
+            Map.entry("{'key':'x','value':'y','value':'z'}", "twice"),
+            Map.entry("{'key':'x','value':'y','valueBase64':'eQ=='}", "both"),
+            Map.entry("{'key':'x','valueBase64':'e!Q'}", "not Base64"),
+            Map.entry("{'key':'x','value':'\\ud83d'}", "surrogate"),
+            Map.entry("{'key':'x','value':'y','expiry':60}", "expected a time"),
+            Map.entry("{'key':'x','value':'y','expiry':'2099-01-01T00:00:00'}", "its zone"),
+            Map.entry("{'key':'x','value':'y','expiry':'2001-01-01T00:00:00Z'}", "has expired"),
+            Map.entry("{'key':'x','value':'y','ttl':60}", "unknown field 'ttl'"),
+            Map.entry("{'apexkv':'keyspace','name':'c'}", "\"copies\" must be"),
+            Map.entry("{'key':'" + "x".repeat(JsonSplitter.MOST_CHARS) + "'}", "longer than"));
+    for (Map.Entry<String, String> problem : problems.entrySet()) {
+      Received read = read(A + "\r\n\r\n" + problem.getKey().replace('\'', '"') + "\r\n" + B);
+      assertEquals(BOTH, read.texts());
+      read.assertSaidOnly("", " line 3: ");
+      read.assertSaidOnly("", problem.getValue());
+    }
+  }
+
+  @Test
+  void anotherEncodingIsNamedAndNotMisread() throws IOException {
+    Received read = read((B + "\n{\"key\":\"é\",\"value\":\"\"}").getBytes(ISO_8859_1));
+    assertEquals(1, read.keys.size());
+    read.assertSaidOnly("INVALID line 2", "UTF-8");
+  }
+
+  @Test
+  void numbersAreTakenAsWrittenAndChosenFieldsAreIgnored() throws IOException {
+    assertEquals(List.of("7=1.50"), read("{\"key\":7,\"value\":1.50,\"version\":[{}]}").texts());
+  }
+
+  @Test
+  void anExportThatIsCutAnywhereIsNoticed() throws IOException {
+    String whole = String.join("\n", EXPORT);
+    for (int length = 1; length < whole.length(); length++) {
+      String cut = whole.substring(0, length);
+      assertTrue(String.join("", read(cut).said).matches(".*(CUT_OFF|cut off).*"), cut);
+    }
+    read("[" + A + ",\n" + B).assertSaidOnly("CUT_OFF line 1", "array");
+    byte[] packed = gzip((B + "\n").repeat(1000).getBytes(UTF_8));
+    assertThrows(IOException.class, () -> read(Arrays.copyOf(packed, packed.length - 4)));
+  }
+
+  @Test
+  void anEditedExportGetsANoteAndALaterFormatIsRefused() throws IOException {
+    String whole = String.join("\n", EXPORT);
+    read(whole.replace(EXPORT.get(1), "")).assertSaidOnly("the export was changed", "now has 1");
+    assertThrows(IOException.class, () -> read(whole.replace("\"format\":1", "\"format\":2")));
+  }
+
+  @Test
+  void otherKindsOfFilesAreNamed() {
+    Map.of(
+            "", "is empty",
+            "APXK\0\0\0\1{", "apex restore",
+            "REDIS0010\372{", "redis-server",
+            "*2\r\n$6\r\nSELECT", "redis-server",
+            "PK\003\004{", "Unpack",
+            "\037\213\010", "gzip file that is cut off",
+            "key,value\na,b\n", "begins with 'key,value'")
+        .forEach(
+            (head, cause) -> {
+              UserMistake refused =
+                  assertThrows(UserMistake.class, () -> read(head.getBytes(ISO_8859_1)));
+              assertTrue(refused.paragraph().contains(cause), refused::paragraph);
+            });
+  }
+
+  private static Received read(String text) throws IOException {
+    return read(text.getBytes(UTF_8));
+  }
+
+  private static Received read(byte[] bytes) throws IOException {
+    Received received = new Received();
+    SavedText text = SavedText.of(new ByteArrayInputStream(bytes), "the file", bytes.length);
+    try (JsonSource source = new JsonSource(text, "default", Set.of("version"))) {
+      source.read(received);
+    }
+    return received;
+  }
+
+  private static byte[] gzip(byte[] bytes) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+      out.write(bytes);
+    }
+    return packed.toByteArray();
+  }
+}
