@@ -72,6 +72,14 @@ final class LogEntry {
     return length < OPEN_BYTES ? index : Mix.mix64(index ^ payload.getLong(offset + 16)) >>> 1;
   }
 
+  /** The salt with which the entry at an index opens the session of this positive id. */
+  static long saltOf(long session, long index) {
+    long z = session << 1; // undoes the steps of Mix.mix64, the last one first
+    z = (z ^ (z >>> 31) ^ (z >>> 62)) * 0x319642B2D24D8EC3L;
+    z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96DE1B173F119089L;
+    return z ^ (z >>> 30) ^ (z >>> 60) ^ index;
+  }
+
   /** Writes the head of a command that belongs to no session. */
   static void putSessionless(ByteBuffer payload, int offset, int operation) {
     payload.putLong(offset, 0);

@@ -287,7 +287,8 @@ final class Requests {
   }
 
   private void openSession(Connection connection, ByteBuffer frame, int offset, int length) {
-    if (length != PAYLOAD + 16) {
+    long id = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
+    if (length != PAYLOAD + 16 && id < 1) {
       refuse("MALFORMED: OPEN_SESSION has a payload of 16 bytes: group, window, zero");
       return;
     }
@@ -305,7 +306,9 @@ final class Requests {
     if (group != null && group.newSessions().hasPlace(request, atMost)) {
       Limits limits = context.config.limits();
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
-      LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt(named.number()));
+      long index = group.raft().view().lastIndex() + 1;
+      long salt = id == 0 ? salt(named.number()) : LogEntry.saltOf(id, index);
+      LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
       proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
       group.write(request, proposal, group.newSessions().room(atMost));
     }

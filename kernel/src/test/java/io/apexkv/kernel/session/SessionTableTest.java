@@ -66,6 +66,14 @@ final class SessionTableTest {
     assertEquals(SessionTable.NEW, apply(7, 5, 2, 1, OK));
   }
 
+  /** The sessions of old clients are kept alive in this way. */
+  @Test
+  void aNumberBeyondTheWindowRenewsTheSessionAndTakesNoPlaceInIt() {
+    open(7, 4);
+    assertEquals(SessionTable.BEYOND_WINDOW, apply(7, Long.MAX_VALUE, 1, TTL - 1, OK));
+    assertEquals(SessionTable.NEW, apply(7, 1, 1, 2 * TTL - 2, OK));
+  }
+
   @Test
   void whatTheClientDeclaredAnsweredIsNeverAppliedAgain() {
     open(7, 4);

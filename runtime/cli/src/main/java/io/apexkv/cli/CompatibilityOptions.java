@@ -20,9 +20,12 @@ final class CompatibilityOptions {
   @Option(
       names = "--old-clients",
       arity = "0..1",
+      defaultValue = "false",
       fallbackValue = "true",
-      paramLabel = "BOOLEAN",
-      description = "Serves the Java client of the first release. Default: false.")
+      paramLabel = "BOOL",
+      description =
+          "Also serves the Java client of the first release. Give it to all nodes; see"
+              + " docs/upgrading.md. Default: false.")
   private boolean oldClients;
 
   /**

@@ -62,7 +62,9 @@ public final class NodeConnection implements AutoCloseable {
   /** Sends a command with the remaining bytes of a buffer, and waits for the answer. */
   public AnswerFrame ask(int command, ByteBuffer payload) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
-    ClientFrame.header(request, 0, command, 0, 0, payload.remaining(), ++sequence);
+    // Without a flag, a node with --old-clients would give version 1 of its description.
+    int flags = command == ClientCommand.DESCRIBE ? ClientFrame.FLAG_REDIRECT : 0;
+    ClientFrame.header(request, 0, command, flags, 0, payload.remaining(), ++sequence);
     request.position(ClientFrame.HEADER_BYTES).put(payload.duplicate());
     socket.getOutputStream().write(request.array());
 

@@ -163,11 +163,15 @@ public final class Node {
         ClientLimit.ofProcess()
             .leaving(otherFiles)
             .applyTo(settings.bounds(), config.members().size() - 1);
+    Protocols protocols = new Protocols(config.node(), config.placement(), clock::wallMillis);
+    if (config.compatibility().oldClients()) {
+      protocols.serveOldClients(clock::nowNanos);
+    }
     ServerTransport transport =
         new ServerTransport(
             listener,
             bounds,
-            new Protocols(config.node(), config.placement(), clock::wallMillis),
+            protocols,
             config.cluster(),
             config.node(),
             config.members(),

@@ -16,6 +16,9 @@ public final class Protocols {
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
 
+  /** Null unless the node serves old clients. */
+  private @Nullable WideSessions wideSessions;
+
   /**
    * @param placement the cluster's, which never changes
    * @param wallMillis the time since 1970, for commands that give an expiry as a date
@@ -27,6 +30,15 @@ public final class Protocols {
   }
 
   /**
+   * Lets later connections be those of old clients, which read only version 1 of DESCRIPTION.
+   *
+   * @param nowNanos a monotonic clock
+   */
+  public void serveOldClients(LongSupplier nowNanos) {
+    wideSessions = new WideSessions(placement, nowNanos);
+  }
+
+  /**
    * A codec for a new connection.
    *
    * @param firstByte the first that came, 1 to 255; 0 is another server's
@@ -34,7 +46,8 @@ public final class Protocols {
    */
   public @Nullable Codec codec(int firstByte) {
     if (firstByte == BinaryCodec.FIRST_BYTE) {
-      return new BinaryCodec(node);
+      BinaryCodec binary = new BinaryCodec(node);
+      return wideSessions == null ? binary : new OldClientCodec(binary, wideSessions);
     }
     if (!RedisCodec.beginsWith(firstByte)) {
       return null;

@@ -6,6 +6,8 @@
  *       protocol.
  *   <li>{@link io.apexkv.server.protocol.Codec}: what each protocol implements, for one connection.
  *   <li>{@code BinaryCodec}: the binary protocol, {@code docs/wire-protocol.md}.
+ *   <li>{@code OldClientCodec}: the same for old clients, with {@code FirstDescription} and {@code
+ *       WideSessions}.
  *   <li>{@code RedisCodec}: RESP and text, {@code docs/redis.md}.
  * </ul>
  *

@@ -24,7 +24,11 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
   private ByteBuffer input = ByteBuffer.allocate(0);
 
   ScriptedConnection(RedisPort port) {
-    codec = new RedisCodec(port);
+    this(new RedisCodec(port));
+  }
+
+  ScriptedConnection(Codec codec) {
+    this.codec = codec;
   }
 
   /** The client sends. */
