@@ -77,6 +77,8 @@ public final class FormatCommand implements Callable<Integer> {
               + " Default: ${DEFAULT-VALUE}.")
   private int groups;
 
+  @Mixin private PartitionsOption partitions;
+
   @Option(
       names = "--join",
       split = ",",
@@ -102,6 +104,7 @@ public final class FormatCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    partitions.warn(spec);
     Superblock made = join.isEmpty() ? found() : join();
     spec.commandLine()
         .getOut()

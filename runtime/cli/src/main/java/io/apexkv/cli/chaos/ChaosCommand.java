@@ -161,13 +161,13 @@ public final class ChaosCommand implements Callable<Integer> {
   private boolean json;
 
   @Option(
-      names = "--client-bug",
+      names = {"--client-bug", "--sin"},
       paramLabel = "BUG",
       converter = ClientBugName.class,
       description =
           "Half of the clients do something wrong on purpose, so the run must fail. With"
               + " retry-under-new-session they send a write without a definite answer again under"
-              + " another session, so it may be applied twice.")
+              + " another session, so it may be applied twice. --sin is a deprecated name.")
   private @Nullable ClientBug bug;
 
   @Spec private CommandSpec spec;

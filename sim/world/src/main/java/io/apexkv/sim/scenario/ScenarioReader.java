@@ -81,6 +81,8 @@ public final class ScenarioReader {
         throw words.wrong(first, "settings before faults and steps");
       }
       settings.set(first, words);
+    } else if (first.equals("partitions")) { // deprecated: each group has one partition
+      ValueFormats.number(1, 4096).read(words);
     } else if (first.equals(FAULT) && words.says("from")) {
       if (!script.isEmpty()) {
         throw words.wrong("from", "'for': in a script, a fault begins when its step is done");
