@@ -1,4 +1,4 @@
-# Runs CI, and attaches the archives of `./apex dist` to the release of each version tag.
+# Runs CI, and attaches the archives and the clients' packages to the release of each version tag.
 name: CI
 
 on:
@@ -15,13 +15,18 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
+      # CI builds the released commits, so it needs the whole history.
       - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
+      # The Java client is also tested on 17. The last version is the default.
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: "25", cache: maven}
+        with: {distribution: temurin, java-version: "17\n25", cache: maven}
       # .ci/run installs only as root. The runner has Python, Node.js, Go, Rust and Chromium; promtool is only unpacked.
       - run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev
+          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip
+          pipx install ruff
+          pipx install mypy
       - run: .ci/run
 
   # Each archive is made and tried on its own processor.
@@ -48,8 +53,27 @@ jobs:
           name: ${{ matrix.platform }}
           path: target/apexkv-*.tar.gz
 
+  packages:
+    if: github.ref_type == 'tag'
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: .ci/library
+      - run: mkdir packages && ./apex dist --packages packages
+      # Fails if the tag is not the version of each client.
+      - run: |
+          version=${GITHUB_REF_NAME#v}
+          cp "clients/java/target/library/apexkv-client-$version"{,-sources,-javadoc}.jar packages
+          ls "packages/apexkv-$version"{-py3-none-any.whl,.tgz,.crate}
+      - uses: actions/upload-artifact@v4
+        with: {name: packages, path: packages}
+
   release:
-    needs: pack
+    needs: [pack, packages]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
@@ -61,6 +85,14 @@ jobs:
       - uses: actions/download-artifact@v4
         with: {merge-multiple: true}
       - run: |
-          sha256sum apexkv-*.tar.gz > SHA256SUMS
+          sha256sum apexkv-* THIRD-PARTY-NOTICES.txt > SHA256SUMS
           gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
-          gh release upload "$GITHUB_REF_NAME" apexkv-*.tar.gz SHA256SUMS --clobber
+          gh release upload "$GITHUB_REF_NAME" apexkv-* THIRD-PARTY-NOTICES.txt SHA256SUMS --clobber
+      # Go finds the versions of a module in a folder by tags that begin with that folder. A tag is never moved.
+      - run: |
+          tag=tags/clients/go/$GITHUB_REF_NAME
+          if tagged=$(gh api "repos/$GH_REPO/git/ref/$tag" --jq .object.sha); then
+            test "$tagged" = "$GITHUB_SHA"
+          else
+            gh api "repos/$GH_REPO/git/refs" -f "ref=refs/$tag" -f "sha=$GITHUB_SHA"
+          fi

@@ -7,16 +7,11 @@ import io.apexkv.cli.local.ClusterFiles;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -26,29 +21,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code apex dist}: packs the release archives. */
+/** {@code apex dist}: packs the release archives and the clients' packages. */
 @Command(
     name = "dist",
     description = {
       "Packs a release: archives for Linux on x86_64 and arm64, each with its Java runtime. If"
           + " there is no JDK for a platform, its archive needs a Java 25, and its name says so.",
       "",
-      "Unpack one anywhere, and run ./apex in its folder. The same sources and the same JDK make"
-          + " the same bytes."
+      "Also packs the clients for Python, Node.js and Rust, and the notices of the libraries in the"
+          + " archives. That needs no tool of these languages. --output and --platform pack only"
+          + " archives.",
+      "",
+      "Unpack an archive anywhere, and run ./apex in its folder. The same sources and the same JDK"
+          + " make the same bytes."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     exitCodeListHeading = HelpText.EXIT_CODES,
-    exitCodeList = {
-      ExitCodes.OK_TEXT,
-      "1:The archive could not be written.",
-      ExitCodes.WRONG_USE_TEXT
-    },
+    exitCodeList = {ExitCodes.OK_TEXT, "1:A file could not be written.", ExitCodes.WRONG_USE_TEXT},
     footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex dist                       target/apexkv-VERSION-PLATFORM.tar.gz",
       "  ./apex dist --jdk /opt/jdk-25-aarch64",
-      "  ./apex dist --output /tmp/apexkv.tar.gz"
+      "  ./apex dist --output /tmp/apexkv.tar.gz",
+      "  ./apex dist --packages /tmp       only the clients' packages"
     })
 public final class DistCommand implements Callable<Integer> {
 
@@ -74,6 +70,14 @@ public final class DistCommand implements Callable<Integer> {
           "A JDK 25 for Linux to take the runtime from; one for each platform. For another"
               + " processor it needs the folder jmods. Default: the JDK that runs this command.")
   private List<Path> otherJdks = new ArrayList<>();
+
+  @Option(
+      names = "--packages",
+      paramLabel = "DIR",
+      description =
+          "Writes the clients' packages and the notices to this folder. Then archives are packed"
+              + " only with --output, --platform or --jdk. Default: target.")
+  private @Nullable Path packages;
 
   @Spec private CommandSpec spec;
 
@@ -101,6 +105,24 @@ public final class DistCommand implements Callable<Integer> {
     if (output != null) {
       requireFolder(output.toAbsolutePath());
     }
+    if (packages != null && !Files.isDirectory(packages)) {
+      throw new UserMistake(
+          "--packages is " + packages + ", expected a folder that exists.",
+          "Make the folder first, or give another one.");
+    }
+    boolean oneArchive = output != null || platform != null;
+    String notices = Notices.of(ReleaseFiles.jars(repository));
+    if (packages == null || oneArchive || !otherJdks.isEmpty()) {
+      packArchives(notices);
+    }
+    if (packages != null || !oneArchive) {
+      packClients(
+          packages != null ? packages.toAbsolutePath() : repository.resolve("target"), notices);
+    }
+    return ExitCodes.OK;
+  }
+
+  private void packArchives(String notices) throws IOException, InterruptedException {
     Jdk running = Jdk.at(javaHome);
     List<Jdk> jdks = new ArrayList<>();
     for (Path home : otherJdks) {
@@ -108,9 +130,22 @@ public final class DistCommand implements Callable<Integer> {
     }
     jdks.add(running);
     for (ReleasePlatform each : platforms(jdks.getFirst())) {
-      pack(each, jdks.stream().filter(jdk -> jdk.isFor(each)).findFirst().orElse(null), running);
+      Jdk fitting = jdks.stream().filter(jdk -> jdk.isFor(each)).findFirst().orElse(null);
+      pack(each, fitting, running, notices);
     }
-    return ExitCodes.OK;
+  }
+
+  private void packClients(Path folder, String notices) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    for (ClientPackage client : ClientPackage.all(repository)) {
+      Path file = folder.resolve(client.name());
+      client.content().save(file);
+      out.println("package  " + ClusterFiles.shown(file));
+    }
+    Content text = stream -> stream.write(notices.getBytes(StandardCharsets.UTF_8));
+    text.save(folder.resolve(Notices.FILE));
+    out.println("notices  " + ClusterFiles.shown(folder.resolve(Notices.FILE)));
+    out.flush();
   }
 
   private static void requireFolder(Path file) {
@@ -142,7 +177,7 @@ public final class DistCommand implements Callable<Integer> {
   }
 
   /** Packs one archive; without a JDK it has no Java. */
-  private void pack(ReleasePlatform target, @Nullable Jdk jdk, Jdk running)
+  private void pack(ReleasePlatform target, @Nullable Jdk jdk, Jdk running, String notices)
       throws IOException, InterruptedException {
     ReleaseFiles files = ReleaseFiles.of(repository, Version.ofProject());
     String name = files.folder() + "-" + target + (jdk == null ? "-needs-java" : "") + ".tar.gz";
@@ -152,9 +187,9 @@ public final class DistCommand implements Callable<Integer> {
     try {
       if (jdk != null) {
         jdk.link(running, scratch.resolve("runtime"));
-        files = files.with(scratch);
       }
-      sha256 = write(files, file);
+      Files.writeString(scratch.resolve(Notices.FILE), notices);
+      sha256 = files.with(scratch).save(file);
     } finally {
       delete(scratch);
     }
@@ -175,24 +210,6 @@ public final class DistCommand implements Callable<Integer> {
       for (Path file : files.toList().reversed()) {
         Files.delete(file);
       }
-    }
-  }
-
-  /** Writes the archive in whole or not at all; answers its SHA-256. */
-  private static String write(ReleaseFiles files, Path file) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      try (OutputStream stream = Files.newOutputStream(fresh);
-          TarGz archive = new TarGz(new DigestOutputStream(stream, digest))) {
-        files.pack(archive);
-      }
-      Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java has SHA-256", impossible);
-    } finally {
-      Files.deleteIfExists(fresh);
     }
   }
 }

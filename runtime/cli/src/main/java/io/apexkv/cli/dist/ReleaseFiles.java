@@ -1,6 +1,7 @@
 package io.apexkv.cli.dist;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  *   apexkv-VERSION/
  *     LICENSE
  *     README.md              docs/release.md
+ *     THIRD-PARTY-NOTICES.txt
  *     apex                   a link to bin/apex, so that every line of the documentation can be pasted
  *     bin/apex               the repository's launcher, which builds nothing here
  *     bin/apex-maelstrom
@@ -35,7 +37,7 @@ import java.util.stream.Stream;
  * @param folder the one at the top, {@code apexkv-VERSION}
  * @param sources files by their name in the release, without the folder
  */
-record ReleaseFiles(String folder, Map<String, Path> sources) {
+record ReleaseFiles(String folder, Map<String, Path> sources) implements Content {
 
   private static final Pattern EXECUTABLE =
       Pattern.compile("(runtime/)?bin/.*|runtime/lib/(jspawnhelper|jexec)");
@@ -61,12 +63,15 @@ record ReleaseFiles(String folder, Map<String, Path> sources) {
     for (String part : List.of("classes-first.sh", "environment.sh", "find-jdk.sh")) {
       sources.put("lib/" + part, repository.resolve(".mvn").resolve(part));
     }
-    try (Stream<Path> built = Files.list(repository.resolve("target/app"))) {
-      built
-          .filter(file -> file.getFileName().toString().endsWith(".jar"))
-          .forEach(jar -> sources.put("lib/" + jar.getFileName(), jar));
-    }
+    jars(repository).forEach(jar -> sources.put("lib/" + jar.getFileName(), jar));
     return new ReleaseFiles("apexkv-" + version, sources);
+  }
+
+  /** What the launcher of a repository runs. */
+  static List<Path> jars(Path repository) throws IOException {
+    try (Stream<Path> built = Files.list(repository.resolve("target/app"))) {
+      return built.filter(file -> file.getFileName().toString().endsWith(".jar")).toList();
+    }
   }
 
   /** These and all files below a folder, by their names there. */
@@ -80,8 +85,15 @@ record ReleaseFiles(String folder, Map<String, Path> sources) {
     return new ReleaseFiles(folder, all);
   }
 
+  @Override
+  public void writeTo(OutputStream stream) throws IOException {
+    try (TarGz archive = new TarGz(stream)) {
+      pack(archive);
+    }
+  }
+
   /** Packs them, in the order of their names. */
-  void pack(TarGz archive) throws IOException {
+  private void pack(TarGz archive) throws IOException {
     String top = folder + "/";
     archive.folder(top);
     archive.link(top + "apex", "bin/apex");

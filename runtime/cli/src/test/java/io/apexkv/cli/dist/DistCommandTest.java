@@ -38,7 +38,7 @@ class DistCommandTest {
 
   @BeforeEach
   void setUp() throws IOException {
-    repository = makeRepository("repository", List.of("kernel-1.jar", "library-2.jar"));
+    repository = makeRepository("repository", List.of("apexkv-kernel-1.jar", "library-2.jar"));
     java = makeJdk("Darwin", "aarch64");
   }
 
@@ -72,7 +72,8 @@ class DistCommandTest {
     assertEquals(0, run(repository));
     assertEquals(
         List.of("apexkv-V-linux-arm64-needs-java.tar.gz", "apexkv-V-linux-x86_64.tar.gz"),
-        archives());
+        archives().stream().filter(name -> name.endsWith(".tar.gz")).toList());
+    assertEquals(2 + 3 + 1, archives().size(), "archives, packages and notices");
     assertTrue(out.toString().contains("java     25.0.1 for linux-x86_64, included"), "" + out);
     assertTrue(out.toString().contains("java     none, so it needs a Java 25"), "" + out);
   }
@@ -91,6 +92,36 @@ class DistCommandTest {
     assertTrue(Files.isExecutable(linked));
     assertTrue(Files.readString(linked).startsWith(java + "/bin/jlink --module-path " + jmods));
     assertEquals(List.of(), archives());
+  }
+
+  @Test
+  void thePackagesAloneGoToAFolderThatExists() throws Exception {
+    Path folder = directory.resolve("packages");
+    assertTrue(refusal("--packages", folder.toString()).contains("expected a folder that exists"));
+
+    assertEquals(0, run(repository, "--packages", Files.createDirectory(folder).toString()));
+    assertEquals(List.of(), archives());
+    try (Stream<Path> files = Files.list(folder)) {
+      assertEquals(
+          List.of(Notices.FILE, "apexkv-V-py3-none-any.whl", "apexkv-V.crate", "apexkv-V.tgz"),
+          files
+              .map(file -> file.getFileName().toString().replaceFirst("\\d+\\.\\d+\\.\\d+", "V"))
+              .sorted()
+              .toList());
+    }
+    ClientPackage npm = ClientPackage.all(repository).get(1);
+    Path unpacked = unpack(folder.resolve(npm.name()));
+    assertEquals("js/src/a.js", Files.readString(unpacked.resolve("src/a.js")));
+    assertFalse(Files.exists(unpacked.resolve("src/a.js~")));
+    assertFalse(Files.exists(unpacked.resolve("test")));
+  }
+
+  @Test
+  void aManifestThatCannotBeReadIsNamed() {
+    PackageManifest manifest =
+        new PackageManifest(Path.of("Cargo.toml"), "rust-version = \"1\"\nversion = '2'");
+    String said = assertThrows(UserMistake.class, () -> manifest.value("version")).paragraph();
+    assertTrue(said.contains("Cargo.toml has no 'version'"), said);
   }
 
   @Test
@@ -121,10 +152,26 @@ class DistCommandTest {
     Files.writeString(made.resolve(".mvn/classes-first.sh"), "x".repeat(513));
     Files.writeString(made.resolve(".mvn/environment.sh"), "x");
     for (String jar : jars) {
-      Files.writeString(made.resolve("target/app").resolve(jar), jar);
+      NoticesTest.jar(made.resolve("target/app").resolve(jar), "LICENSE", "terms of " + jar);
     }
+    makeClients(made.resolve("clients"));
     Files.writeString(made.resolve("target/app/node.aot"), "fits one JVM only");
     return made;
+  }
+
+  /** With the real manifests. .ci/packages installs the real packages. */
+  private static void makeClients(Path clients) throws IOException {
+    String files =
+        "python/LICENSE python/README.md python/src/apexkv/a.py js/LICENSE js/README.md js/src/a.js"
+            + " js/src/a.js~ js/test/b.js rust/LICENSE rust/README.md rust/Cargo.lock"
+            + " rust/src/lib.rs rust/examples/hello.rs rust/examples/tour.rs";
+    for (String file : files.split(" ")) {
+      Files.createDirectories(clients.resolve(file + "/..").normalize());
+      Files.writeString(clients.resolve(file), file);
+    }
+    for (String manifest : List.of("python/pyproject.toml", "js/package.json", "rust/Cargo.toml")) {
+      Files.copy(Path.of("../../clients", manifest), clients.resolve(manifest));
+    }
   }
 
   private int run(Path from, String... arguments) {
@@ -168,15 +215,16 @@ class DistCommandTest {
           List.of(
               "LICENSE",
               "README.md",
+              "THIRD-PARTY-NOTICES.txt",
               "apex",
               "bin/apex",
               "bin/apex-maelstrom",
               "deploy/apexkv.yaml",
               "deploy/apexkv@.service",
+              "lib/apexkv-kernel-1.jar",
               "lib/classes-first.sh",
               "lib/environment.sh",
               "lib/find-jdk.sh",
-              "lib/kernel-1.jar",
               "lib/library-2.jar"),
           files
               .filter(file -> !Files.isDirectory(file))
@@ -184,6 +232,7 @@ class DistCommandTest {
               .sorted()
               .toList());
     }
+    assertTrue(Files.readString(release.resolve(Notices.FILE)).contains("terms of library-2.jar"));
     assertEquals("read me", Files.readString(release.resolve("README.md")));
     assertEquals("launcher", Files.readString(release.resolve("apex")));
     assertEquals(Path.of("bin/apex"), Files.readSymbolicLink(release.resolve("apex")));
@@ -196,14 +245,14 @@ class DistCommandTest {
 
   @Test
   void theSameFilesMakeTheSameBytesWheneverAndInWhateverOrderTheyWereWritten() throws Exception {
-    Path other = makeRepository("elsewhere", List.of("library-2.jar", "kernel-1.jar"));
+    Path other = makeRepository("elsewhere", List.of("library-2.jar", "apexkv-kernel-1.jar"));
     try (Stream<Path> files = Files.walk(other)) {
       files.forEach(file -> setTime(file, FileTime.fromMillis(1_000)));
     }
     byte[] first = Files.readAllBytes(pack(repository, "a.tar.gz"));
     assertArrayEquals(first, Files.readAllBytes(pack(other, "b.tar.gz")));
 
-    Files.writeString(other.resolve("target/app/kernel-1.jar"), "another");
+    Files.writeString(other.resolve("target/app/apexkv-kernel-1.jar"), "another");
     byte[] changed = Files.readAllBytes(pack(other, "c.tar.gz"));
     assertFalse(Arrays.equals(first, changed));
   }
