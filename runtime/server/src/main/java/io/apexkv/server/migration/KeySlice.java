@@ -1,13 +1,13 @@
 package io.apexkv.server.migration;
 
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * As many of the keys as fit into memory, with their values.
@@ -66,12 +66,14 @@ final class KeySlice {
   }
 
   /** An empty slice for the keys behind these; null if there are none. */
-  @Nullable KeySlice next() {
+  @Nullable
+  KeySlice next() {
     return to == firstPosition(groups + 1L) ? null : new KeySlice(groups, mostBytes, to);
   }
 
   /** Null if the key belongs to another slice. */
-  @Nullable PlacedKey place(ByteBuffer key) {
+  @Nullable
+  PlacedKey place(ByteBuffer key) {
     long position =
         firstPosition(placement.groupOf(key, 0, key.limit()))
             + Integer.toUnsignedLong(hash.of(key, 0, key.limit()));
@@ -79,7 +81,8 @@ final class KeySlice {
   }
 
   /** Null if the key is absent. */
-  @Nullable ByteBuffer value(PlacedKey key) {
+  @Nullable
+  ByteBuffer value(PlacedKey key) {
     byte[] found = items.get(key);
     if (found == null) {
       return null;

@@ -1,5 +1,6 @@
 package io.apexkv.server.migration;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupHeader;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a backup with the keys of an old cluster. The same directories always give the same file.

@@ -1,11 +1,11 @@
 package io.apexkv.server.migration;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.offline.StoppedFiles;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the chain of intact batches in an old log, and then judges every sector behind it.
@@ -60,7 +60,8 @@ final class OldBatches {
   }
 
   /** The records of the next batch, valid until the next call; null at the end of the chain. */
-  @Nullable ByteBuffer next() throws OldDamage {
+  @Nullable
+  ByteBuffer next() throws OldDamage {
     ByteBuffer records = successorAt(endSegment(), endOffset());
     return records != null ? records : successorAt(endSegment() + 1, 0);
   }

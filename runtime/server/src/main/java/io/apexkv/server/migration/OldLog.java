@@ -1,5 +1,6 @@
 package io.apexkv.server.migration;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.offline.StoppedFiles;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The log of one old directory, read to its end and found intact. */
 final class OldLog {
