@@ -1,6 +1,5 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.UserMistake;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
@@ -53,10 +52,9 @@ final class ExportRun {
   }
 
   private Stream<KeyValue> scan(String keyspace, Scan which) {
-    if (!keyspace.equals(KeyspaceSettings.DEFAULT_NAME)) {
-      throw new UserMistake("a quorum keyspace has no scans.", "Give --keyspace default.");
-    }
-    return client.scan(which);
+    return keyspace.equals(KeyspaceSettings.DEFAULT_NAME)
+        ? client.scan(which)
+        : client.keyspace(keyspace).scan(which);
   }
 
   /**

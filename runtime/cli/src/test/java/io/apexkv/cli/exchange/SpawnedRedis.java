@@ -1,0 +1,81 @@
+package io.apexkv.cli.exchange;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.apexkv.cli.exchange.RedisLink.RedisReply;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A real {@code redis-server} on loopback, which stores nothing on disk. */
+final class SpawnedRedis implements AutoCloseable {
+
+  private final Process process;
+  private final RedisUrl url;
+  private final RedisLink link;
+
+  private SpawnedRedis(Process process, RedisUrl url) throws IOException {
+    this.process = process;
+    this.url = url;
+    link = RedisLink.connect(url, Duration.ofMinutes(2));
+  }
+
+  /** Skips the test if the program is not on the PATH. */
+  static SpawnedRedis startOrSkip(Path directory, String password)
+      throws IOException, InterruptedException {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    Path settings =
+        Files.writeString(
+            directory.resolve("redis.conf"),
+            "bind 127.0.0.1\nport %d\nsave \"\"\nrequirepass %s\n".formatted(port, password));
+    Path log = directory.resolve("redis.log");
+    Process process;
+    try {
+      process =
+          new ProcessBuilder("redis-server", settings.toString())
+              .directory(directory.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+    } catch (IOException missing) {
+      return abort("this test needs redis-server: " + missing.getMessage());
+    }
+    try {
+      while (!Files.readString(log).contains("Ready to accept connections")) {
+        assertTrue(process.isAlive(), Files.readString(log));
+        Thread.sleep(10);
+      }
+      SpawnedRedis redis =
+          new SpawnedRedis(process, new RedisUrl(false, "127.0.0.1", port, null, "", null));
+      redis.run("AUTH", password);
+      return redis;
+    } catch (IOException | InterruptedException | AssertionError failed) {
+      process.destroyForcibly();
+      throw failed;
+    }
+  }
+
+  String address() {
+    return url.toString();
+  }
+
+  void run(String... words) throws IOException {
+    RedisReply reply = link.ask(words);
+    assertFalse(reply.isError(), reply::text);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (link) {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}
