@@ -14,6 +14,13 @@ import java.util.function.BooleanSupplier;
  */
 public final class EventLoop {
 
+  /**
+   * How long a drained node goes on refusing requests, so that clients hear of the stop and turn to
+   * other nodes. A write that meets the closing connection instead has an unknown outcome, and
+   * nobody repeats that in a quorum keyspace.
+   */
+  private static final long NOTICE_NANOS = 100_000_000;
+
   private final Inputs kernel;
   private final RuntimeHost host;
   private final ServerTransport transport;
@@ -24,6 +31,7 @@ public final class EventLoop {
 
   private volatile boolean stopAsked;
   private boolean draining;
+  private boolean wasDrained;
   private long drainUntilNanos;
 
   /**
@@ -58,12 +66,12 @@ public final class EventLoop {
     } catch (Throwable broken) {
       ending = new Ending.Broken(broken);
     }
-    disk.close();
     try {
-      transport.close();
+      transport.close(); // first, because nobody reads what clients send from now on
     } catch (IOException alreadyBroken) {
       // The process ends; the system closes what is left.
     }
+    disk.close();
     return ending;
   }
 
@@ -80,8 +88,12 @@ public final class EventLoop {
       transport.deliver(kernel, now);
       disk.complete(kernel, now);
       flush(now);
-      if (draining && (now - drainUntilNanos >= 0 || isDrained())) {
-        return new Ending.Stopped(isDrained());
+      if (draining && !wasDrained && isDrained()) {
+        wasDrained = true;
+        drainUntilNanos = now + NOTICE_NANOS;
+      }
+      if (draining && now - drainUntilNanos >= 0) {
+        return new Ending.Stopped(wasDrained);
       }
     }
     return host.halted();

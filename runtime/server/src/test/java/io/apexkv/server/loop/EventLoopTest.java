@@ -12,6 +12,7 @@ import java.net.ConnectException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,7 @@ class EventLoopTest {
       clock.client.set(null);
       assertTrue(node.kernel.count(line -> line.startsWith("request")) >= 200);
       assertEquals(0, node.kernel.count(EventLoopTest::isOlderThanItsBytes));
+      clock.stepNanos = 100_000_000; // a stop takes time
     }
   }
 
@@ -48,15 +50,16 @@ class EventLoopTest {
   private static final class SendingClock implements Clock {
 
     final AtomicReference<RawSocketClient> client = new AtomicReference<>();
-    private int samples;
+    volatile long stepNanos = 1;
+    private long samples;
 
     @Override
     public long nowNanos() {
-      samples++;
+      samples += stepNanos;
       RawSocketClient sender = client.get();
       if (sender != null) {
         try {
-          sender.send(RawSocketClient.ping(samples));
+          sender.send(RawSocketClient.ping((int) samples));
         } catch (IOException broken) {
           throw new IllegalStateException(broken);
         }
@@ -82,6 +85,36 @@ class EventLoopTest {
       assertThrows(ConnectException.class, () -> connectAgainAndAgain(node.port));
       node.kernel.holding = false;
       assertEquals(1, client.read().sequence());
+      assertEquals(new Ending.Stopped(true), node.awaitEnding());
+    }
+  }
+
+  @Test
+  void aDrainedNodeAnswersForAnotherMoment() throws Exception {
+    AtomicLong nowNanos = new AtomicLong(1);
+    Clock standing =
+        new Clock() {
+          @Override
+          public long nowNanos() {
+            return nowNanos.get();
+          }
+
+          @Override
+          public long wallMillis() {
+            return 0;
+          }
+        };
+    try (ToyNode node = ToyNode.alone(ToyNode.BOUNDS, standing);
+        RawSocketClient client = new RawSocketClient(node.port)) {
+      client.send(RawSocketClient.ping(1));
+      assertEquals(1, client.read().sequence());
+      node.stop();
+      node.kernel.await("admin DRAIN");
+      for (int sequence = 2; sequence <= 3; sequence++) {
+        client.send(RawSocketClient.ping(sequence));
+        assertEquals(sequence, client.read().sequence());
+      }
+      nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
       assertEquals(new Ending.Stopped(true), node.awaitEnding());
     }
   }
