@@ -113,6 +113,10 @@ final class Membership implements MapService.Owner {
   /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
   void flush(long nowNanos) {
     MapService maps = kernel.service().maps();
+    if (!maps.restoreProblem().isEmpty()) {
+      kernel.endAs(HaltReason.WRONG_IDENTITY, maps.restoreProblem());
+      return;
+    }
     levels.flush(maps);
     if (maps.map().level() > levels.own()) {
       return; // this program would act on half of the map, and write it without the rest

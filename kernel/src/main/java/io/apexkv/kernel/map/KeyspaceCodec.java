@@ -48,6 +48,20 @@ public final class KeyspaceCodec {
     }
   }
 
+  /** Returns a heap buffer that holds exactly the bytes. */
+  public static ByteBuffer encode(KeyspaceTable table) {
+    return fieldsOf(table).toBuffer();
+  }
+
+  /** Returns null if the bytes are malformed. */
+  public static @Nullable KeyspaceTable decodeTable(ByteBuffer buffer, int offset, int length) {
+    try {
+      return table(new FieldReader(buffer, offset, length));
+    } catch (FieldReader.Malformed e) {
+      return null;
+    }
+  }
+
   // Writing.
 
   static FieldWriter fieldsOf(KeyspaceTable table) {

@@ -19,9 +19,6 @@ import java.util.List;
  * Each key and bound is a length u16, and so many bytes.
  */
 final class Listing {
-  /** The cluster's level from which on servers know these frames. */
-  static final int LEVEL = 1;
-
   private static final int QUESTION_BYTES = 21;
   private static final int ANSWER_BYTES = 9;
 

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -70,7 +71,7 @@ final class QuorumScans {
   /** Returns null, and the listener will hear the result; or else the message of an error. */
   @Nullable
   String begin(int keyspace, ScanRange parsed, PageListener listener, int cookie) {
-    if (context.map.level() < Listing.LEVEL) {
+    if (context.map.level() < KeyspaceFrames.SCAN_LEVEL) {
       return TOO_EARLY;
     }
     Page page = new Page(listener, cookie, keyspace, parsed);

@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The cluster's map on this node. It is the value of the only key of group 0, so the log, the
- * snapshots and the transfers of that group are those of any other.
+ * The cluster's map on this node. It is the value of a key of group 0, so the log, the snapshots
+ * and the transfers of that group are those of any other.
  *
  * <p>The leader computes each map from the last one in its own log, and writes it whole. So a
  * replica needs no rules to apply it, and servers of different versions agree.
@@ -69,6 +69,9 @@ public final class MapService {
 
   /** The last map is of a later program. A successor of an earlier one would use ids again. */
   private boolean isUnreadable;
+
+  /** Why this node can't begin with what was restored; empty if it can. */
+  private String restoreProblem = "";
 
   /** The last map that this node wrote as a leader, with the index and term of its entry. */
   private ClusterMap written = ClusterMap.UNKNOWN;
@@ -169,7 +172,24 @@ public final class MapService {
         version = value.changed();
         context.traces.add(Trace.MAP_CHANGED, ClusterMap.GROUP, version, map.servers().size());
       }
+    } else if (version == 0 && !isUnreadable && !context.config.joined()) {
+      beginWith(RestoredKeyspaces.in(engine));
     }
+  }
+
+  private void beginWith(@Nullable RestoredKeyspaces restored) {
+    if (restored != null) {
+      restoreProblem = restored.problem(map.servers().size());
+      if (restoreProblem.isEmpty()) {
+        map = restored.placeIn(map);
+        version = restored.version();
+      }
+    }
+  }
+
+  /** Why this node must halt: it was restored for more founders. Empty if it was not. */
+  public String restoreProblem() {
+    return restoreProblem;
   }
 
   /** Answers GET_MAP. */

@@ -73,6 +73,11 @@ public record SnapshotHeader(
         Configuration.FIRST);
   }
 
+  /** The digest of a state, from those of its items and its sessions. */
+  public static long digest(long ofItems, long ofSessions) {
+    return 31 * ofItems + ofSessions;
+  }
+
   /** Bytes of sessions and items together. */
   public long payloadBytes() {
     return sessionBytes + itemBytes;

@@ -119,7 +119,7 @@ final class SnapshotLoad {
   }
 
   private void verify() {
-    long found = SnapshotSave.digest(digest, state.sessions().digest());
+    long found = SnapshotHeader.digest(digest, state.sessions().digest());
     boolean isWhole =
         reader.crc() == header.crc()
             && found == header.digest()

@@ -83,18 +83,13 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
             begun.index(),
             begun.term(),
             begun.logTimeMillis(),
-            digest(digest, begun.digest()),
+            SnapshotHeader.digest(digest, begun.digest()),
             items,
             itemBytes,
             begun.sessions(),
             sessionBytes,
             0)
         .with(begun.configuration());
-  }
-
-  /** The digest of a state, from those of its items and its sessions. */
-  static long digest(long ofItems, long ofSessions) {
-    return 31 * ofItems + ofSessions;
   }
 
   /** Payload that is still to be written. */

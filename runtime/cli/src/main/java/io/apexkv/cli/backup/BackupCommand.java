@@ -8,9 +8,11 @@ import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.local.DirOption;
 import io.apexkv.cli.local.Reachable;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.BackupWriter;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -33,11 +36,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Saves the linearizable keys of a running cluster in one file.",
+      "Saves a running cluster in one file, with its quorum keyspaces.",
       "The file has every write that was acknowledged before the command began. Clients can go on"
           + " writing; each group is saved at its own moment. 'apex restore' makes a new cluster"
-          + " from the file.",
-      "Quorum keyspaces are not saved."
+          + " from the file."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -46,6 +48,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:The file is complete and on disk.",
       "1:The backup failed.",
+      "2:The file is on disk, but may lack data of a quorum keyspace.",
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -57,6 +60,7 @@ import picocli.CommandLine.Spec;
 public final class BackupCommand implements Callable<Integer> {
 
   private static final int MOST_SECONDS = 86_400;
+  private static final int INCOMPLETE = 2;
 
   @Parameters(
       index = "0",
@@ -78,9 +82,12 @@ public final class BackupCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "How long to wait for a leader, or for a node to save a group. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "How long to wait for a leader, for a node to save a group, and for the copies and hints"
+              + " of a keyspace. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
+
+  @Option(names = "--without-keyspaces", description = "Leaves the quorum keyspaces out.")
+  private boolean withoutKeyspaces;
 
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
@@ -97,26 +104,49 @@ public final class BackupCommand implements Callable<Integer> {
     Reachable nodes =
         servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
     Screen screen = Screen.of(spec);
-    try (BackupSources sources =
-            new BackupSources(nodes.addresses(), Duration.ofSeconds(timeoutSeconds));
-        BackupWriter writer = new BackupWriter(file);
-        ProgressLine progress = new ProgressLine(screen)) {
-      new BackupRun(sources, writer, progress).run();
-    }
-    List<String> leftOut = quorumKeyspaces(nodes);
+    KeyspaceBackup keyspaces = save(nodes, screen);
+    List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.leftOut();
     try (BackupFile backup = BackupFile.open(file)) {
       String took = Amounts.took(System.nanoTime() - beganNanos);
-      screen.say(
-          json
-              ? BackupFacts.of(backup).add("file", file).add("keyspacesLeftOut", leftOut).json()
-              : "saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
-      if (!leftOut.isEmpty()) {
-        screen.err().println("quorum keyspaces are not in the file: " + String.join(", ", leftOut));
+      Facts facts = BackupFacts.of(backup).add("file", file).add("keyspacesLeftOut", leftOut);
+      if (json) {
+        screen.say(facts.add("problems", keyspaces.problems()).json());
+      } else {
+        screen.say("saved " + BackupFacts.summary(backup) + " to " + file + " in " + took);
+        BackupFacts.keyspaceLines(backup.keyspaces()).forEach(screen::say);
       }
     } catch (StartRefused refused) {
       throw new UserMistake(ExitCodes.FAILED, refused.problem(), "Check its disk, and try again.");
     }
+    if (withoutKeyspaces && !leftOut.isEmpty()) {
+      screen.err().println("quorum keyspaces are not in the file: " + String.join(", ", leftOut));
+    }
+    if (!keyspaces.problems().isEmpty()) {
+      throw new UserMistake(
+          INCOMPLETE,
+          "'" + file + "' may lack data. " + String.join(" ", keyspaces.problems()),
+          "All other data is in it. Check the nodes with 'apex status', then make another backup.");
+    }
     return ExitCodes.OK;
+  }
+
+  /** Writes and commits the file. */
+  private KeyspaceBackup save(Reachable nodes, Screen screen) throws IOException {
+    Instant began = Instant.now();
+    Duration timeout = Duration.ofSeconds(timeoutSeconds);
+    try (BackupSources sources = new BackupSources(nodes.addresses(), timeout);
+        BackupWriter writer = new BackupWriter(file);
+        ProgressLine progress = new ProgressLine(screen)) {
+      ClusterMap map =
+          withoutKeyspaces
+              ? ClusterMap.UNKNOWN
+              : sources.retry("reach a leader of group 0", sources::map);
+      KeyspaceBackup keyspaces = new KeyspaceBackup(nodes, map, timeout, progress);
+      new BackupRun(sources, writer, progress).run(began, keyspaces.keyspaces().size());
+      keyspaces.run(writer, began);
+      writer.commit();
+      return keyspaces;
+    }
   }
 
   private static List<String> quorumKeyspaces(Reachable nodes) throws IOException {

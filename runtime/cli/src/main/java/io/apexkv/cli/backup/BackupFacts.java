@@ -2,9 +2,12 @@ package io.apexkv.cli.backup;
 
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.server.backup.BackupFile;
-import io.apexkv.server.backup.BackupHeader;
+import io.apexkv.server.backup.SavedKeyspace;
+import java.util.List;
+import java.util.Locale;
 
 /** What {@code backup}, {@code restore} and {@code inspect} say about a backup. */
 public final class BackupFacts {
@@ -15,13 +18,53 @@ public final class BackupFacts {
   public static Facts of(BackupFile backup) {
     return new Facts()
         .add("kind", "backup")
-        .add("formatVersion", BackupHeader.VERSION)
+        .add("formatVersion", backup.header().version())
         .add("cluster", backup.header().cluster())
         .add("began", backup.header().began())
         .add("keys", keys(backup))
         .add("bytes", backup.bytes())
         .add("checksum", backup.checksum())
-        .add("groups", backup.snapshots().stream().map(BackupFacts::group).toList());
+        .add("groups", backup.snapshots().stream().map(BackupFacts::group).toList())
+        .add("keyspaces", keyspaces(backup.keyspaces()));
+  }
+
+  static List<Facts> keyspaces(List<SavedKeyspace> keyspaces) {
+    return keyspaces.stream().map(BackupFacts::keyspace).toList();
+  }
+
+  private static Facts keyspace(SavedKeyspace saved) {
+    KeyspaceSettings settings = saved.settings();
+    return new Facts()
+        .add("name", settings.name())
+        .add("copies", settings.copies())
+        .add("read", settings.read())
+        .add("write", settings.write())
+        .add("sloppy", settings.isSloppy())
+        .add("graceMillis", settings.graceMillis())
+        .add("keys", saved.keys())
+        .add("mayLack", lack(saved));
+  }
+
+  /** Such as {@code with keyspace carts: 3 keys, N = 3, R = 2, W = 2}. */
+  static List<String> keyspaceLines(List<SavedKeyspace> keyspaces) {
+    return keyspaces.stream().map(BackupFacts::keyspaceLine).toList();
+  }
+
+  private static String keyspaceLine(SavedKeyspace saved) {
+    KeyspaceSettings settings = saved.settings();
+    return "with keyspace %s: %s, N = %d, R = %d, W = %d%s%s"
+        .formatted(
+            settings.name(),
+            Amounts.count(saved.keys(), "key"),
+            settings.copies(),
+            settings.read(),
+            settings.write(),
+            settings.isSloppy() ? ", sloppy" : "",
+            saved.lack() == SavedKeyspace.Lack.NOTHING ? "" : "; MAY LACK " + lack(saved));
+  }
+
+  private static String lack(SavedKeyspace saved) {
+    return saved.lack().name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   /** Such as {@code 3 keys in 1 group (240 B, checksum 1c291ca3)}. */

@@ -44,9 +44,8 @@ final class BackupRun {
     this.progress = progress;
   }
 
-  /** Writes and commits the whole backup. */
-  void run() throws IOException {
-    Instant began = Instant.now();
+  /** Writes the header and all groups. So many quorum keyspaces must follow. */
+  void run(Instant began, int keyspaces) throws IOException {
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     groups = cluster.placement().partitions();
     if (!cluster.placement().equals(Placement.dealt(groups))) {
@@ -56,7 +55,7 @@ final class BackupRun {
     }
     writer.begin(
         new BackupHeader(
-            new ClusterId(cluster.clusterHigh(), cluster.clusterLow()), began, groups));
+            new ClusterId(cluster.clusterHigh(), cluster.clusterLow()), began, groups, keyspaces));
     long[] indexes = new long[groups];
     for (int i = 0; i < groups; i++) {
       int group = i + 1;
@@ -67,7 +66,6 @@ final class BackupRun {
       long index = indexes[i];
       copiedBytes += sources.retry("copy group " + group, () -> copy(group, index));
     }
-    writer.commit();
   }
 
   private long readIndex(int group) throws SourceFailed {

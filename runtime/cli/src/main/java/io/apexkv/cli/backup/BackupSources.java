@@ -7,7 +7,11 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -91,6 +95,37 @@ final class BackupSources implements AutoCloseable {
   ClusterDescription describe() throws SourceFailed {
     connected();
     return Objects.requireNonNull(first);
+  }
+
+  /** A map with every change that was acknowledged before this call. */
+  ClusterMap map() throws SourceFailed {
+    try {
+      NodeConnection node = connected();
+      AnswerFrame index = node.ask(ClientCommand.READ_INDEX, ClusterMap.GROUP);
+      if (index.code() == ClientAnswer.INDEX) {
+        awaitMap(index.payload().getLong(0));
+      } else if (ErrorWord.of(index.message()) != ErrorWord.WRONG_GROUP) { // else never changed
+        throw new SourceFailed(index.message());
+      }
+      return node.map().map();
+    } catch (IOException failed) {
+      throw new SourceFailed(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private void awaitMap(long index) throws SourceFailed {
+    for (long beganNanos = System.nanoTime(); ; LockSupport.parkNanos(RETRY_PAUSE.toNanos())) {
+      ByteBuffer answer = ask(ClientCommand.GET_GROUP, ClientAnswer.GROUP, ClusterMap.GROUP);
+      GroupReport group = answer == null ? null : GroupReport.decode(answer, 0, answer.limit());
+      if (group != null
+          && group.commitIndex() >= index
+          && (group.troubles() & (GroupReport.STALLED | GroupReport.LOADING)) == 0) {
+        return;
+      }
+      if (System.nanoTime() - beganNanos > ANSWER_TIME.toNanos()) {
+        throw new SourceFailed("it lacks the newest map of the cluster");
+      }
+    }
   }
 
   /** Asks the present node; returns the payload of the expected answer, or null for NOT_FOUND. */

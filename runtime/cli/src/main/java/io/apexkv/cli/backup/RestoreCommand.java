@@ -20,13 +20,17 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.Restore;
+import io.apexkv.server.backup.SavedKeyspace;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -41,7 +45,8 @@ import picocli.CommandLine.Spec;
     name = "restore",
     description = {
       "Makes a new cluster from a backup.",
-      "The cluster gets a new id, and the groups of the backup. No data is overwritten.",
+      "The cluster gets a new id, and the groups and quorum keyspaces of the backup."
+          + " No data is overwritten.",
       "",
       "With FILE alone it makes a local cluster, which 'apex up' starts. With --cluster, --id and"
           + " DATA it makes the data directory of one node, in place of 'apex format'. Then restore"
@@ -94,6 +99,14 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "One port for each node of the local cluster. Default: 7001, 7002 and so on.")
   private @Nullable PortList ports;
 
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description =
+          "For a local cluster: lowers N, R and W of the quorum keyspaces to at most this number."
+              + " Default: they stay.")
+  private @Nullable Integer copies;
+
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
 
@@ -130,11 +143,13 @@ public final class RestoreCommand implements Callable<Integer> {
     if (Migration.wrote(backup)) {
       local = local.withOldClients();
     }
+    requireNodes(backup, local.nodes());
     NewCluster.make(files, local, restore(backup, local.nodes(), progress)::into);
     return json
         ? List.of(facts(backup, local.id(), files.root()).add("nodes", local.nodes()).json())
-        : List.of(
-            restored(backup, files.root()),
+        : report(
+            backup,
+            files.root(),
             "The new cluster " + local.id() + " has " + Amounts.count(local.nodes(), "node") + ".",
             "To start it: " + ShellLine.apex() + " up" + dir.toPaste());
   }
@@ -145,9 +160,9 @@ public final class RestoreCommand implements Callable<Integer> {
           "the directory of one node needs --cluster, --id and DATA.",
           "Give all three, or none of them for a local cluster.");
     }
-    if (nodes != null || ports != null || !dir.toPaste().isEmpty()) {
+    if (nodes != null || ports != null || copies != null || !dir.toPaste().isEmpty()) {
       throw new UserMistake(
-          "--nodes, --ports and --dir are for a local cluster, but DATA is for one node.",
+          "--nodes, --ports, --copies and --dir are for a local cluster, but DATA is for one node.",
           "Leave them out.");
     }
     if (cluster.high() >>> 32 != 0) {
@@ -163,16 +178,44 @@ public final class RestoreCommand implements Callable<Integer> {
     restore(backup, 1, progress).into(data, id, node);
     return json
         ? List.of(facts(backup, id.toString(), data).add("node", node).json())
-        : List.of(
-            restored(backup, data),
+        : report(
+            backup,
+            data,
             "It is for node " + node + " of cluster " + id + ".",
             "Restore all other nodes from the same file: the id begins with its checksum.");
   }
 
-  private Restore restore(BackupFile backup, int copies, ProgressLine progress) {
-    long allBytes = copies * backup.bytes();
+  /** The quorum keyspaces as the new cluster gets them. */
+  private List<SavedKeyspace> keyspaces(BackupFile backup) {
+    int most = copies == null ? Integer.MAX_VALUE : copies;
+    return backup.keyspaces().stream().map(keyspace -> keyspace.withAtMost(most)).toList();
+  }
+
+  private int leastNodes(BackupFile backup) {
+    return keyspaces(backup).stream().mapToInt(one -> one.settings().copies()).max().orElse(1);
+  }
+
+  private void requireNodes(BackupFile backup, int planned) {
+    if (copies != null) {
+      OptionRange.require("--copies", copies, 1, ClusterMap.Policy.MAX_COPIES);
+    }
+    for (SavedKeyspace keyspace : keyspaces(backup)) {
+      KeyspaceSettings settings = keyspace.settings();
+      if (settings.copies() > planned) {
+        throw new UserMistake(
+            "keyspace '%s' has %d copies, but the new cluster would have %s."
+                .formatted(settings.name(), settings.copies(), Amounts.count(planned, "node")),
+            "Restore it with --nodes %d, or with fewer copies: --copies %d"
+                .formatted(leastNodes(backup), planned));
+      }
+    }
+  }
+
+  private Restore restore(BackupFile backup, int directories, ProgressLine progress) {
+    long allBytes = directories * backup.bytes();
     return new Restore(
         backup,
+        keyspaces(backup).stream().map(SavedKeyspace::settings).toList(),
         bytes -> {
           doneBytes += bytes;
           progress.showBar(
@@ -180,16 +223,24 @@ public final class RestoreCommand implements Callable<Integer> {
         });
   }
 
-  private static String restored(BackupFile backup, Path directory) {
-    return "restored " + BackupFacts.summary(backup) + " to " + ClusterFiles.shown(directory);
+  private List<String> report(BackupFile backup, Path directory, String... lastLines) {
+    List<String> lines = new ArrayList<>();
+    lines.add("restored " + BackupFacts.summary(backup) + " to " + ClusterFiles.shown(directory));
+    lines.addAll(BackupFacts.keyspaceLines(keyspaces(backup)));
+    lines.addAll(List.of(lastLines));
+    if (data != null && leastNodes(backup) > 1) {
+      lines.add("Its keyspaces need at least " + leastNodes(backup) + " nodes in --peers.");
+    }
+    return lines;
   }
 
-  private static Facts facts(BackupFile backup, String newCluster, Path directory) {
+  private Facts facts(BackupFile backup, String newCluster, Path directory) {
     return new Facts()
         .add("cluster", newCluster)
         .add("directory", directory)
         .add("keys", BackupFacts.keys(backup))
         .add("groups", backup.header().groups())
-        .add("checksum", backup.checksum());
+        .add("checksum", backup.checksum())
+        .add("keyspaces", BackupFacts.keyspaces(keyspaces(backup)));
   }
 }

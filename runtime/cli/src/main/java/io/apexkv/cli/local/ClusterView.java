@@ -167,7 +167,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
   }
 
   /** Asks the nodes that serve about the quorum keyspaces, if there are any. */
-  KeyspaceSurvey surveyKeyspaces() {
+  public KeyspaceSurvey surveyKeyspaces() {
     List<NodeView> serving = nodes.stream().filter(NodeView::isServing).toList();
     return new KeyspaceSurvey(
         keyspaces(), keyspaces().isEmpty() ? Map.of() : NodeProbe.keyspaces(serving, PATIENCE));

@@ -15,6 +15,7 @@ import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockSlot;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
+import io.apexkv.server.backup.SavedKeyspace;
 import io.apexkv.server.node.OtherDiskFormat;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.SnapshotScan;
@@ -76,6 +77,12 @@ record FileExplanation(boolean isIntact, Facts facts) {
       backup.verify();
       if (rows != null) {
         backup.items((buffer, offset, length) -> rows.accept(item(buffer, offset)));
+        List<SavedKeyspace> keyspaces = backup.keyspaces();
+        backup.keyspaceItems(
+            item -> {
+              String name = keyspaces.get(item.keyspace() - 1).settings().name();
+              rows.accept(item(item).add("keyspace", name));
+            });
       }
       return new FileExplanation(true, facts.add("whole", true));
     } catch (StartRefused refused) {

@@ -67,7 +67,7 @@ class NewNodesEndToEndTest {
     assertEquals(3, status.split("no-replica", -1).length, status);
     String saved = apex("backup", "--json", directory.resolve("backup").toString());
     assertTrue(saved.contains("\"keys\":4"), saved);
-    assertTrue(saved.contains("\"keyspacesLeftOut\":[\"carts\"]"), saved);
+    assertTrue(saved.contains("\"keys\":1,\"mayLack\":\"nothing\""), saved);
 
     cluster.change(new MapChange.Leave(1));
     cluster.await("remove the founder", map -> map.isGone(1));

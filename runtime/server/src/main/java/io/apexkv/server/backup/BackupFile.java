@@ -2,6 +2,8 @@ package io.apexkv.server.backup;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.quorum.LocalItem;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads a backup. Its headers and its length are checked at once, its contents when read. */
 public final class BackupFile implements Closeable {
@@ -41,6 +45,11 @@ public final class BackupFile implements Closeable {
   private final FileChannel channel;
   private final BackupHeader header;
   private final List<SnapshotHeader> snapshots = new ArrayList<>();
+  private final List<SavedKeyspace> keyspaces = new ArrayList<>();
+
+  /** The snapshot with the keys of all quorum keyspaces; null if there is no keyspace. */
+  private final @Nullable SnapshotHeader copies;
+
   private final Map<Long, Long> payloadOffsets = new TreeMap<>();
 
   /** How far the headers were followed, and the checksum of the last one. */
@@ -53,7 +62,11 @@ public final class BackupFile implements Closeable {
     this.channel = channel;
     header = readBeginning();
     for (long group = 1; group <= header.groups(); group++) {
-      readGroup(group);
+      snapshots.add(readGroup(group));
+    }
+    copies = header.keyspaces() == 0 ? null : readGroup(Config.LOCAL_GROUP);
+    while (keyspaces.size() < header.keyspaces()) {
+      keyspaces.add(readKeyspace());
     }
     if (channel.size() > end) {
       throw damaged("it has " + channel.size() + " bytes, expected " + end);
@@ -95,35 +108,50 @@ public final class BackupFile implements Closeable {
   private BackupHeader readBeginning() throws IOException, StartRefused {
     requireBytes(2L * Integer.BYTES, "the version");
     int version = read(Integer.BYTES, Integer.BYTES).getInt();
-    if (version != BackupHeader.VERSION) {
+    if (version != BackupHeader.VERSION && version != BackupHeader.VERSION_WITH_KEYSPACES) {
       throw new StartRefused(
           "'"
               + path
               + "' has backup format version "
               + version
-              + ", but this program reads version "
+              + ", but this program reads versions "
               + BackupHeader.VERSION
+              + " and "
+              + BackupHeader.VERSION_WITH_KEYSPACES
               + ".",
           "Run the version of ApexKV that wrote it.");
     }
-    BackupHeader found = BackupHeader.decode(readHeader(BackupHeader.BYTES, "the header"));
+    BackupHeader found = BackupHeader.decode(readHeader(BackupHeader.bytes(version), "the header"));
     if (found == null) {
       throw damaged("expected a cluster with 1 to " + Config.MAX_GROUPS + " groups in the header");
     }
     return found;
   }
 
-  private void readGroup(long group) throws IOException, StartRefused {
+  private SnapshotHeader readGroup(long group) throws IOException, StartRefused {
     long offset = end;
     SnapshotHeader found =
-        SnapshotHeader.decode(readHeader(SnapshotHeader.BYTES, "the header of group " + group), 0);
+        SnapshotHeader.decode(readHeader(SnapshotHeader.BYTES, "the header of " + name(group)), 0);
     if (found == null || found.group() != group || found.payloadBytes() < 0) {
-      throw damaged("expected a snapshot of group " + group + " at offset " + offset);
+      throw damaged("expected a snapshot of " + name(group) + " at offset " + offset);
     }
-    requireBytes(found.payloadBytes(), "the data of group " + group);
-    snapshots.add(found);
+    requireBytes(found.payloadBytes(), "the data of " + name(group));
     payloadOffsets.put(group, end);
     end += found.payloadBytes();
+    return found;
+  }
+
+  private static String name(long group) {
+    return group == Config.LOCAL_GROUP ? "the quorum keyspaces" : "group " + group;
+  }
+
+  private SavedKeyspace readKeyspace() throws IOException, StartRefused {
+    String what = "the settings of quorum keyspace " + (keyspaces.size() + 1);
+    SavedKeyspace found = SavedKeyspace.decode(readHeader(SavedKeyspace.BYTES, what));
+    if (found == null) {
+      throw damaged(what + " are invalid");
+    }
+    return found;
   }
 
   private ByteBuffer readHeader(int length, String what) throws IOException, StartRefused {
@@ -145,6 +173,16 @@ public final class BackupFile implements Closeable {
     return List.copyOf(snapshots);
   }
 
+  /** These, and then the one of the local group, if there are quorum keyspaces. */
+  List<SnapshotHeader> allSnapshots() {
+    return Stream.concat(snapshots.stream(), Stream.ofNullable(copies)).toList();
+  }
+
+  /** The quorum keyspaces. Their ids in the file, and in a restored cluster, count from 1. */
+  public List<SavedKeyspace> keyspaces() {
+    return List.copyOf(keyspaces);
+  }
+
   /** The size of the file. */
   public long bytes() {
     return end;
@@ -161,7 +199,7 @@ public final class BackupFile implements Closeable {
    * @throws StartRefused if something is damaged
    */
   public void verify() throws IOException, StartRefused {
-    for (SnapshotHeader snapshot : snapshots) {
+    for (SnapshotHeader snapshot : allSnapshots()) {
       readPayload(snapshot, piece -> {});
     }
   }
@@ -169,12 +207,23 @@ public final class BackupFile implements Closeable {
   /** Gives each key with its value, of a file that was {@linkplain #verify verified}. */
   public void items(ItemSink items) throws IOException {
     for (SnapshotHeader snapshot : snapshots) {
-      long offset = payloadOffset(snapshot) + snapshot.sessionBytes();
-      for (long i = 0; i < snapshot.items(); i++) {
-        int bytes = Items.bytes(read(offset, Items.HEADER_BYTES), 0);
-        items.item(read(offset, bytes), 0, bytes);
-        offset += bytes;
-      }
+      items(snapshot, items);
+    }
+  }
+
+  /** The same for the keys of the quorum keyspaces. */
+  public void keyspaceItems(Consumer<LocalItem> items) throws IOException {
+    if (copies != null) {
+      items(copies, (buffer, offset, _) -> items.accept(new LocalItem(buffer, offset)));
+    }
+  }
+
+  private void items(SnapshotHeader snapshot, ItemSink items) throws IOException {
+    long offset = payloadOffset(snapshot) + snapshot.sessionBytes();
+    for (long i = 0; i < snapshot.items(); i++) {
+      int bytes = Items.bytes(read(offset, Items.HEADER_BYTES), 0);
+      items.item(read(offset, bytes), 0, bytes);
+      offset += bytes;
     }
   }
 
@@ -187,7 +236,7 @@ public final class BackupFile implements Closeable {
       crc.add(piece, 0, bytes);
       sink.piece(piece);
     }
-    requireChecksum(crc.value(), snapshot.crc(), "the data of group " + snapshot.group());
+    requireChecksum(crc.value(), snapshot.crc(), "the data of " + name(snapshot.group()));
   }
 
   private long payloadOffset(SnapshotHeader snapshot) {

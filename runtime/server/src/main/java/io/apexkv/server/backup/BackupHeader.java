@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.KeyspaceTable;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
@@ -13,32 +14,53 @@ import java.time.Instant;
  * @param cluster the cluster that was saved
  * @param began the backup has every write that was acknowledged before this moment
  * @param groups the snapshots of groups 1 to this number follow
+ * @param keyspaces so many quorum keyspaces follow the groups
  */
-public record BackupHeader(ClusterId cluster, Instant began, int groups) {
+public record BackupHeader(ClusterId cluster, Instant began, int groups, int keyspaces) {
 
-  /** The version of the format that this program writes and reads. */
-  public static final int VERSION = 1;
+  /** The version of the format of a file without quorum keyspaces. */
+  static final int VERSION = 1;
+
+  /** That of a file with some. This program writes and reads both. */
+  static final int VERSION_WITH_KEYSPACES = 2;
 
   static final int MAGIC = 0x4150584B; // "APXK"
 
-  /** Without the checksum that follows. */
-  static final int BYTES = 36;
-
-  ByteBuffer encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(MAGIC).putInt(VERSION);
-    bytes.putLong(cluster.high()).putLong(cluster.low());
-    return bytes.putLong(began.toEpochMilli()).putInt(groups).flip();
+  /** Of a backup without quorum keyspaces. */
+  public BackupHeader(ClusterId cluster, Instant began, int groups) {
+    this(cluster, began, groups, 0);
   }
 
-  /** Reads a header of this version; null if no cluster can have it. */
+  /** The lowest version of the format that has all of this content. */
+  public int version() {
+    return keyspaces == 0 ? VERSION : VERSION_WITH_KEYSPACES;
+  }
+
+  /** Without the checksum that follows. */
+  static int bytes(int version) {
+    return version == VERSION ? 36 : 40;
+  }
+
+  ByteBuffer encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(bytes(version())).putInt(MAGIC).putInt(version());
+    bytes.putLong(cluster.high()).putLong(cluster.low());
+    bytes.putLong(began.toEpochMilli()).putInt(groups);
+    return (keyspaces == 0 ? bytes : bytes.putInt(keyspaces)).flip();
+  }
+
+  /** Reads a header of these versions; null if no cluster can have it. */
   static @Nullable BackupHeader decode(ByteBuffer bytes) {
     long high = bytes.getLong(8);
     long low = bytes.getLong(16);
     int groups = bytes.getInt(32);
+    int keyspaces = bytes.getInt(4) == VERSION ? 0 : bytes.getInt(36);
+    if (keyspaces < 0 || keyspaces > KeyspaceTable.MAX_ROWS) {
+      return null;
+    }
     return (high | low) == 0 || groups < 1 || groups > Config.MAX_GROUPS
         ? null
         : new BackupHeader(
-            new ClusterId(high, low), Instant.ofEpochMilli(bytes.getLong(24)), groups);
+            new ClusterId(high, low), Instant.ofEpochMilli(bytes.getLong(24)), groups, keyspaces);
   }
 
   /** The checksum behind each header of a file. It includes the one before, or 0. */

@@ -63,6 +63,11 @@ public final class BackupWriter implements Closeable {
     return true;
   }
 
+  /** Describes the next quorum keyspace, behind the snapshot with the keys of all. */
+  void addKeyspace(SavedKeyspace keyspace) throws IOException {
+    writeHeader(keyspace.encode(), 0);
+  }
+
   private void writeHeader(ByteBuffer header, long payloadBytes) throws IOException {
     checksum = BackupHeader.checksum(checksum, header);
     FileWrites.write(channel.position(wholeBytes), header);

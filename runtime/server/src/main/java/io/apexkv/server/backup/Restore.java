@@ -2,6 +2,9 @@ package io.apexkv.server.backup;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.service.RestoredKeyspaces;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -23,6 +26,7 @@ import java.util.function.LongConsumer;
 /**
  * Makes data directories of a new cluster from a backup. Each looks as if its node had fetched the
  * snapshots from a peer and had then stopped, so the kernel needs nothing special to start from it.
+ * Each has all keys, also of quorum keyspaces; see {@link RestoredKeyspaces}.
  */
 public final class Restore {
 
@@ -32,12 +36,32 @@ public final class Restore {
   private final BackupFile backup;
   private final LongConsumer progress;
 
+  /** The one item of group 0, which has the settings of the quorum keyspaces. */
+  private final ByteBuffer keyspaces;
+
   /**
    * @param progress hears the size of each piece that was copied
    */
   public Restore(BackupFile backup, LongConsumer progress) {
+    this(backup, backup.keyspaces().stream().map(SavedKeyspace::settings).toList(), progress);
+  }
+
+  /** The same with other settings for the backup's quorum keyspaces, in their order. */
+  public Restore(BackupFile backup, List<KeyspaceSettings> settings, LongConsumer progress) {
     this.backup = backup;
     this.progress = progress;
+    keyspaces = RestoredKeyspaces.item(settings, ItemSums.FIRST);
+  }
+
+  /** Those of the new directories, ascending. */
+  private List<SnapshotHeader> snapshots() {
+    List<SnapshotHeader> snapshots = new ArrayList<>(backup.allSnapshots());
+    if (!backup.keyspaces().isEmpty()) {
+      ItemSums sums = new ItemSums();
+      sums.add(keyspaces);
+      snapshots.addFirst(sums.header(ClusterMap.GROUP, backup.header().began()));
+    }
+    return snapshots;
   }
 
   /**
@@ -56,7 +80,7 @@ public final class Restore {
     }
     // Terms never go down in a log, so elections go on from the term of the snapshot.
     List<Superblock.HardState> terms =
-        backup.snapshots().stream()
+        snapshots().stream()
             .map(snapshot -> new Superblock.HardState(snapshot.group(), snapshot.term(), 0))
             .toList();
     Superblock first =
@@ -67,7 +91,7 @@ public final class Restore {
   private void writeAll(Path directory, Sectors sectors) throws IOException, StartRefused {
     List<Path> made = new ArrayList<>();
     try {
-      for (SnapshotHeader snapshot : backup.snapshots()) {
+      for (SnapshotHeader snapshot : snapshots()) {
         FileId file = SnapshotFiles.file(snapshot.group(), 0);
         Path path = directory.resolve(FileNames.of(file));
         try (FileChannel channel =
@@ -88,12 +112,16 @@ public final class Restore {
     ByteBuffer header = ByteBuffer.allocate(SnapshotHeader.BYTES);
     snapshot.fetched().encode(header, 0);
     file.append(header);
-    backup.readPayload(
-        snapshot,
-        piece -> {
-          file.append(piece);
-          progress.accept(piece.limit());
-        });
+    if (snapshot.group() == ClusterMap.GROUP) {
+      file.append(keyspaces);
+    } else {
+      backup.readPayload(
+          snapshot,
+          piece -> {
+            file.append(piece);
+            progress.accept(piece.limit());
+          });
+    }
     file.end(SnapshotFiles.newFileBytes(snapshot.payloadBytes()));
   }
 

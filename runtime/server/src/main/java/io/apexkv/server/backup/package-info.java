@@ -1,5 +1,6 @@
 /**
- * Backup files: {@link io.apexkv.server.backup.BackupWriter} writes one, {@link
+ * Backup files: {@link io.apexkv.server.backup.BackupWriter} writes one, with {@link
+ * io.apexkv.server.backup.KeyspaceWriter} for quorum keyspaces. {@link
  * io.apexkv.server.backup.BackupFile} reads and checks it, and {@link
  * io.apexkv.server.backup.Restore} makes data directories from it. The format is in {@code
  * docs/disk-format.md}.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.disk.FileNames;
@@ -17,7 +18,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +33,13 @@ class BackupFileTest {
   private static final ClusterId OLD = new ClusterId(0, 1);
   private static final ClusterId NEW = new ClusterId(0, 2);
 
+  private static final SavedKeyspace CARTS =
+      new SavedKeyspace(
+          new KeyspaceSettings("carts", 3, 1, 3, true, 500), 1, SavedKeyspace.Lack.SLOPPY_WRITES);
+  private static final SavedKeyspace EMPTY =
+      new SavedKeyspace(
+          new KeyspaceSettings("e".repeat(32), 1, 1, 1, false, 100), 0, SavedKeyspace.Lack.NOTHING);
+
   @TempDir private Path directory;
 
   private Path file() {
@@ -40,11 +50,11 @@ class BackupFileTest {
     return directory.resolve("data");
   }
 
-  /** Two groups, each after an attempt that brought other bytes. */
+  /** Two groups, each after an attempt that brought other bytes; and two keyspaces. */
   @BeforeEach
   void write() throws IOException {
     try (BackupWriter writer = new BackupWriter(file())) {
-      writer.begin(new BackupHeader(OLD, Instant.EPOCH, 2));
+      writer.begin(new BackupHeader(OLD, Instant.EPOCH, 2, 2));
       for (int group = 1; group <= 2; group++) {
         ByteBuffer payload = ByteBuffer.allocate(30).putInt(0, group);
         int crc = new Crc().of(payload, 0, 30);
@@ -57,6 +67,11 @@ class BackupFileTest {
         writer.add(payload);
         assertTrue(writer.endGroup(header));
       }
+      KeyspaceWriter keyspaces = new KeyspaceWriter(writer);
+      keyspaces.add(new byte[] {'k'}, new byte[] {'v'}, 7 << 16, 1 << 16);
+      keyspaces.endKeyspace(CARTS.settings(), CARTS.lack());
+      keyspaces.endKeyspace(EMPTY.settings(), EMPTY.lack());
+      keyspaces.end(Instant.EPOCH);
       assertFalse(Files.exists(file()));
       writer.commit();
     }
@@ -82,10 +97,29 @@ class BackupFileTest {
       Files.write(file(), changed);
       String problem = refusal(NEW);
       assertTrue(
-          problem.contains(at < 4 ? "not a backup" : at < 8 ? "reads version 1" : "checksum"),
+          problem.contains(
+              at < 4 ? "not a backup" : at < 8 ? "reads versions 1 and 2" : "checksum"),
           problem);
       assertEquals(Map.of(), FileNames.sizes(data()));
     }
+  }
+
+  @Test
+  void keyspacesAreReadAsTheyWereWritten() throws Exception {
+    try (BackupFile backup = BackupFile.open(file())) {
+      assertEquals(2, backup.header().version());
+      assertEquals(List.of(CARTS, EMPTY), backup.keyspaces());
+      List<String> items = new ArrayList<>();
+      backup.keyspaceItems(
+          item -> items.add(item.keyspace() + " " + (char) item.key()[0] + item.writtenMillis()));
+      assertEquals(List.of("1 k7"), items);
+    }
+  }
+
+  @Test
+  void withoutKeyspacesTheHeaderIsThatOfVersion1() {
+    ByteBuffer header = new BackupHeader(OLD, Instant.EPOCH, 2).encode();
+    assertEquals(List.of(1, 36), List.of(header.getInt(4), header.limit()));
   }
 
   @Test
@@ -105,7 +139,7 @@ class BackupFileTest {
     assertTrue(refusal(OLD).contains("expected a new id"));
     restore(NEW, bytes -> {});
     assertTrue(refusal(NEW).contains("already formatted"));
-    assertEquals(3, FileNames.sizes(data()).size());
+    assertEquals(5, FileNames.sizes(data()).size());
   }
 
   @Test

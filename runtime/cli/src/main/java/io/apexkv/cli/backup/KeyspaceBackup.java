@@ -1,0 +1,110 @@
+package io.apexkv.cli.backup;
+
+import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexException;
+import io.apexkv.client.core.KeyValue;
+import io.apexkv.client.core.Scan;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.server.backup.BackupWriter;
+import io.apexkv.server.backup.KeyspaceWriter;
+import io.apexkv.server.backup.SavedKeyspace.Lack;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Scans the quorum keyspaces into a backup. It saves what it can get, and says what is missing: one
+ * keyspace without a quorum must not cost the backup of all other data.
+ */
+final class KeyspaceBackup {
+
+  private static final int KEYS_BETWEEN_REPORTS = 512;
+
+  private final Reachable nodes;
+  private final ClusterMap map;
+  private final Duration timeout;
+  private final ProgressLine progress;
+  private final List<String> problems = new ArrayList<>();
+
+  /** Saves the keyspaces of a map, if the cluster's level allows scans. */
+  KeyspaceBackup(Reachable nodes, ClusterMap map, Duration timeout, ProgressLine progress) {
+    this.nodes = nodes;
+    this.map = map;
+    this.timeout = timeout;
+    this.progress = progress;
+    if (!leftOut().isEmpty()) {
+      problems.add(
+          "Quorum keyspaces are not in the file: "
+              + String.join(", ", leftOut())
+              + ". They can be saved when all servers run this version of ApexKV, and none holds"
+              + " the level back.");
+    }
+  }
+
+  /** Those that the file will have. */
+  List<Keyspace> keyspaces() {
+    return map.level() >= KeyspaceFrames.SCAN_LEVEL ? map.keyspaces().rows() : List.of();
+  }
+
+  /** The names of the others. */
+  List<String> leftOut() {
+    return keyspaces().isEmpty()
+        ? map.keyspaces().rows().stream().map(Keyspace::name).toList()
+        : List.of();
+  }
+
+  /** Whole sentences about each part that the file may lack. */
+  List<String> problems() {
+    return problems;
+  }
+
+  /** Writes all {@link #keyspaces}. */
+  void run(BackupWriter file, Instant began) throws IOException {
+    if (keyspaces().isEmpty()) {
+      return;
+    }
+    KeyspaceWriter writer = new KeyspaceWriter(file);
+    try (ApexClient client =
+        ApexClient.builder(String.join(",", nodes.addresses())).timeout(timeout).build()) {
+      for (Keyspace keyspace : keyspaces()) {
+        writer.endKeyspace(keyspace.settings(), save(keyspace, client, writer));
+      }
+    }
+    writer.end(began);
+  }
+
+  private Lack save(Keyspace keyspace, ApexClient client, KeyspaceWriter writer)
+      throws IOException {
+    String name = keyspace.name();
+    String doubt = SloppyWrites.await(nodes, map, keyspace, timeout, progress);
+    long keys = 0;
+    try {
+      progress.showTimed("keyspace " + name);
+      Iterator<KeyValue> items = client.keyspace(name).scan(Scan.all()).iterator();
+      while (items.hasNext()) {
+        KeyValue item = items.next();
+        writer.add(item.key(), item.value(), item.stamp().time(), item.stamp().origin());
+        if (++keys % KEYS_BETWEEN_REPORTS == 0) {
+          progress.showTimed("keyspace " + name + ", " + Amounts.count(keys, "key"));
+        }
+      }
+    } catch (ApexException failed) {
+      problems.add(
+          "The scan of keyspace %s failed after %s: %s."
+              .formatted(name, Amounts.count(keys, "key"), failed.getMessage()));
+      return Lack.KEYS;
+    }
+    if (doubt != null) {
+      problems.add("Keyspace " + name + " may lack sloppy writes: " + doubt + ".");
+    }
+    return doubt == null ? Lack.NOTHING : Lack.SLOPPY_WRITES;
+  }
+}
