@@ -1,0 +1,182 @@
+package io.apexkv.cli.local;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.local.ReleasedArchive.ExpectedKey;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.Item;
+import io.apexkv.client.core.Scan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * What a release has stored opens by the documented commands, and every key, version, expiry, lease
+ * and quorum value is there.
+ */
+@Tag("full")
+@Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
+class ReleasedDataTest {
+
+  private static final HexFormat HEX = HexFormat.of();
+
+  /** Log time stands still in an archive. So only the maker's and this test's time have passed. */
+  private static final long MOST_SECONDS_PASSED = 3600;
+
+  @TempDir private Path directory;
+
+  static List<String> archives() throws IOException {
+    List<String> names = ReleasedArchive.names();
+    assertTrue(names.size() >= 6, () -> "an archive is gone: " + names);
+    return names;
+  }
+
+  @AfterEach
+  void stop() {
+    ApexRun.on(local(), "down", "--timeout", "0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("archives")
+  void everythingIsThere(String archive) throws IOException {
+    List<ExpectedKey> expected = ReleasedArchive.unpack(archive, directory);
+    try (ApexClient client =
+        ApexClient.builder(String.join(",", start())).timeout(Duration.ofMinutes(2)).build()) {
+      List<ExpectedKey> linearizable = new ArrayList<>();
+      for (ExpectedKey key : expected) {
+        if (key.keyspace().equals("default")) {
+          linearizable.add(key);
+        } else {
+          requireValue(key, client.keyspace(key.keyspace()).get(HEX.parseHex(key.key())));
+        }
+      }
+      requireItems(client, linearizable);
+      requireNoOtherKeys(client, linearizable);
+      requireLeases(client, linearizable);
+    }
+  }
+
+  private Path local() {
+    return directory.resolve("up");
+  }
+
+  /** Returns the addresses of the nodes. */
+  private List<String> start() throws IOException {
+    String backup = directory.resolve("backup").toString();
+    if (Files.exists(directory.resolve("joined"))) {
+      done(ApexRun.of(List.of("verify", directory.resolve("joined").toString())));
+    }
+    if (Files.exists(directory.resolve("nodes"))) {
+      try (Stream<Path> nodes = Files.list(directory.resolve("nodes"))) {
+        done(
+            ApexRun.of(
+                Stream.concat(Stream.of("migrate", backup), nodes.map(Path::toString)).toList()));
+      }
+    }
+    PortList ports = Ports.someFree(Files.exists(local()) ? 3 : 1);
+    if (Files.exists(local())) {
+      // Not by --ports: 'up' refuses that once a node has joined, also if it has left again.
+      Path settings = new ClusterFiles(local()).cluster();
+      Files.writeString(
+          settings, Files.readString(settings).replaceAll("(?m)^ports=.*", "ports=" + ports));
+    } else {
+      done(ApexRun.on(local(), "restore", backup, "--ports", ports.toString()));
+    }
+    done(ApexRun.on(local(), "up", "--election-timeout", "500", "--timeout", "240"));
+    return ports.ports().stream().map(port -> LocalCluster.HOST + ":" + port).toList();
+  }
+
+  private static void requireItems(ApexClient client, List<ExpectedKey> expected) {
+    List<CompletableFuture<Optional<Item>>> items =
+        expected.stream().map(key -> client.getItemAsync(HEX.parseHex(key.key()))).toList();
+    for (int i = 0; i < expected.size(); i++) {
+      ExpectedKey key = expected.get(i);
+      Optional<Item> item = items.get(i).join();
+      requireValue(key, item.map(Item::value));
+      if (key.version() != 0) {
+        assertEquals(key.version(), item.orElseThrow().version(), () -> "version of " + name(key));
+        requireExpiry(client, key);
+      }
+    }
+    ExpectedKey any =
+        expected.stream().filter(key -> key.state().equals("present")).toList().getFirst();
+    byte[] key = HEX.parseHex(any.key());
+    long version = client.getItem(key).orElseThrow().version();
+    assertTrue(client.compareAndSet(key, version, HEX.parseHex(any.value())));
+    assertTrue(client.getItem(key).orElseThrow().version() > version, "versions grow");
+  }
+
+  private static void requireValue(ExpectedKey key, Optional<byte[]> found) {
+    boolean isPresent =
+        key.state().equals("unknown") ? found.isPresent() : key.state().equals("present");
+    assertEquals(
+        isPresent ? Optional.of(key.value()) : Optional.empty(),
+        found.map(HEX::formatHex),
+        () -> "value of " + name(key));
+  }
+
+  private static void requireExpiry(ApexClient client, ExpectedKey key) {
+    long left = client.timeToLive(HEX.parseHex(key.key())).orElseThrow().toSeconds();
+    long set = key.secondsToLive() == 0 ? ApexClient.FOREVER.toSeconds() : key.secondsToLive();
+    assertTrue(
+        left <= set && left > set - MOST_SECONDS_PASSED,
+        () -> name(key) + " has " + left + " s to live, expected about " + set);
+  }
+
+  private static void requireNoOtherKeys(ApexClient client, List<ExpectedKey> expected) {
+    Set<String> listed = new TreeSet<>();
+    client.keys(Scan.all()).map(HEX::formatHex).forEach(listed::add);
+    for (ExpectedKey key : expected) {
+      boolean wasListed = !key.state().equals("absent") && listed.remove(key.key());
+      assertTrue(wasListed || !key.state().equals("present"), () -> "no scan has " + name(key));
+    }
+    assertEquals(Set.of(), listed, "keys that nobody has written");
+  }
+
+  /** A key belongs to its lease if it ends with it, and no other key does. */
+  private void requireLeases(ApexClient client, List<ExpectedKey> expected) {
+    for (String lease : new TreeSet<>(expected.stream().map(ExpectedKey::lease).toList())) {
+      if (!lease.isEmpty()) {
+        List<ExpectedKey> keys =
+            expected.stream().filter(key -> key.lease().equals(lease)).toList();
+        long before = client.keys(Scan.all()).count();
+        done(ApexRun.on(local(), "cli", "-c", "REVOKE " + lease, "--timeout", "120"));
+        for (ExpectedKey key : keys) {
+          assertFalse(
+              client.get(HEX.parseHex(key.key())).isPresent(),
+              () -> name(key) + " outlives " + lease);
+        }
+        assertEquals(before - keys.size(), client.keys(Scan.all()).count());
+      }
+    }
+  }
+
+  private static String name(ExpectedKey key) {
+    return "'" + new String(HEX.parseHex(key.key()), UTF_8) + "' in " + key.keyspace();
+  }
+
+  private static void done(ApexRun run) {
+    assertEquals(0, run.exitCode(), run::toString);
+  }
+}
