@@ -1,10 +1,13 @@
 package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.backup.SloppyWrites;
 import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.local.MapClient;
 import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -18,11 +21,13 @@ import java.util.TreeMap;
 final class ClusterAccess implements AutoCloseable {
 
   private final Reachable nodes;
+  private final Duration timeout;
   private final MapClient maps;
   private final ApexClient client;
 
   ClusterAccess(Reachable nodes, Duration timeout) {
     this.nodes = nodes;
+    this.timeout = timeout;
     maps = new MapClient(nodes.addresses(), timeout);
     client = ApexClient.builder(String.join(",", nodes.addresses())).timeout(timeout).build();
   }
@@ -31,15 +36,25 @@ final class ClusterAccess implements AutoCloseable {
     return client;
   }
 
-  /** The quorum keyspaces, by name. */
-  Map<String, KeyspaceSettings> keyspaces() throws IOException {
-    // A view has the newest map of all nodes, but it does not wait for slow ones.
-    ClusterView view = nodes.view();
+  /** The newest map of the nodes. */
+  ClusterMap map() throws IOException {
+    ClusterView view = nodes.view(); // it does not wait for slow nodes
     ClusterMap newest = view == null ? null : view.map();
-    ClusterMap map = newest != null ? newest : maps.await("list the keyspaces", any -> true);
+    return newest != null ? newest : maps.await("list the keyspaces", any -> true);
+  }
+
+  /** The quorum keyspaces of a map, by name. */
+  static Map<String, KeyspaceSettings> keyspaces(ClusterMap map) {
     Map<String, KeyspaceSettings> byName = new TreeMap<>();
     map.keyspaces().rows().forEach(row -> byName.put(row.name(), row.settings()));
     return byName;
+  }
+
+  /** See {@link SloppyWrites#await}. */
+  @Nullable
+  String awaitSloppyWrites(ClusterMap map, Keyspace keyspace, ProgressLine line)
+      throws IOException {
+    return SloppyWrites.await(nodes, map, keyspace, timeout, line);
   }
 
   /**

@@ -12,7 +12,10 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.Scan;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.sim.cli.shell.ByteText;
 import io.apexkv.sim.cli.shell.FileName;
 import java.io.IOException;
@@ -47,6 +50,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
+      "2:The export is written, but may lack sloppy writes of the keyspaces that it names.",
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
@@ -57,6 +61,8 @@ import picocli.CommandLine.Spec;
       "  ./apex export | ./apex import --servers 10.0.0.1:7001"
     })
 public final class ExportCommand implements Callable<Integer> {
+
+  private static final int IN_DOUBT = 2;
 
   @Parameters(
       arity = "0..1",
@@ -91,6 +97,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private final List<String> doubts = new ArrayList<>();
+
   @Override
   public Integer call() throws IOException {
     long beganNanos = System.nanoTime();
@@ -116,7 +124,7 @@ public final class ExportCommand implements Callable<Integer> {
     } else {
       sentences(run, System.nanoTime() - beganNanos).forEach(summary::println);
     }
-    return ExitCodes.OK;
+    return doubts.isEmpty() ? ExitCodes.OK : IN_DOUBT;
   }
 
   private Scan scan() {
@@ -129,13 +137,19 @@ public final class ExportCommand implements Callable<Integer> {
 
   private ExportRun export(Scan scan, @Nullable Path file, Screen screen) throws IOException {
     try (ClusterAccess access = cluster.connect(dir)) {
-      Map<String, KeyspaceSettings> settings = access.keyspaces();
+      ClusterMap map = access.map();
+      Map<String, KeyspaceSettings> settings = ClusterAccess.keyspaces(map);
       List<String> keyspaces = choose(settings);
       // A bar would mix with lines that go to the same terminal.
       boolean hasBar = file != null || !screen.terminal();
       Screen silent = new Screen(screen.out(), new PrintWriter(Writer.nullWriter()), false, false);
       try (ExportOutput output = file == null ? ExportOutput.to(screen) : ExportOutput.to(file);
           ProgressLine line = new ProgressLine(hasBar ? screen : silent)) {
+        for (Keyspace keyspace : map.keyspaces().rows()) {
+          if (keyspaces.contains(keyspace.name())) {
+            prepare(keyspace, map, access, line);
+          }
+        }
         ExportRun run = new ExportRun(access.client(), scan, output, new KeyProgress(line));
         if (hasBar && line.moves()) {
           run.beginCounting(keyspaces);
@@ -143,6 +157,22 @@ public final class ExportCommand implements Callable<Integer> {
         run.run(keyspaces, settings);
         return run;
       }
+    }
+  }
+
+  /** Makes sure that a scan of a quorum keyspace works, and sees all acknowledged writes. */
+  private void prepare(Keyspace keyspace, ClusterMap map, ClusterAccess access, ProgressLine line)
+      throws IOException {
+    if (map.level() < KeyspaceFrames.SCAN_LEVEL) {
+      throw new UserMistake(
+          ExitCodes.FAILED,
+          "the keyspace %s can't be exported while the cluster is at level %d."
+              .formatted(keyspace.name(), map.level()),
+          "Upgrade all servers, without --hold-level. Or give --keyspace default.");
+    }
+    String doubt = access.awaitSloppyWrites(map, keyspace, line);
+    if (doubt != null) {
+      doubts.add("Sloppy writes to " + keyspace.name() + " may be missing: " + doubt + ".");
     }
   }
 
@@ -168,7 +198,8 @@ public final class ExportCommand implements Callable<Integer> {
         .add("keys", run.keys())
         .add("expiringKeys", run.expiring())
         .add("locksLeftOut", run.locks())
-        .add("keyspaces", keyspaces);
+        .add("keyspaces", keyspaces)
+        .add("doubts", doubts);
   }
 
   private List<String> sentences(ExportRun run, long tookNanos) {
@@ -192,6 +223,7 @@ public final class ExportCommand implements Callable<Integer> {
       lines.add(
           "Left out: " + Amounts.count(run.locks(), "lock") + ". Locks belong to running clients.");
     }
+    lines.addAll(doubts);
     return lines;
   }
 }

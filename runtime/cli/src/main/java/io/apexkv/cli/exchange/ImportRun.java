@@ -37,7 +37,7 @@ final class ImportRun implements ImportSource.Receiver {
     this.report = report;
     this.progress = progress;
     writes = new ImportWrites(cluster.client()::submit, timeout, this::showProgress);
-    keyspaces = cluster.keyspaces();
+    keyspaces = ClusterAccess.keyspaces(cluster.map());
   }
 
   /** Whether keys can go to a keyspace. */

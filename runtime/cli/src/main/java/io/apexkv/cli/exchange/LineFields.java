@@ -112,12 +112,18 @@ final class LineFields {
   Instant time(String name) throws InvalidLine {
     String text = text(name);
     try {
-      return text == null ? null : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+      return text == null ? null : OffsetDateTime.parse(asIso(text)).toInstant();
     } catch (DateTimeParseException invalid) {
       throw new InvalidLine(
           "\"%s\" is %s, expected a time with its zone, like \"2030-01-31T12:00:00Z\""
               .formatted(name, shown(String.valueOf(text))));
     }
+  }
+
+  /** Databases write a blank before the time, and strftime writes an offset without a colon. */
+  private static String asIso(String time) {
+    String iso = time.replace(' ', 'T');
+    return iso.endsWith("Z") ? iso : iso.replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
   }
 
   long number(String name, long most) throws InvalidLine {

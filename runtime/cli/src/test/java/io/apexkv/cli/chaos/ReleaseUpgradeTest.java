@@ -93,6 +93,8 @@ class ReleaseUpgradeTest {
       roll(Program.HELD);
       awaitSnapshots();
       assertLevel(RELEASED_LEVEL);
+      ApexRun export = apex("export", "--servers", cluster.address(1));
+      assertTrue(export.err().contains("while the cluster is at level 0"), export::err);
 
       roll(Program.RELEASED);
       assertLevel(RELEASED_LEVEL);

@@ -174,6 +174,14 @@ class JsonSourceTest {
   }
 
   @Test
+  void anExpiryMayHaveAnyOffset() throws IOException {
+    for (String time : List.of("2099-01-01T02:00:00+02:00", "2098-12-31 23:00:00-0100")) {
+      Received read = read("{\"key\":1,\"value\":1,\"expiry\":\"" + time + "\"}");
+      assertEquals(Instant.parse("2099-01-01T00:00:00Z"), read.keys.getFirst().expiry());
+    }
+  }
+
+  @Test
   void anExportThatIsCutAnywhereIsNoticed() throws IOException {
     String whole = String.join("\n", EXPORT);
     for (int length = 1; length < whole.length(); length++) {
