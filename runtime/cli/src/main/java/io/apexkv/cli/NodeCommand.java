@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -206,6 +207,7 @@ final class NodeCommand implements Callable<Integer> {
     Optional<MutantInFront> mutant = MutantInFront.find();
     Node running = Node.open(settings, http.files());
     startLogs();
+    MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
     Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());

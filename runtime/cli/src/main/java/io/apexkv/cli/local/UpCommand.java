@@ -3,6 +3,7 @@ package io.apexkv.cli.local;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.OptionRange;
+import io.apexkv.cli.PartitionsOption;
 import io.apexkv.cli.RecordOptions;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.Version;
@@ -90,6 +91,7 @@ public final class UpCommand implements Callable<Integer> {
       description = "How long to wait until the cluster is healthy. Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds;
 
+  @Mixin private PartitionsOption partitions;
   @Mixin private AddOptions add;
   @Mixin private DirOption dir;
 
@@ -103,6 +105,7 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     long began = System.nanoTime();
+    partitions.warn(spec);
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     Screen screen = Screen.of(spec);
     ClusterPlan plan = new ClusterPlan(nodes, ports, groups, NodeOptions.given(spec));
