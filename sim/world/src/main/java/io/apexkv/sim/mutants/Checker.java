@@ -38,6 +38,7 @@ public enum Checker {
   WRITTEN("written", true),
   NO_RETURN("no-return", true),
   KEY_ORDER("key-order", true),
+  SCANNED_KEYS("scanned-keys", true),
   EQUAL_COPIES("equal-copies", false),
   FORGOTTEN("forgotten", false);
 

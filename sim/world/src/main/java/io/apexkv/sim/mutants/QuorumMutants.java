@@ -231,6 +231,27 @@ final class QuorumMutants {
           Set.of(FaultFamily.SERVERS),
           Checker.NEWEST);
 
+  private static final Mutant LISTS_ONE_COPY =
+      new Mutant(
+          169,
+          "lists-one-copy",
+          "A scan takes the keys of a partition from one copy.",
+          "A scan needs a read quorum of every partition (scan.md).",
+          List.of(
+              edit("PageKeys", "servers, 0, lists.keyspace.settings().read())", "servers, 0, 1)")),
+          Set.of(),
+          Checker.SCANNED_KEYS);
+
+  private static final Mutant STALE_WINDOW =
+      new Mutant(
+          170,
+          "stale-window",
+          "The sorted keys that a server keeps for scans do not get new keys.",
+          "A scan sees every write that was acknowledged before it began (scan.md).",
+          List.of(edit("SortedKeys", "walk.window.add(clientKey(buffer, key, keyLength));", "")),
+          Set.of(),
+          Checker.SCANNED_KEYS);
+
   static final List<Mutant> ALL =
       List.of(
           STRICT_TAKES_HINTS,
@@ -251,7 +272,9 @@ final class QuorumMutants {
           OLD_QUORUM_ONLY,
           NO_LANES,
           DROPPED_KEYSPACE_STAYS,
-          FILLS_FROM_ONE);
+          FILLS_FROM_ONE,
+          LISTS_ONE_COPY,
+          STALE_WINDOW);
 
   private QuorumMutants() {}
 

@@ -62,8 +62,8 @@ final class SnapshotMutants {
           List.of(
               new Edit(
                   SAVE,
-                  "        digest(digest, begun.digest()),",
-                  "        digest(digest, state.sessions().digest()),")),
+                  "digest(digest, begun.digest()),",
+                  "digest(digest, state.sessions().digest()),")),
           WHAT_ENDS_PROCESSES,
           Checker.SNAPSHOT_IMAGE);
 

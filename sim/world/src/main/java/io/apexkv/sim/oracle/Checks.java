@@ -32,6 +32,7 @@ public final class Checks {
           "one-leader-a-term",
           "placement",
           "scan-pages",
+          "scanned-keys",
           "serializable",
           "sessions-in-use",
           "snapshot-image",

@@ -26,6 +26,11 @@ public final class StampedHistory {
   /** The moments at which a disk was destroyed. */
   private final List<Long> losses = new ArrayList<>();
 
+  private final List<StampedPage> pages = new ArrayList<>();
+
+  /** What these say of each key that they cover, as if it had been read. */
+  private final List<StampedCall> scanned = new ArrayList<>();
+
   private long moments;
 
   /** Nothing has happened. */
@@ -55,6 +60,48 @@ public final class StampedHistory {
   /** Its answer is an error that means FAILED. */
   public void failed(StampedCall call) {
     call.isFailed = true;
+  }
+
+  /** The moment at which a client asks for a page. */
+  public long nextMoment() {
+    return ++moments;
+  }
+
+  /** A page has come. A key that it leaves out counts as its newest tombstone so far. */
+  public void scanned(StampedPage page, int node, long sentAt) {
+    pages.add(page);
+    TreeMap<String, StampedPage.Item> items = new TreeMap<>();
+    for (String key : keys()) {
+      if (page.covers(key)) {
+        items.put(key, new StampedPage.Item(key, newestTombstone(key), ""));
+      }
+    }
+    page.items().forEach(item -> items.put(item.key(), item));
+    long answeredAt = ++moments;
+    for (StampedPage.Item item : items.values()) {
+      StampedCall.Wish wish = new StampedCall.Wish(StampedCall.Verb.GET, item.key(), "");
+      StampedCall read = new StampedCall(wish, node, 0, sentAt);
+      read.answeredAt = answeredAt;
+      read.stamp = item.stamp();
+      read.found = item.value();
+      scanned.add(read);
+    }
+  }
+
+  private WriteStamp newestTombstone(String key) {
+    return everStored(key).stream()
+        .map(StoredWrite::stamp)
+        .filter(WriteStamp::isEmpty)
+        .max(WriteStamp::compareTo)
+        .orElse(WriteStamp.absent(0));
+  }
+
+  List<StampedPage> pages() {
+    return pages;
+  }
+
+  List<StampedCall> scanned() {
+    return scanned;
   }
 
   /** A server stores a write, as a copy or as a hint. */

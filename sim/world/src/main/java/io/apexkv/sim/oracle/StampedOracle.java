@@ -7,7 +7,12 @@ public interface StampedOracle extends Oracle {
   /** All of them. The others rely on what the first one checks. */
   static List<StampedOracle> all() {
     return List.of(
-        new OnlyWritten(), new NoReturn(), new NewestWrite(), new NoGoingBack(), new KeyOrder());
+        new OnlyWritten(),
+        new NoReturn(),
+        new NewestWrite(),
+        new NoGoingBack(),
+        new KeyOrder(),
+        new ScannedKeys());
   }
 
   /** Throws a violation if the history breaks the promise. */

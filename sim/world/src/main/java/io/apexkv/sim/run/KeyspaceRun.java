@@ -6,6 +6,7 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.client.StampedClient;
 import io.apexkv.sim.client.StampedProbe;
+import io.apexkv.sim.client.StampedScanClient;
 import io.apexkv.sim.client.UsedKeyspace;
 import io.apexkv.sim.oracle.Convergence;
 import io.apexkv.sim.oracle.EqualCopies;
@@ -55,7 +56,7 @@ final class KeyspaceRun implements SimClient, WorldObserver {
   private final World world;
   private final Set<String> off;
   private final List<UsedKeyspace> keyspaces = new ArrayList<>();
-  private final List<StampedClient> clients = new ArrayList<>();
+  private final List<SimClient> clients = new ArrayList<>();
   private final StampedProbe probe;
   private final Set<Integer> destroyed = new TreeSet<>();
 
@@ -69,6 +70,9 @@ final class KeyspaceRun implements SimClient, WorldObserver {
     }
     for (int client = 0; client < world.plan().workload().keyspaceClients(); client++) {
       clients.add(new StampedClient(world, keyspaces, client));
+    }
+    if (!clients.isEmpty() && !keyspaces.isEmpty()) {
+      clients.add(new StampedScanClient(world, keyspaces));
     }
   }
 
@@ -93,17 +97,17 @@ final class KeyspaceRun implements SimClient, WorldObserver {
 
   @Override
   public void start() {
-    clients.forEach(StampedClient::start);
+    clients.forEach(SimClient::start);
   }
 
   @Override
   public void stop() {
-    clients.forEach(StampedClient::stop);
+    clients.forEach(SimClient::stop);
   }
 
   @Override
   public int pending() {
-    return clients.stream().mapToInt(StampedClient::pending).sum();
+    return clients.stream().mapToInt(SimClient::pending).sum();
   }
 
   @Override

@@ -52,6 +52,7 @@ class ChecksTest {
           new SnapshotImage(
               World.CLUSTER, 1, NO_DISKS, new StateDigests(), DURABILITY, CONFIGURATIONS),
           new ScanPages(),
+          new ScannedKeys(),
           new StrictlySerializable(),
           new WatchedChanges(1),
           new StateDigests());

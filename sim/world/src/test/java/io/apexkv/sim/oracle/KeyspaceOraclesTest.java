@@ -92,6 +92,53 @@ class KeyspaceOraclesTest {
     assertFails();
   }
 
+  private void scan(String rest, WriteStamp... found) {
+    List<StampedPage.Item> items =
+        List.of(found).stream()
+            .map(stamp -> new StampedPage.Item(KEY, stamp, text(stamp)))
+            .toList();
+    history.scanned(new StampedPage("", "", false, 9, items, rest), 1, history.nextMoment());
+  }
+
+  @Test
+  void aPageLeavesAKeyOutOnlyBehindItsEndOrAfterATombstone() {
+    write(value(1));
+    scan(KEY);
+    scan("", value(1));
+    writeUnanswered(tombstone(2));
+    scan("");
+    assertPasses();
+    write(value(3));
+    scan("");
+    write(tombstone(4));
+    assertFails("scanned-keys");
+  }
+
+  @Test
+  void aPageBringsNoDeletedKeyBack() {
+    write(value(1));
+    write(tombstone(2));
+    scan("", value(1));
+    assertFails("scanned-keys");
+  }
+
+  @Test
+  void aPageHasEachKeyOnce() {
+    write(value(1));
+    scan("", value(1), value(1));
+    assertFails("scanned-keys");
+  }
+
+  @Test
+  void noReadGoesBackBehindAPage() {
+    write(value(1));
+    writeUnanswered(value(2));
+    scan("", value(2));
+    assertPasses();
+    read(value(1));
+    assertFails("scanned-keys");
+  }
+
   @Test
   void aReadMissesAnAcknowledgedWriteOnlyIfOneOfThemIsSloppy() {
     write(value(1));
