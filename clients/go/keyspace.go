@@ -65,11 +65,48 @@ func (s *QuorumKeyspace) Del(ctx context.Context, key string) (Stamped, error) {
 	return s.do(ctx, cmdDel, key, nil)
 }
 
-func (s *QuorumKeyspace) do(ctx context.Context, operation command, key string, rest fields) (Stamped, error) {
-	if len(s.client.fences) > 0 {
-		return Stamped{}, invalid("a quorum keyspace can't check a fencing token; use the client that is not fenced")
+// Scan reads keys in their order, like Client.Scan. Each key is read as Get reads it, but never sloppily. Its Version and
+// Created are the Time and the Origin of its stamp. The scan fails if a partition has too few copies.
+func (s *QuorumKeyspace) Scan(ctx context.Context, scan Scan) *Scanner {
+	return &Scanner{source: oneGroup{s}, ctx: ctx, scan: scan}
+}
+
+// Keys is Scan without values and stamps.
+func (s *QuorumKeyspace) Keys(ctx context.Context, scan Scan) *Scanner {
+	scan.KeysOnly = true
+	return s.Scan(ctx, scan)
+}
+
+// ScanPage reads the first keys of a scan. Scan.After tells how to go on.
+func (s *QuorumKeyspace) ScanPage(ctx context.Context, scan Scan) (Page, error) {
+	if err := firstError(s.check(), scan.check()); err != nil {
+		return Page{}, err
 	}
-	err := firstError(checkLength("a keyspace's name", s.name, maxNameBytes), checkLength("a key", key, maxQuorumKeyBytes))
+	payload, read := pageRequest(fields{}.str(s.name).u8(byte(cmdScan)), 0, scan)
+	// All pages go to one node.
+	return fetch(ctx, s.client.cluster, &call{command: cmdInKeyspace, payload: payload, quorumKey: s.name}, read)
+}
+
+// oneGroup gives a Scanner the pages of a keyspace.
+type oneGroup struct{ keyspace *QuorumKeyspace }
+
+func (oneGroup) Groups(_ context.Context, scan Scan) ([]uint64, error) {
+	return []uint64{0}, scan.check()
+}
+
+func (g oneGroup) ScanPage(ctx context.Context, _ uint64, scan Scan) (Page, error) {
+	return g.keyspace.ScanPage(ctx, scan)
+}
+
+func (s *QuorumKeyspace) check() error {
+	if len(s.client.fences) > 0 {
+		return invalid("a quorum keyspace can't check a fencing token; use the client that is not fenced")
+	}
+	return checkLength("a keyspace's name", s.name, maxNameBytes)
+}
+
+func (s *QuorumKeyspace) do(ctx context.Context, operation command, key string, rest fields) (Stamped, error) {
+	err := firstError(s.check(), checkLength("a key", key, maxQuorumKeyBytes))
 	if err != nil {
 		return Stamped{}, err
 	}

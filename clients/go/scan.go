@@ -73,6 +73,12 @@ func (c *Client) ScanPage(ctx context.Context, group uint64, scan Scan) (Page, e
 	if group == 0 {
 		return Page{}, invalid("a group is 1 or more, not 0")
 	}
+	payload, read := pageRequest(fields{}, group, scan)
+	return fetchFromGroup(ctx, c.cluster, group, &call{command: cmdScan, payload: payload}, read)
+}
+
+// pageRequest appends the payload of SCAN to some fields, and tells how to read its answer.
+func pageRequest(before fields, group uint64, scan Scan) (fields, func(*answer) (Page, bool)) {
 	var options byte
 	if scan.Backwards {
 		options |= 1
@@ -81,8 +87,8 @@ func (c *Client) ScanPage(ctx context.Context, group uint64, scan Scan) (Page, e
 		options |= 2
 	}
 	limit := uint32(smaller(scan.Limit, mostPageKeys))
-	payload := fields{}.u64(group).u8(options).u32(limit).str(scan.Prefix).str(scan.From).str(scan.To)
-	return fetchFromGroup(ctx, c.cluster, group, &call{command: cmdScan, payload: payload}, func(a *answer) (Page, bool) {
+	payload := before.u64(group).u8(options).u32(limit).str(scan.Prefix).str(scan.From).str(scan.To)
+	return payload, func(a *answer) (Page, bool) {
 		page := Page{Index: a.u64()}
 		fits := a.code == ansPage && a.u8() == options
 		for count := a.u32(); count > 0 && !a.short; count-- {
@@ -94,7 +100,7 @@ func (c *Client) ScanPage(ctx context.Context, group uint64, scan Scan) (Page, e
 		}
 		page.Rest = a.str()
 		return page, fits
-	})
+	}
 }
 
 // Scan reads the keys of all groups, in one order:
@@ -108,7 +114,7 @@ func (c *Client) ScanPage(ctx context.Context, group uint64, scan Scan) (Page, e
 // Each page is linearizable, but the whole is no snapshot: it has each key at most once, and every key that exists for the
 // whole time. The context is that of all pages.
 func (c *Client) Scan(ctx context.Context, scan Scan) *Scanner {
-	return &Scanner{client: c, ctx: ctx, scan: scan}
+	return &Scanner{source: c, ctx: ctx, scan: scan}
 }
 
 // Keys is Scan without values and versions.
@@ -120,7 +126,7 @@ func (c *Client) Keys(ctx context.Context, scan Scan) *Scanner {
 // A Scanner merges the pages of several groups. It asks for a page only when the next key depends on it, and holds at most
 // one page of each group. It needs no closing. Only one goroutine at a time may use it.
 type Scanner struct {
-	client   *Client
+	source   pageSource
 	ctx      context.Context
 	scan     Scan
 	hasBegun bool
@@ -129,6 +135,12 @@ type Scanner struct {
 	taken    int
 	item     KeyValue
 	err      error
+}
+
+// A pageSource is a Client, or a quorum keyspace as if it were one group.
+type pageSource interface {
+	Groups(ctx context.Context, scan Scan) ([]uint64, error)
+	ScanPage(ctx context.Context, group uint64, scan Scan) (Page, error)
 }
 
 // A cursor is how far a scan is in one group.
@@ -164,7 +176,7 @@ func (s *Scanner) Err() error { return s.err }
 // fill reads pages until each group has an item or has ended.
 func (s *Scanner) fill() error {
 	if !s.hasBegun {
-		groups, err := s.client.Groups(s.ctx, s.scan)
+		groups, err := s.source.Groups(s.ctx, s.scan)
 		if err != nil {
 			return err
 		}
@@ -204,7 +216,7 @@ func (s *Scanner) readPage(c *cursor) error {
 	if s.scan.Limit > 0 {
 		c.rest.Limit = smaller(c.rest.Limit, s.scan.Limit-s.taken)
 	}
-	page, err := s.client.ScanPage(s.ctx, c.group, c.rest)
+	page, err := s.source.ScanPage(s.ctx, c.group, c.rest)
 	if err != nil {
 		return err
 	}

@@ -1,8 +1,8 @@
 /// <reference types="node" />
 
-import type { QuorumKeyspace, Stamped, WriteStamp } from './keyspace.js';
+import type { QuorumKeyspace, Stamped, StampedKeyValue, WriteStamp } from './keyspace.js';
 
-export type { QuorumKeyspace, Stamped, WriteStamp };
+export type { QuorumKeyspace, Stamped, StampedKeyValue, WriteStamp };
 
 /** Keys have 1 to 4,096 bytes, values at most 1 MiB. Strings are sent as UTF-8. */
 export type Bytes = string | Uint8Array;

@@ -1,4 +1,4 @@
-import type { Bytes, RequestOptions } from './index.js';
+import type { Bytes, KeyValue, Page, RequestOptions, Scan } from './index.js';
 
 /**
  * A quorum keyspace. It is not linearizable. Keys have 1 to 4,090 bytes.
@@ -17,6 +17,24 @@ export interface QuorumKeyspace {
 
   /** Removes a key, unless it has a write with a higher stamp. It does not tell whether the key had a value. */
   delete(key: Bytes, options?: RequestOptions): Promise<Stamped>;
+
+  /**
+   * The keys of a scan or prefix, in their order. Each is read as get reads it, but never sloppily. It throws
+   * FailedError if a partition has too few copies.
+   */
+  scan(scan?: Scan | Bytes, options?: RequestOptions): AsyncGenerator<StampedKeyValue, void>;
+
+  /** Like scan, but only the keys, as text. */
+  keys(scan?: Scan | Bytes, options?: RequestOptions): AsyncGenerator<string, void>;
+
+  /** The first keys of a scan. Its index is 0. */
+  scanPage(scan?: Scan | Bytes, options?: RequestOptions): Promise<Page & { readonly items: StampedKeyValue[] }>;
+}
+
+/** A key of a quorum keyspace. Its version and created are 0. */
+export interface StampedKeyValue extends KeyValue {
+  /** Absent after keysOnly. */
+  readonly stamp?: WriteStamp;
 }
 
 /** Of two writes of a key, the one with the higher stamp wins. */

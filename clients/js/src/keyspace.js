@@ -2,6 +2,7 @@
 
 const check = require('./checks');
 const { Command, Answer, u8, string } = require('./core/wire');
+const { KeyValue, scanOf, pageRequest, mergedScan } = require('./scan');
 
 // Flags of STAMPED.
 const FOUND = 1;
@@ -21,6 +22,12 @@ class Stamped {
   get text() {
     return this.value?.toString() ?? null;
   }
+}
+
+/** Reads what follows a key in a page with values. */
+function stampedItem(key, payload) {
+  const stamp = { time: payload.i64(), origin: payload.u64() };
+  return Object.assign(new KeyValue(key, 0, 0, payload.string()), { stamp });
 }
 
 /** A quorum keyspace. keyspace.d.ts describes each public method. */
@@ -47,6 +54,22 @@ class QuorumKeyspace {
 
   async delete(key, options) {
     return this.#submit(Command.DEL, key, [], options);
+  }
+
+  async *scan(given, options) {
+    yield* mergedScan(scanOf(given), [0], (_, part) => this.scanPage(part, options));
+  }
+
+  async *keys(given, options) {
+    for await (const { keyText } of this.scan({ ...scanOf(given), keysOnly: true }, options)) yield keyText;
+  }
+
+  async scanPage(scan, options) {
+    const { payload: parts, answers } = pageRequest(0, scanOf(scan), stampedItem);
+    const payload = Buffer.concat([this.#name, u8(Command.SCAN), parts]);
+    // All pages go to one node.
+    const request = { command: Command.IN_KEYSPACE, payload, answers, isWrite: false, quorumKey: this.#name };
+    return this.#core.submit(request, check.options(options, 'signal').signal);
   }
 
   #submit(operation, key, rest, options) {

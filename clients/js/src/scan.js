@@ -38,20 +38,25 @@ function scanOf(given) {
   return { prefix: check.bound(prefix), from: check.bound(from), to: check.bound(to), backwards, keysOnly, limit };
 }
 
-function pageRequest(group, scan) {
+function versionedItem(key, payload) {
+  return new KeyValue(key, payload.u64(), payload.u64(), payload.string());
+}
+
+function pageRequest(group, scan, readItem = versionedItem) {
   const options = (scan.backwards ? Option.BACKWARDS : 0) | (scan.keysOnly ? 0 : Option.VALUES);
   const bounds = [scan.prefix, scan.from, scan.to].map(string);
   const payload = Buffer.concat([u64(group), u8(options), u32(Math.min(scan.limit, MOST_PAGE_KEYS)), ...bounds]);
-  return { command: Command.SCAN, group, payload, answers: { [Answer.PAGE]: (page) => readPage(page, scan) } };
+  const answers = { [Answer.PAGE]: (page) => readPage(page, scan, readItem) };
+  return { command: Command.SCAN, group, payload, answers };
 }
 
-function readPage(payload, scan) {
+function readPage(payload, scan, readItem) {
   const index = payload.u64();
   const hasValues = (payload.u8() & Option.VALUES) !== 0;
   const items = [];
   for (let left = payload.u32(); left > 0; left--) {
     const key = payload.string();
-    items.push(hasValues ? new KeyValue(key, payload.u64(), payload.u64(), payload.string()) : new KeyValue(key));
+    items.push(hasValues ? readItem(key, payload) : new KeyValue(key));
   }
   const rest = payload.string();
   return { items, index, next: rest.length === 0 ? null : { ...scan, [scan.backwards ? 'to' : 'from']: rest } };
@@ -95,4 +100,4 @@ async function* mergedScan(scan, groups, askForPage) {
   }
 }
 
-module.exports = { scanOf, pageRequest, mergedScan };
+module.exports = { KeyValue, scanOf, pageRequest, mergedScan };

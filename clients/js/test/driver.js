@@ -40,6 +40,21 @@ const CLAUSES = {
   else: (t) => t.otherwise(),
 };
 
+async function scanned(source, words) {
+  const { prefix = '', from = '', to = '', limit = Infinity, backwards, keys } = optionsOf(words);
+  const scan = {
+    prefix: decode(prefix),
+    from: decode(from),
+    to: decode(to),
+    limit: Number(limit),
+    backwards,
+    keysOnly: keys,
+  };
+  let line = 'KEYS';
+  for await (const item of source.scan(scan)) line += ` ${encode(item.key)}${keys ? '' : `=${encode(item.value)}`}`;
+  return line;
+}
+
 /** Each returns its outcome, or nothing for OK. */
 const CALLS = {
   GET: async (key) => value(await client.getBuffer(decode(key))),
@@ -90,20 +105,8 @@ const CALLS = {
     return [succeeded ? 'THEN' : 'ELSE', ...words].join(' ');
   },
 
-  async SCAN(...words) {
-    const { prefix = '', from = '', to = '', limit = Infinity, backwards, keys } = optionsOf(words);
-    const scan = {
-      prefix: decode(prefix),
-      from: decode(from),
-      to: decode(to),
-      limit: Number(limit),
-      backwards,
-      keysOnly: keys,
-    };
-    let line = 'KEYS';
-    for await (const item of client.scan(scan)) line += ` ${encode(item.key)}${keys ? '' : `=${encode(item.value)}`}`;
-    return line;
-  },
+  SCAN: (...words) => scanned(client, words),
+  SCAN_IN: (name, ...words) => scanned(client.keyspace(name), words),
 
   async METRICS() {
     const { gets, puts, p99GetMicros, p99PutMicros } = await client.metrics();

@@ -92,14 +92,18 @@ class Driver:
         ]
         return " ".join(["THEN" if succeeded else "ELSE", *said])
 
-    def scan(self, *words):
+    def scan_in(self, name, *words):
+        return self.scan(*words, source=self.client.keyspace(name.decode()))
+
+    def scan(self, *words, source=None):
+        source = source or self.client
         given = options(words)
         prefix = given.get("prefix", b"")
         which = {"from_": given.get("from", b""), "to": given.get("to", b""), "backwards": "backwards" in given}
         which["limit"] = int(given["limit"]) if "limit" in given else None
         if "keys" in given:
-            return " ".join(["KEYS", *map(word, self.client.keys(prefix, **which))])
-        return " ".join(["KEYS", *(word(i.key) + "=" + word(i.value) for i in self.client.scan(prefix, **which))])
+            return " ".join(["KEYS", *map(word, source.keys(prefix, **which))])
+        return " ".join(["KEYS", *(word(i.key) + "=" + word(i.value) for i in source.scan(prefix, **which))])
 
     def metrics(self):
         return "METRICS %(gets)d %(puts)d %(p99_get_us)d %(p99_put_us)d" % self.client.metrics()

@@ -3,7 +3,7 @@
 use crate::error::require;
 use crate::request::{check_length, check_value, Request, Target};
 use crate::wire::{self, Command, Fields, Payload};
-use crate::{placement, ApexClient, Pending, Result};
+use crate::{placement, ApexClient, MergedScan, Page, Pending, Result, Scan};
 use std::borrow::Cow;
 
 const MAX_NAME_BYTES: usize = 32;
@@ -102,13 +102,43 @@ impl QuorumKeyspace {
         self.begin(Command::Del, key.as_ref(), &[])
     }
 
-    fn begin(&self, operation: Command, key: &[u8], rest: &[u8]) -> Result<Pending<Stamped>> {
+    /// The keys of a scan, in their order. Each is read as [`get`](QuorumKeyspace::get) reads it, but never sloppily.
+    /// Its `version` and `created` are the time and the origin of its stamp. A page fails if a partition has too few
+    /// copies.
+    pub fn scan(&self, scan: impl Into<Scan>) -> Result<MergedScan> {
+        MergedScan::of_keyspace(&self.client, self, &scan.into())
+    }
+
+    /// As [`scan`](QuorumKeyspace::scan), but only the keys.
+    pub fn keys(&self, scan: impl Into<Scan>) -> Result<impl Iterator<Item = Result<Vec<u8>>>> {
+        Ok(self.scan(scan.into().keys_only())?.map(|item| Ok(item?.key)))
+    }
+
+    /// The first keys of a scan, at most 512. [`Scan::after`] tells how to go on.
+    pub fn scan_page(&self, scan: &Scan) -> Result<Page> {
+        self.begin_scan_page(scan)?.wait()
+    }
+
+    /// Begins a [`scan_page`](QuorumKeyspace::scan_page).
+    pub fn begin_scan_page(&self, scan: &Scan) -> Result<Pending<Page>> {
+        let payload = scan.payload(self.head(Command::Scan)?, 0)?;
+        let one_node = Target::Coordinator(placement::hash(self.name.as_bytes()));
+        Ok(self.client.ask_for_page(Request::new(Command::InKeyspace, one_node, payload), scan))
+    }
+
+    /// What IN_KEYSPACE has before the payload of its operation.
+    fn head(&self, operation: Command) -> Result<Payload> {
         require(!self.client.is_fenced(), || {
             "a quorum keyspace can't check a fencing token; use the client that is not fenced".into()
         })?;
         check_length("a keyspace's name", self.name.as_bytes(), MAX_NAME_BYTES)?;
+        Ok(Payload::default().string(self.name.as_bytes()).u8(operation as u8))
+    }
+
+    fn begin(&self, operation: Command, key: &[u8], rest: &[u8]) -> Result<Pending<Stamped>> {
+        let head = self.head(operation)?;
         check_length("a key", key, MAX_KEY_BYTES)?;
-        let payload = Payload::default().string(self.name.as_bytes()).u8(operation as u8).string(key).bytes(rest);
+        let payload = head.string(key).bytes(rest);
         let request = Request::new(Command::InKeyspace, Target::Coordinator(placement::hash(key)), payload);
         let request = Request { is_write: operation != Command::Get, ..request };
         Ok(self.client.ask(request, |answer| answer.decode(wire::STAMPED, Stamped::read).map(Ok)))

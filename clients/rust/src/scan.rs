@@ -3,7 +3,7 @@
 use crate::error::require;
 use crate::request::{check_bound, check_positive, Request, Target};
 use crate::wire::{self, Command, Fields, Payload};
-use crate::{ApexClient, Item, Pending, Result};
+use crate::{ApexClient, Item, Pending, QuorumKeyspace, Result};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -77,6 +77,13 @@ impl Scan {
 
     fn is_backwards(&self) -> bool {
         self.options & BACKWARDS != 0
+    }
+
+    /// Appends the payload of SCAN.
+    pub(crate) fn payload(&self, before: Payload, group: u64) -> Result<Payload> {
+        self.check()?;
+        let payload = before.u64(group).u8(self.options).u32(self.limit.min(MOST_PAGE_KEYS) as u32);
+        Ok(payload.string(&self.prefix).string(&self.from).string(&self.to))
     }
 
     fn check(&self) -> Result<()> {
@@ -172,13 +179,13 @@ impl ApexClient {
     /// Begins a [`scan_page`](ApexClient::scan_page), and returns at once.
     pub fn begin_scan_page(&self, group: u64, scan: &Scan) -> Result<Pending<Page>> {
         check_positive("a group", group)?;
-        scan.check()?;
+        let payload = scan.payload(Payload::default(), group)?;
+        Ok(self.ask_for_page(Request::new(Command::Scan, Target::Group(group), payload), scan))
+    }
+
+    pub(crate) fn ask_for_page(&self, request: Request, scan: &Scan) -> Pending<Page> {
         let options = scan.options;
-        let payload = Payload::default().u64(group).u8(options).u32(scan.limit.min(MOST_PAGE_KEYS) as u32);
-        let payload = payload.string(&scan.prefix).string(&scan.from).string(&scan.to);
-        Ok(self.ask(Request::new(Command::Scan, Target::Group(group), payload), move |answer| {
-            answer.decode(wire::PAGE, |fields| Page::read(fields, options)).map(Ok)
-        }))
+        self.ask(request, move |answer| answer.decode(wire::PAGE, |fields| Page::read(fields, options)).map(Ok))
     }
 }
 
@@ -189,6 +196,8 @@ impl ApexClient {
 #[derive(Debug)]
 pub struct MergedScan {
     client: ApexClient,
+    /// If it is of a quorum keyspace, which counts as one group.
+    keyspace: Option<QuorumKeyspace>,
     /// Cursors that have items, by their first keys and their groups.
     ready: BTreeMap<(Vec<u8>, u64), Cursor>,
     /// Cursors that need a page.
@@ -213,11 +222,17 @@ impl MergedScan {
         let cursor = |group| Cursor { group, items: VecDeque::new(), rest: Some(scan.clone()), page_keys };
         MergedScan {
             client: client.clone(),
+            keyspace: None,
             ready: BTreeMap::new(),
             empty: groups.into_iter().map(cursor).collect(),
             is_backwards: scan.is_backwards(),
             keys_left: scan.limit,
         }
+    }
+
+    pub(crate) fn of_keyspace(client: &ApexClient, keyspace: &QuorumKeyspace, scan: &Scan) -> Result<MergedScan> {
+        scan.check()?;
+        Ok(MergedScan { keyspace: Some(keyspace.clone()), ..MergedScan::new(client, scan, vec![0]) })
     }
 
     /// The next key may be in any group, so each needs a page.
@@ -238,7 +253,11 @@ impl MergedScan {
 
     fn ask(&self, cursor: &Cursor) -> Result<Pending<Page>> {
         let scan = cursor.rest.clone().expect("a cursor that needs a page");
-        self.client.begin_scan_page(cursor.group, &scan.limit(self.keys_left.min(cursor.page_keys)))
+        let scan = scan.limit(self.keys_left.min(cursor.page_keys));
+        match &self.keyspace {
+            Some(keyspace) => keyspace.begin_scan_page(&scan),
+            None => self.client.begin_scan_page(cursor.group, &scan),
+        }
     }
 
     fn put_back(&mut self, cursor: Cursor) {

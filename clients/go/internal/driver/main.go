@@ -115,6 +115,8 @@ func (d *driver) call(text string) (string, error) {
 		return d.transact(strings.Split(text, " ")[1:])
 	case "SCAN":
 		return d.scan(options(w[1:]))
+	case "SCAN_IN":
+		return scanned(c.Keyspace(w[1]).Scan, c.Keyspace(w[1]).Keys, options(w[2:]))
 	case "IN":
 		s, err := inKeyspace(c.Keyspace(w[1]), w[2:])
 		kind, value := either(s.Sloppy, "SLOPPY", "QUORUM"), either(s.Found, word(s.Value), "-")
@@ -204,11 +206,15 @@ func (d *driver) transact(clauses []string) (string, error) {
 }
 
 func (d *driver) scan(o map[string]string) (string, error) {
+	return scanned(d.client.Scan, d.client.Keys, o)
+}
+
+func scanned(withValues, keysOnly func(context.Context, apexkv.Scan) *apexkv.Scanner, o map[string]string) (string, error) {
 	scan := apexkv.Scan{Prefix: o["prefix"], From: o["from"], To: o["to"], Backwards: has(o, "backwards")}
 	if has(o, "limit") {
 		scan.Limit = int(signed(o["limit"]))
 	}
-	said, keys := "KEYS", either(has(o, "keys"), d.client.Keys, d.client.Scan)(ctx, scan)
+	said, keys := "KEYS", either(has(o, "keys"), keysOnly, withValues)(ctx, scan)
 	for keys.Next() {
 		said += " " + word(keys.Item().Key) + either(has(o, "keys"), "", "="+word(keys.Item().Value))
 	}

@@ -211,7 +211,7 @@ class Core:
         elif call.command == wire.OPEN_SESSION and answer.code == wire.SESSION:
             self._leads(call, link)
             self._writes.opened(call, answer)
-        elif answer.code in wire.FITTING.get(call.command, ()):
+        elif answer.code in wire.FITTING.get(call.answered_as, ()):
             try:
                 error, result = None, call.result(answer)
             except FailedError as aborted:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from concurrent.futures import Future
-from typing import TYPE_CHECKING, NamedTuple, Optional
+from typing import TYPE_CHECKING, AnyStr, Iterator, NamedTuple, Optional
 
 from . import arguments, wire
 from .arguments import Text
+from .scan import KeyValue, Page, Scan, merged, page_of, parts_of
 from .state import Call
 
 if TYPE_CHECKING:
@@ -72,6 +73,44 @@ class QuorumKeyspace:
     def delete_async(self, key: Text) -> Future[Stamped]:
         """See :meth:`delete`."""
         return self._submit(wire.DEL, key)
+
+    def scan(
+        self,
+        prefix: Text = "",
+        *,
+        from_: Text = "",
+        to: Text = "",
+        backwards: bool = False,
+        limit: Optional[int] = None,
+    ) -> Iterator[KeyValue]:
+        """The keys with their values, in their order. :class:`Scan` explains the arguments.
+
+        Each key is read as :meth:`get` reads it, but never sloppily. Its ``version`` and ``created`` are the time and
+        the origin of its stamp. The iterator raises :class:`FailedError` if a partition has too few copies.
+        """
+        return self._items(Scan(prefix, from_, to, backwards, limit))
+
+    def keys(
+        self, prefix: AnyStr, *, from_: Text = "", to: Text = "", backwards: bool = False, limit: Optional[int] = None
+    ) -> Iterator[AnyStr]:
+        """As :meth:`scan`, but only the keys, of the same type as the prefix. The prefix may be empty."""
+        items = self._items(Scan(prefix, from_, to, backwards, limit, keys_only=True))
+        return (item.key_text if isinstance(prefix, str) else item.key for item in items)
+
+    def scan_page(self, request: Scan) -> Page:
+        """The first keys of a scan. :meth:`Scan.after` goes on."""
+        return self._client._wait(self.scan_page_async, request)
+
+    def scan_page_async(self, request: Scan) -> Future[Page]:
+        """See :meth:`scan_page`."""
+        call = Call(wire.IN_KEYSPACE, self._name + bytes([wire.SCAN]) + parts_of(0, request), result=page_of)
+        call.quorum_key = self._name  # all pages go to one node
+        call.answered_as = wire.SCAN
+        return self._client._submit(call)
+
+    def _items(self, request: Scan) -> Iterator[KeyValue]:
+        wait = self._client._wait
+        return merged(request, [0], lambda _, rest: self.scan_page_async(rest), lambda page: wait(lambda: page))
 
     def _submit(self, operation: int, key: Text, rest: bytes = b"") -> Future[Stamped]:
         data = arguments.key(key, wire.MAX_QUORUM_KEY_BYTES)

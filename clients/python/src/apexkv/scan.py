@@ -76,13 +76,16 @@ class Scan:
 
 
 def call_of(group: int, scan: Scan) -> Call:
+    return Call(wire.SCAN, parts_of(arguments.number(group, "group"), scan), result=page_of, named_group=group)
+
+
+def parts_of(group: int, scan: Scan) -> bytes:
     options = (BACKWARDS if scan.backwards else 0) | (0 if scan.keys_only else VALUES)
-    parts = struct.pack(">QBI", arguments.number(group, "group"), options, min(scan.limit or 0, MOST_PAGE_KEYS))
-    parts += b"".join(wire.string(arguments.bound(bound)) for bound in (scan.prefix, scan.from_, scan.to))
-    return Call(wire.SCAN, parts, result=_page, named_group=group)
+    parts = struct.pack(">QBI", group, options, min(scan.limit or 0, MOST_PAGE_KEYS))
+    return parts + b"".join(wire.string(arguments.bound(bound)) for bound in (scan.prefix, scan.from_, scan.to))
 
 
-def _page(answer: wire.Answer) -> Page:
+def page_of(answer: wire.Answer) -> Page:
     reader = wire.Reader(answer.payload)
     index, options, count = reader.fields("QBI")
     items = []

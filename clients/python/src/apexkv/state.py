@@ -48,6 +48,7 @@ class Call:
         read_flag: int = 0,
     ) -> None:
         self.command = command
+        self.answered_as = command  # the command whose answers fit
         self.parts = parts  # the payload without a session
         self.key = key  # decides its group
         self.result = result  # raises FailedError if the answer says that nothing was changed

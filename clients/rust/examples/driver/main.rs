@@ -94,6 +94,16 @@ impl Driver {
                 let pairs = client.scan(words::scan(options))?.map(|item| item.map(pair));
                 format!("KEYS{}", pairs.collect::<Result<String>>()?)
             }
+            ["SCAN_IN", name, ref options @ ..] if options.contains(&"keys") => {
+                let keyspace = client.keyspace(name);
+                let keys = keyspace.keys(words::scan(options))?.map(|key| Ok(format!(" {}", encoded(&key?))));
+                format!("KEYS{}", keys.collect::<Result<String>>()?)
+            }
+            ["SCAN_IN", name, ref options @ ..] => {
+                let pair = |item: apexkv::KeyValue| format!(" {}={}", encoded(&item.key), encoded(&item.value));
+                let pairs = client.keyspace(name).scan(words::scan(options))?.map(|item| item.map(pair));
+                format!("KEYS{}", pairs.collect::<Result<String>>()?)
+            }
             ["METRICS"] => {
                 let apexkv::NodeMetrics { gets, puts, p99_get, p99_put } = client.metrics()?;
                 format!("METRICS {gets} {puts} {} {}", p99_get.as_micros(), p99_put.as_micros())

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.NodeMetrics;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.ReadFrom;
@@ -29,7 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The conformance suite's driver for this client: reads calls and prints their outcomes, as
@@ -142,7 +145,10 @@ public final class DialogueDriver {
                   left -> left.equals(ApexClient.FOREVER) ? "FOREVER" : "NUMBER " + left.toMillis())
               .orElse("NOT_FOUND");
       case "TXN" -> transact(rest);
-      case "SCAN" -> scan(rest);
+      case "SCAN" -> scan(client::scan, client::keys, rest);
+      case "SCAN_IN" ->
+          scan(
+              client.keyspace(key)::scan, client.keyspace(key)::keys, rest.subList(1, rest.size()));
       case "METRICS" -> metrics(client.metrics());
       case "PING" -> ok(() -> client.ping(key));
       case "READING" -> ok(() -> client = client.reading(ReadFrom.valueOf(key)));
@@ -200,14 +206,17 @@ public final class DialogueDriver {
         + ran.results().stream().map(result -> " " + result(result)).collect(joining());
   }
 
-  private String scan(List<String> options) {
+  private static String scan(
+      Function<Scan, Stream<KeyValue>> items,
+      Function<Scan, Stream<byte[]>> keys,
+      List<String> options) {
     Scan scan = Scan.prefix(option(options, "prefix").orElse(""));
     scan = scan.from(option(options, "from").orElse("")).to(option(options, "to").orElse(""));
     scan = scan.limit(option(options, "limit").map(Long::parseLong).orElse(Long.MAX_VALUE));
     scan = options.contains("backwards") ? scan.backwards() : scan;
     return (options.contains("keys")
-            ? client.keys(scan).map(key -> " " + word(key))
-            : client.scan(scan).map(item -> " " + word(item.key()) + "=" + word(item.value())))
+            ? keys.apply(scan).map(key -> " " + word(key))
+            : items.apply(scan).map(item -> " " + word(item.key()) + "=" + word(item.value())))
         .collect(joining("", "KEYS", ""));
   }
 
