@@ -160,7 +160,7 @@ final class LocalMigration {
               + " after the migration. The migrated cluster lacks what was written then.",
           "To go on with the migrated cluster, delete '"
               + ClusterFiles.shown(source)
-              + "'. To migrate again, move '"
+              + "'. To migrate again, stop the cluster and move '"
               + ClusterFiles.shown(old.migrated().root())
               + "' away; the result lacks what was written to that cluster.");
     }

@@ -173,7 +173,8 @@ class ReleasedDataTest {
   }
 
   private static String name(ExpectedKey key) {
-    return "'" + new String(HEX.parseHex(key.key()), UTF_8) + "' in " + key.keyspace();
+    String text = new String(HEX.parseHex(key.key()), UTF_8).replaceAll("\\p{Cntrl}", "?");
+    return "'" + text + "' in " + key.keyspace();
   }
 
   private static void done(ApexRun run) {
