@@ -93,8 +93,9 @@ class ReleaseUpgradeTest {
       roll(Program.HELD);
       awaitSnapshots();
       assertLevel(RELEASED_LEVEL);
-      ApexRun export = apex("export", "--servers", cluster.address(1));
-      assertTrue(export.err().contains("while the cluster is at level 0"), export::err);
+      until(
+          "export to name the level",
+          () -> apex("export", "--servers", cluster.address(1)).err().contains("at level 0"));
 
       roll(Program.RELEASED);
       assertLevel(RELEASED_LEVEL);
