@@ -85,15 +85,16 @@ final class KeyspaceBackup {
       throws IOException {
     String name = keyspace.name();
     String doubt = SloppyWrites.await(nodes, map, keyspace, timeout, progress);
+    long aboutKeys = SloppyWrites.stateOf(nodes.view(), keyspace).keys();
     long keys = 0;
     try {
-      progress.showTimed("keyspace " + name);
       Iterator<KeyValue> items = client.keyspace(name).scan(Scan.all()).iterator();
       while (items.hasNext()) {
         KeyValue item = items.next();
         writer.add(item.key(), item.value(), item.stamp().time(), item.stamp().origin());
         if (++keys % KEYS_BETWEEN_REPORTS == 0) {
-          progress.showTimed("keyspace " + name + ", " + Amounts.count(keys, "key"));
+          String text = "keyspace " + name + ", " + Amounts.count(keys, "key");
+          progress.showBar(keys, Math.max(keys, aboutKeys), text);
         }
       }
     } catch (ApexException failed) {

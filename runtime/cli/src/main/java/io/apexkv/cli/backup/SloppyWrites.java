@@ -73,7 +73,8 @@ public final class SloppyWrites {
     return null;
   }
 
-  private static KeyspaceState stateOf(@Nullable ClusterView view, Keyspace keyspace) {
+  /** What the nodes of a view say of a keyspace. */
+  static KeyspaceState stateOf(@Nullable ClusterView view, Keyspace keyspace) {
     List<KeyspaceState> states = view == null ? List.of() : view.surveyKeyspaces().states();
     return states.stream()
         .filter(state -> state.keyspace().id() == keyspace.id())
