@@ -82,7 +82,11 @@ class BackupEndToEndTest {
     refused(64, "there is no group 4", apex("old", "transfer", "4"));
     refused(64, "there is no node 4", apex("old", "transfer", "--to", "4"));
     String moved = done(apex("old", "transfer", "1", "--timeout", "60"));
-    assertTrue(moved.matches("group 1: node . took over from node .\\R"), moved);
+    assertTrue(
+        moved.matches(
+            "group 1: node . took over from node .\\R"
+                + "This cluster spreads its leaders evenly, so it soon moves them back.\\R"),
+        moved);
     String json = done(apex("old", "transfer", "--to", "1", "--json", "--timeout", "60"));
     assertEquals(4, json.split("\"leader\":1,\"done\":true", -1).length, json);
   }
