@@ -5,6 +5,7 @@ import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
@@ -65,7 +66,7 @@ record ServerTable(Census census) {
         .toList();
   }
 
-  /** What an operator must know during a rolling upgrade; empty at other times. */
+  /** What an operator must know during a rolling upgrade or a hold; empty at other times. */
   Optional<String> upgrade() {
     int level = census.map().level();
     List<Integer> awaited =
@@ -74,14 +75,29 @@ record ServerTable(Census census) {
             .map(ServerRow::id)
             .filter(id -> !isUpgraded(census.voice(id)))
             .toList();
-    return awaited.isEmpty() || census.voices().stream().noneMatch(this::isUpgraded)
+    if (awaited.isEmpty()) {
+      return Optional.empty();
+    }
+    String servers = Amounts.numbered("server", awaited);
+    if (census.voices().stream().anyMatch(this::isUpgraded)) {
+      return Optional.of(
+          "The cluster stays at level "
+              + level
+              + " until the newer program runs on "
+              + servers
+              + ", too, without --hold-level.");
+    }
+    // A server that holds the level reports what an older program would.
+    return level >= Compatibility.PROGRAM_LEVEL
         ? Optional.empty()
         : Optional.of(
-            "The cluster stays at level "
+            "The cluster is held at level "
                 + level
-                + " until the newer program runs on "
-                + Amounts.numbered("server", awaited)
-                + ", too, without --hold-level.");
+                + " until this program, which has level "
+                + Compatibility.PROGRAM_LEVEL
+                + ", runs on "
+                + servers
+                + " without --hold-level.");
   }
 
   private boolean isUpgraded(Census.@Nullable Voice voice) {

@@ -10,6 +10,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.client.core.NodeMetrics;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Assignment;
@@ -148,13 +149,25 @@ class MapOutputTest {
 
   @Test
   void theListSaysWhomAnUpgradeWaitsFor() {
-    assertEquals(Optional.empty(), new ServerTable(census(1, 2)).upgrade());
     levels = Map.of(1, 1, 3, 1);
     assertEquals(
         Optional.of(
             "The cluster stays at level 0 until the newer program runs on servers 2 and 3, too,"
                 + " without --hold-level."),
         new ServerTable(census(1, 2)).upgrade());
+  }
+
+  @Test
+  void theListSaysThatAllServersHoldTheLevel() {
+    assertEquals(
+        Optional.of(
+            "The cluster is held at level 0 until this program, which has level "
+                + Compatibility.PROGRAM_LEVEL
+                + ", runs on servers 1, 2 and 3 without --hold-level."),
+        new ServerTable(census(1, 2, 3)).upgrade());
+    map = map.withLevel(Compatibility.PROGRAM_LEVEL);
+    levels = Map.of(1, map.level(), 2, map.level());
+    assertEquals(Optional.empty(), new ServerTable(census(1, 2)).upgrade());
   }
 
   @Test
