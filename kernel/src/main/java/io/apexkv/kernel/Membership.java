@@ -22,7 +22,7 @@ import java.util.List;
 /**
  * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
  * leads toward their targets, and refuses servers that are gone. In a cluster that was never
- * changed or upgraded it does nothing.
+ * changed it moves nothing.
  */
 final class Membership implements MapService.Owner {
 
@@ -39,6 +39,7 @@ final class Membership implements MapService.Owner {
 
   private long version;
   private boolean isSettled;
+  private boolean isAsFounded;
   private long tickAtNanos = TimerQueue.NONE;
 
   Membership(
@@ -145,6 +146,7 @@ final class Membership implements MapService.Owner {
     map = maps.map();
     version = maps.version();
     isSettled = map.isSettled();
+    isAsFounded = map.isAsFounded();
     hosting.mapChanged();
     guard.mapChanged(map);
     tellGossip(maps);
@@ -169,6 +171,9 @@ final class Membership implements MapService.Owner {
   private void tick(long nowNanos, MapService maps) {
     GroupView ofMap = kernel.view(ClusterMap.GROUP);
     wal.notes().mapCommitted(Math.min(version, ofMap.durableIndex()));
+    if (isAsFounded) {
+      return;
+    }
     GroupSet led = kernel.groups().led();
     for (int place = led.first(); place >= 0; place = led.next(place)) {
       steer(nowNanos, kernel.groups().at(place));

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.MiniClient.Payload;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +90,24 @@ final class RollingUpgradeTest {
     start(2, 1);
     assertLevel(1);
     assertEquals("", cluster.server(2).halted);
+  }
+
+  @Test
+  void aHigherLevelAloneMovesNoLeader() {
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    MiniServer target = cluster.server(3); // the map prefers server 2 for group 1
+    MiniServer first = cluster.elect(1);
+    cluster.run(2_000);
+    MiniClient client = new MiniClient(cluster, first, 1);
+    if (first != target) {
+      client.send(ClientCommand.TRANSFER_LEADER, new Payload().u64(1).u64(target.node));
+      assertEquals("OK", client.text());
+    }
+    cluster.run(30_000);
+    assertLevel(1);
+    assertEquals(target, cluster.leader(1));
   }
 
   @Test

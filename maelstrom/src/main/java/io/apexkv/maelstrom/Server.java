@@ -1,6 +1,7 @@
 package io.apexkv.maelstrom;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.HaltReason;
@@ -80,7 +81,9 @@ final class Server extends DiskHost implements Closeable {
         LIMITS,
         new DirectMemory(CHUNK_BYTES, MEMORY_BYTES),
         DurabilityMode.DURABLE,
-        "a temporary directory");
+        "a temporary directory",
+        false,
+        new Compatibility(0, false)); // nothing here needs the map, so group 0 does not begin
   }
 
   /**

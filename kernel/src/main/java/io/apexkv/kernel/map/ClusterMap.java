@@ -97,7 +97,8 @@ public record ClusterMap(
 
   /** The row of a server, or null if it has none. */
   public @Nullable ServerRow server(int id) {
-    for (ServerRow server : servers) {
+    for (int i = 0; i < servers.size(); i++) { // no iterator: each frame of a peer comes here
+      ServerRow server = servers.get(i);
       if (server.id() == id) {
         return server;
       }
@@ -188,6 +189,21 @@ public record ClusterMap(
   public ClusterMap with(KeyspaceTable table) {
     return new ClusterMap(
         highestServer, highestReplica, policy, level, servers, assignments, table);
+  }
+
+  /**
+   * Whether nothing but the level has changed since the cluster was founded. Then the cluster moves
+   * neither replicas nor leaders by itself.
+   */
+  public boolean isAsFounded() {
+    if (servers.isEmpty() || servers.size() != assignment(GROUP).target().size()) {
+      return false;
+    }
+    List<Member> founders = new ArrayList<>();
+    for (ServerRow server : servers) {
+      founders.add(new Member(server.id(), server.address()));
+    }
+    return equals(ofFounders(founders, partitions().size()).withLevel(level));
   }
 
   public ClusterMap withLevel(int newLevel) {

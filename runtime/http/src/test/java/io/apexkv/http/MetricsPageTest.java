@@ -102,7 +102,7 @@ class MetricsPageTest {
   void raftDiskAndMemoryAreReported() {
     assertEquals(1, value("group_role{group='1',role='leader'}"));
     assertEquals(0, value("group_role{group='1',role='follower'}"));
-    assertEquals(1, value("elections_won_total"));
+    assertEquals(2, value("elections_won_total"), "in group 1, and in the group of the map");
     assertEquals(2, value("client_connections"), "HTTP's own two; the other clients have left");
     assertTrue(value("group_applied_index{group='1'}") >= 4);
     assertTrue(value("disk_duration_seconds_count{file='wal',operation='write'}") >= 4);

@@ -58,7 +58,7 @@ final class NodeProbe {
   static @Nullable ClusterMap newestMap(List<String> addresses, Duration limit) {
     return atOnce(addresses, address -> askForMap(address, limit)).stream()
         .flatMap(Optional::stream)
-        .filter(report -> report.version() > 0)
+        .filter(report -> report.version() > 0 && !report.map().isAsFounded())
         .max(Comparator.comparingLong(MapReport::version))
         .map(MapReport::map)
         .orElse(null);

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Gives groups another leader, without an outage.",
       "Each leader finishes its open requests and hands over to a follower. New requests wait for a"
           + " moment. A node that is stopped does this by itself.",
-      "A cluster that was ever changed or upgraded spreads its leaders evenly. It takes a"
+      "A cluster that was ever changed spreads its leaders evenly. It takes a"
           + " transfer back after about 10 seconds."
     },
     sortOptions = false,

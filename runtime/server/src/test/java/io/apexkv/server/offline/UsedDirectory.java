@@ -1,5 +1,6 @@
 package io.apexkv.server.offline;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
@@ -30,14 +31,16 @@ public final class UsedDirectory {
 
   private UsedDirectory() {}
 
-  /** Runs a node until its directory has all kinds of files, and stops it. */
+  /** Runs a node until its directory has all kinds of files. At level 0 they are all of group 1. */
   public static void make(Path directory) throws Exception {
     DataDirectory.format(directory, RunningNode.CLUSTER, 1, 1);
     List<Member> members = RunningNode.members(1);
     NodeSettings usual = RunningNode.settings(1, members, directory);
     NodeSettings settings =
-        usual.withLimits(
-            RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20);
+        usual
+            .withLimits(
+                RunningNode.LIMITS.but().keptLogBytes(4 << 20).build(), Timing.DEFAULT, 256L << 20)
+            .withCompatibility(new Compatibility(0, false));
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(usual.port())) {
       for (int i = 0; !hasAllFiles(directory); i++) {
