@@ -4,15 +4,25 @@ import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /** Nodes that answered a moment ago, for a client to connect to. */
 public final class Reachable {
 
   /** Exit code if no node can be reached. */
   public static final int CANNOT_CONNECT = 3;
+
+  /** How long a command waits for nodes that start, and how often it asks them meanwhile. */
+  public static final Duration START_TIME = Duration.ofSeconds(30);
+
+  public static final Duration RETRY_TIME = Duration.ofMillis(100);
+
+  /** If no node answers quickly, the machine may be busy: then each gets this time. */
+  private static final Duration SLOW_ANSWER_TIME = Duration.ofSeconds(4);
 
   private final List<String> answering;
   private final @Nullable ClusterFiles files;
@@ -37,6 +47,15 @@ public final class Reachable {
           "Give the address of a node " + where + ", or start a cluster: ./apex up");
     }
     ClusterView view = ClusterView.of(files, LocalCluster.read(files));
+    long untilNanos = System.nanoTime() + START_TIME.toNanos();
+    while (view.answering().isEmpty()) {
+      view = ClusterView.of(files, LocalCluster.read(files), SLOW_ANSWER_TIME);
+      if (view.nodes().stream().noneMatch(node -> node.condition() == NodeView.Condition.SILENT)
+          || System.nanoTime() - untilNanos > 0) {
+        break;
+      }
+      LockSupport.parkNanos(RETRY_TIME.toNanos());
+    }
     List<String> answering = view.answering();
     if (answering.isEmpty()) {
       refuseOthers(files, view, where);
@@ -90,7 +109,10 @@ public final class Reachable {
         throw new UserMistake(problem + ".", "Give the address of a node's client port.");
       }
     }
-    List<String> answering = answering(addresses);
+    List<String> answering = answering(addresses, ClusterView.PATIENCE);
+    if (answering.isEmpty()) {
+      answering = answering(addresses, SLOW_ANSWER_TIME);
+    }
     if (answering.isEmpty()) {
       throw new UserMistake(
           CANNOT_CONNECT,
@@ -100,8 +122,13 @@ public final class Reachable {
     return new Reachable(answering, null);
   }
 
-  private static List<String> answering(List<String> addresses) {
-    List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, ClusterView.PATIENCE);
+  /** Whether a node answers at one of these addresses, even if it does not serve yet. */
+  public static boolean listensAny(List<String> addresses) {
+    return !answering(addresses, SLOW_ANSWER_TIME).isEmpty();
+  }
+
+  private static List<String> answering(List<String> addresses, Duration patience) {
+    List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, patience);
     List<String> answering = new ArrayList<>();
     for (int i = 0; i < addresses.size(); i++) {
       if (answers.get(i) instanceof NodeProbe.Answer.Described) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * What the servers of a cluster said a moment ago.
@@ -59,17 +60,24 @@ record Census(List<Voice> voices) implements Liveness.Seen {
   }
 
   /**
-   * Asks some nodes, and then the other servers of their map.
+   * Asks some nodes, and then the other servers of their map. It waits for nodes that start.
    *
    * @throws UserMistake if none of them has a map
    */
   static Census take(List<String> addresses) {
     List<Voice> voices = ask(addresses);
+    long untilNanos = System.nanoTime() + Reachable.START_TIME.toNanos();
+    while (voices.isEmpty()
+        && System.nanoTime() - untilNanos < 0
+        && Reachable.listensAny(addresses)) {
+      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
+      voices = ask(addresses);
+    }
     if (voices.isEmpty()) {
       throw new UserMistake(
           Reachable.CANNOT_CONNECT,
           "no node at " + String.join(", ", addresses) + " answers with the cluster's map.",
-          "A node that has just started needs a moment. Check the nodes with 'apex status'.");
+          "A node has it when it has read its log. Check the nodes with 'apex status'.");
     }
     Voice first = voices.getFirst();
     voices.removeIf(voice -> !voice.isInClusterOf(first));
@@ -168,7 +176,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */
   boolean isPlanned() {
-    return report().version() > 0;
+    return report().version() > 0 && !map().isAsFounded();
   }
 
   /** Where servers answered. */
