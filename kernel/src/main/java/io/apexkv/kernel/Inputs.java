@@ -44,6 +44,17 @@ public interface Inputs {
   /** A client connection is gone. */
   void connectionClosed(long nowNanos, long connection);
 
+  /**
+   * Whether the kernel wants the next request of a connection now. If not, a host should let the
+   * request wait, and ask again after each flush; else the request may be refused. Asking changes
+   * nothing, so it is no input.
+   *
+   * @param unreadBytes what the client has sent and the kernel has not got yet
+   */
+  default boolean takesRequest(long connection, int unreadBytes) {
+    return true;
+  }
+
   /** One whole client frame (header and payload) of {@code docs/wire-protocol.md}. */
   void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length);
 

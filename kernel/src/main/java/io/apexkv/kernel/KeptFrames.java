@@ -94,7 +94,12 @@ public final class KeptFrames {
 
   /** Bytes of memory that a frame takes: whole blocks, also for a small one. */
   public int memoryBytes(int frame) {
-    return Math.ceilDiv(lengths[frame], BLOCK_BYTES) * BLOCK_BYTES;
+    return memoryBytesOf(lengths[frame]);
+  }
+
+  /** The same for any frame of so many bytes. */
+  public static int memoryBytesOf(int length) {
+    return Math.ceilDiv(length, BLOCK_BYTES) * BLOCK_BYTES;
   }
 
   /** Copies a frame out; it stays. */

@@ -352,6 +352,11 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   @Override
+  public boolean takesRequest(long connection, int unreadBytes) {
+    return service.takesRequest(connection, unreadBytes);
+  }
+
+  @Override
   public long bootId() {
     return bootCounter == 0 ? 0 : BootId.of(bootCounter, seed);
   }
@@ -490,9 +495,5 @@ public final class Kernel implements Inputs, RaftListener {
     groups.recovered(nowNanos, wallMillis);
     service.recovered(bootCounter);
     membership.recovered(nowNanos, bootCounter);
-  }
-
-  void outOfMemory(String message) {
-    halt(HaltReason.OUT_OF_MEMORY, message);
   }
 }

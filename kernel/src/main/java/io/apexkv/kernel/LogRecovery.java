@@ -75,7 +75,9 @@ final class LogRecovery implements RecoverySink {
   public void entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
     if (!groups.recoverEntries(group, count, buffer, offset)) {
-      kernel.outOfMemory("the log's tail does not fit into memory; give the node more memory");
+      kernel.halt(
+          HaltReason.OUT_OF_MEMORY,
+          "the log's tail does not fit into memory; give the node more memory");
     }
     kernel.service().replayOrder().entries(place(group), firstIndex + count - 1, length);
   }

@@ -149,6 +149,14 @@ public final class MemoryPools {
     return keptChunks;
   }
 
+  /**
+   * The bytes of them that this node's own clients should use. Each other server's clients may send
+   * it as much, and a quarter of all is left to refusals ({@link KeptFrames}).
+   */
+  public long keptShareBytes() {
+    return (long) keptChunks * chunkBytes / 4 * 3 / (others + 2);
+  }
+
   // Values.
 
   /** Most chunks for keys, values, their tables and sessions. */

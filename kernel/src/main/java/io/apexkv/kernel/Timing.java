@@ -11,6 +11,9 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
 
   private static final long MILLI = 1_000_000L;
 
+  private static final int PATIENCE_TIMEOUTS = 16;
+  private static final long MOST_PATIENCE_NANOS = 4_000 * MILLI;
+
   /** The paper's values: elections after 150 to 300 ms, heartbeats each 30 ms. No gossip. */
   public static final Timing DEFAULT = new Timing(150 * MILLI, 30 * MILLI);
 
@@ -28,6 +31,15 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
   /** Raft's clocks, without gossip. */
   public Timing(long electionTimeoutNanos, long heartbeatNanos) {
     this(electionTimeoutNanos, heartbeatNanos, GossipTiming.OFF);
+  }
+
+  /**
+   * How long a request may wait for other servers: for a few elections and some service, but at
+   * most 4 s. A client that knows an answer by its place alone, and gives up waiting (after 5 s,
+   * mostly), would take a late one for the answer to its next request.
+   */
+  public long patienceNanos() {
+    return Math.min(PATIENCE_TIMEOUTS * electionTimeoutNanos, MOST_PATIENCE_NANOS);
   }
 
   /** The same with other clocks of gossip. */

@@ -118,5 +118,7 @@ public enum Trace {
   /** Tombstones that all copies have had were removed here: keyspace, tombstones. */
   TOMBSTONES_FORGOTTEN,
   /** Uncommitted entries held up the log, and were written again at its end: first index, count. */
-  ENTRIES_RELOCATED
+  ENTRIES_RELOCATED,
+  /** Writes begin to wait for room in the log: the connection and the bytes of the first. */
+  WRITES_WAIT
 }

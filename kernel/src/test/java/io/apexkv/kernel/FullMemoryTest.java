@@ -10,12 +10,14 @@ import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Memory that is full refuses writes; it never stops a node, whoever admitted what the node has to
  * apply, and it serves again once something was deleted.
  */
+@Tag("full")
 final class FullMemoryTest {
 
   /** Eight of them with their keys fill a chunk. */
@@ -231,15 +233,19 @@ final class FullMemoryTest {
         clients[i].put(newKey(leaders[i], i + 1), VALUE);
       }
     }
-    for (MiniClient client : clients) {
-      assertEquals("BUSY: too many values wait to be replicated", client.text());
-    }
     cluster.run(500);
+    for (MiniServer server : leaders) {
+      assertTrue(server.traced("WRITES_WAIT") > 0, "it accepts no more than its share at once");
+    }
     assertNobodyHalted(cluster);
     for (MiniClient client : clients) {
-      for (int j = 0; j < flood; j++) {
-        assertEquals("OK", client.text());
+      int accepted = 0;
+      for (int j = 0; j < flood + 1; j++) {
+        String answer = client.text();
+        assertTrue(answer.equals("OK") || answer.equals(FULL), answer);
+        accepted += answer.equals("OK") ? 1 : 0;
       }
+      assertTrue(accepted >= flood - 1, "its share, but for the room in which a value may grow");
     }
     for (int group = 1; group <= 3; group++) {
       cluster.assertEqualReplicas(group);

@@ -2,9 +2,7 @@ package io.apexkv.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import org.junit.jupiter.api.Test;
@@ -108,26 +106,5 @@ final class KernelTest {
     assertEquals("NOT_FOUND", client.text());
     assertEquals("OK", client.text());
     assertEquals("v", client.text());
-  }
-
-  @Test
-  void beyondItsLogBudgetALeaderRefusesWritesUntilTheNextSnapshotAndStillReads() {
-    Limits small = Configs.SMALL.but().logBudgetBytes(512 << 10).build();
-    MiniCluster cluster = new MiniCluster(3, 1, small);
-    MiniServer leader = cluster.elect(1);
-    MiniClient client = new MiniClient(cluster, leader, 1);
-    String last = "OK";
-    for (int i = 0; i < 200 && last.equals("OK"); i++) {
-      client.put("k" + i, "x".repeat(8000));
-      last = client.text();
-    }
-    assertTrue(last.startsWith("BUSY: the log reached its budget of 524288 bytes"), last);
-    client.get("k0");
-    assertEquals("x".repeat(8000), client.text());
-    cluster.run(100);
-    client.put("k", "v");
-    assertEquals("OK", client.text());
-    assertEquals(1, leader.traced("LOG_FULL 1"), "once");
-    cluster.assertEqualReplicas(1);
   }
 }

@@ -18,11 +18,6 @@ final class QuorumContext {
   /** But a call must have time left to ask others. */
   private static final long MOST_OVERDUE_NANOS = 1_000_000_000L;
 
-  /** A call may take so many election timeouts, and at most 4 s: like a forwarded request. */
-  private static final int PATIENCE_TIMEOUTS = 16;
-
-  private static final long MOST_PATIENCE_NANOS = 4_000_000_000L;
-
   final Config config;
   final LocalLog log;
   final Registers registers;
@@ -64,7 +59,7 @@ final class QuorumContext {
     out = new RowWriter(config, outbox);
     timeoutNanos = config.timing().electionTimeoutNanos();
     overdueNanos = Math.min(OVERDUE_TIMEOUTS * timeoutNanos, MOST_OVERDUE_NANOS);
-    patienceNanos = Math.min(PATIENCE_TIMEOUTS * timeoutNanos, MOST_PATIENCE_NANOS);
+    patienceNanos = config.timing().patienceNanos();
   }
 
   void booted(long bootCounter) {

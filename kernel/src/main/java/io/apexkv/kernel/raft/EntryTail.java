@@ -73,6 +73,13 @@ public final class EntryTail {
     return position;
   }
 
+  /** Whether entries that must stay leave room for so many bytes in one piece. */
+  boolean hasRoom(int bytes) {
+    return used + bytes <= memory.chunkBytes()
+        || newest - oldest + 1 < ring.length
+        || pins.lowestPinned() >= (oldest + 1) << shift;
+  }
+
   /** Entries at positions below have left memory. */
   long base() {
     return oldest << shift;

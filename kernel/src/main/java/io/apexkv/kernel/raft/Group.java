@@ -171,6 +171,11 @@ public final class Group {
     return log.lastIndex();
   }
 
+  /** Whether {@link #propose} has room for an entry of so many bytes. */
+  public boolean hasRoom(int bytes) {
+    return log.uncommittedBytes() < uncommittedLimitBytes && log.hasRoom(bytes);
+  }
+
   /** The log time that an entry would have which this leader appended now. */
   public long logTimeMillis(long nowNanos, long wallMillis) {
     return clock.stamp(nowNanos, wallMillis);

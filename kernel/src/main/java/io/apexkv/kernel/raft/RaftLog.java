@@ -171,6 +171,11 @@ final class RaftLog {
     return true;
   }
 
+  /** Whether memory has room for an entry of so many bytes. */
+  boolean hasRoom(int bytes) {
+    return tail.hasRoom(bytes);
+  }
+
   /** Appends the first entry of a leader's term, which says nothing; false likewise. */
   boolean beginTerm(long term, long logTimeMillis) {
     return append(term, logTimeMillis, new Proposal());

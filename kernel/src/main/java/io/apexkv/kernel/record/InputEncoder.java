@@ -120,6 +120,11 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
+  public boolean takesRequest(long connection, int unreadBytes) {
+    return target.takesRequest(connection, unreadBytes);
+  }
+
+  @Override
   public long bootId() {
     return target.bootId();
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.LongMap;
@@ -8,12 +9,15 @@ import io.apexkv.kernel.base.Nullable;
 /**
  * Bounds what is pending: bytes of requests admitted and not answered, on the node and on each
  * connection, and of frames kept for one. A node at its bound refuses; a connection at its own is
- * not read from until half of it is left.
+ * not read from until half of it is left. The {@link Intake} keeps clients away from these bounds.
  */
 final class Admission {
 
   /** Requests that may wait for answers, however small they are: each takes some heap. */
   private static final int MOST_REQUESTS = 1 << 17;
+
+  /** An answer is slow after one part in so many of the time that its request may take. */
+  private static final int SLOW_PARTS = 8;
 
   private final LongMap<Connection> connections = new LongMap<>();
   private final Limits limits;
@@ -27,11 +31,25 @@ final class Admission {
   private long pendingBytes;
   private long pendingRequests;
 
-  Admission(Limits limits, MemoryPools pools, int chunkBytes, ReplyQueue replies) {
-    this.limits = limits;
+  /** The part of {@link #pendingBytes} that peers have forwarded. */
+  private long forwardedBytes;
+
+  /** Bytes of memory that are kept for this node's own clients. */
+  private long keptBytes;
+
+  private final long patienceNanos;
+  private long nowNanos;
+
+  Admission(Config config, MemoryPools pools, ReplyQueue replies) {
+    limits = config.limits();
+    patienceNanos = config.timing().patienceNanos();
     this.replies = replies;
-    keptBound = chunkBytes / 2;
+    keptBound = config.memory().chunkBytes() / 2;
     this.pools = pools;
+  }
+
+  void time(long now) {
+    nowNanos = now;
   }
 
   void opened(long connection) {
@@ -39,7 +57,10 @@ final class Admission {
   }
 
   void closed(long connection) {
-    connections.remove(connection);
+    Connection closed = connections.remove(connection);
+    if (closed != null) {
+      keptBytes -= closed.keptBytes;
+    }
   }
 
   /**
@@ -56,14 +77,40 @@ final class Admission {
     return connection;
   }
 
-  /** Whether the node has room for a request of so many bytes. */
+  /** Whether the node has room for a request. Its own clients and its peers each have a bound. */
+  boolean hasRoom(Request request) {
+    return request.forwarded() ? fits(forwardedBytes + request.bytes) : hasRoom(request.bytes);
+  }
+
+  /** The same for a request of its own clients that has so many bytes. */
   boolean hasRoom(int bytes) {
-    return pendingBytes + bytes <= limits.pendingBytes() && pendingRequests < MOST_REQUESTS;
+    return fits(pendingBytes - forwardedBytes + bytes);
+  }
+
+  private boolean fits(long bytes) {
+    return bytes <= limits.pendingBytes() && pendingRequests < MOST_REQUESTS;
+  }
+
+  /** Whether the node's own clients have used half of their room. */
+  boolean isHalfFull() {
+    return pendingBytes - forwardedBytes >= limits.pendingBytes() / 2
+        || pendingRequests >= MOST_REQUESTS / 2;
+  }
+
+  long keptBytes() {
+    return keptBytes;
   }
 
   /** Whether leaders here may accept values of so many bytes; {@link MemoryPools} says why. */
   boolean mayAccept(int bytes) {
     return acceptedBytes + bytes <= pools.acceptedBytes();
+  }
+
+  /** The same for a request of so many bytes, which may also make a stored value longer. */
+  boolean mayAcceptAny(int requestBytes) {
+    long growthBytes = Math.min(limits.maxValueBytes(), pools.acceptedBytes() / 2);
+    return acceptedBytes == 0
+        || acceptedBytes + requestBytes + growthBytes <= pools.acceptedBytes();
   }
 
   /** Counts bytes of values in that leaders accepted; negative when they are applied or void. */
@@ -83,9 +130,12 @@ final class Admission {
   void admit(Request request) {
     pendingBytes += request.bytes;
     pendingRequests++;
+    forwardedBytes += request.forwarded() ? request.bytes : 0;
     Connection connection = connections.get(request.origin);
     if (connection != null) {
       connection.pendingBytes += request.bytes;
+      connection.pendingRequests++;
+      connection.writesCopies = false;
       pauseOrResume(connection);
     }
   }
@@ -94,11 +144,50 @@ final class Admission {
   void finish(Request request) {
     pendingBytes -= request.bytes;
     pendingRequests--;
+    forwardedBytes -= request.forwarded() ? request.bytes : 0;
     Connection connection = connections.get(request.origin);
     if (connection != null) {
       connection.pendingBytes -= request.bytes;
+      connection.pendingRequests--;
+      adjustWindow(connection, nowNanos - request.startedNanos);
       pauseOrResume(connection);
     }
+  }
+
+  /**
+   * While answers are slow, no request takes the place of one that ends. So a queue gets shorter
+   * before its requests run out of time. One that has run out tells of a failure, not of a queue.
+   * Nor is it a queue if a request takes as long alone, as with distant servers.
+   */
+  private void adjustWindow(Connection connection, long tookNanos) {
+    long leastNanos = patienceNanos / SLOW_PARTS;
+    if (tookNanos < patienceNanos
+        && connection.pendingRequests == 0
+        && (connection.window == 1 || tookNanos < leastNanos)) {
+      connection.aloneNanos = tookNanos;
+    }
+    if (tookNanos < Math.min(Math.max(leastNanos, 2 * connection.aloneNanos), patienceNanos / 2)) {
+      connection.window = Math.min(Connection.MOST_WINDOW, connection.window + 1);
+    } else if (tookNanos < patienceNanos) {
+      connection.window = Math.max(1, Math.min(connection.window, connection.pendingRequests));
+    }
+  }
+
+  /** The request that was admitted last is a write to a quorum keyspace. */
+  void writesCopies(long origin) {
+    Connection connection = connections.get(origin);
+    if (connection != null) {
+      connection.writesCopies = true;
+    }
+  }
+
+  /** Counts one of the {@link HeldRequests} in, with its memory; negative bytes count it out. */
+  void hold(long origin, int bytes) {
+    Connection connection = connections.get(origin);
+    if (connection != null) {
+      connection.heldRequests += Integer.signum(bytes);
+    }
+    keep(origin, bytes);
   }
 
   /** Counts bytes of memory that are kept for a connection; negative if they are not any more. */
@@ -106,6 +195,7 @@ final class Admission {
     Connection connection = connections.get(origin);
     if (connection != null) {
       connection.keptBytes += bytes;
+      keptBytes += origin > 0 ? bytes : 0;
       pauseOrResume(connection);
     }
   }

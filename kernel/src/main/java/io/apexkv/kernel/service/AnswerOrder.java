@@ -104,6 +104,7 @@ final class AnswerOrder {
     while (frame != KeptFrames.NONE) {
       int bytes = kept.length(frame);
       if (!replies.hasRoom(bytes)) {
+        admission.keep(connection.id, -kept.memoryBytes(frame));
         kept.remove(frame);
         close(connection.id);
         return;
@@ -141,7 +142,7 @@ final class AnswerOrder {
     }
     for (int i = early.first(); i >= 0; i = early.next(i)) {
       int frame = (int) early.valueAt(i);
-      connection.keptBytes -= kept.memoryBytes(frame);
+      admission.keep(connection.id, -kept.memoryBytes(frame));
       kept.remove(frame);
     }
     early.clear();

@@ -6,10 +6,27 @@ import io.apexkv.kernel.base.Nullable;
 /** A client's connection to this node. */
 final class Connection {
 
+  static final int MOST_WINDOW = 1 << 16;
+
   final long id;
 
   /** Bytes of requests admitted and not yet answered. */
   int pendingBytes;
+
+  /** The number of those requests. */
+  int pendingRequests;
+
+  /** How many of them are among the {@link HeldRequests}. */
+  int heldRequests;
+
+  /** How many it should have pending at most. Slow answers lower it, and quick ones raise it. */
+  int window = MOST_WINDOW;
+
+  /** What an answer took when no queue of this connection was before it. */
+  long aloneNanos;
+
+  /** Whether its last request was a write to a quorum keyspace. */
+  boolean writesCopies;
 
   /** Bytes of memory that its frames take among the {@link KeptFrames}. */
   int keptBytes;

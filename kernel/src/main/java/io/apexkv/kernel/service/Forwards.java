@@ -1,7 +1,6 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.KeptFrames;
-import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
@@ -19,15 +18,6 @@ import java.util.ArrayDeque;
  * ForwardLine} tells what is sent again, to the next one.
  */
 final class Forwards {
-
-  /** A request may take this many election timeouts: a few elections and some service. */
-  private static final int TIMEOUTS = 16;
-
-  /**
-   * But no longer than this: a client that knows an answer by its place alone, and gives up waiting
-   * (after 5 s, mostly), would take a late one for the answer to its next request.
-   */
-  private static final long MOST_NANOS = 4_000_000_000L;
 
   /** How long after a flush in which the way to a leader was full another one is wanted. */
   private static final long RETRY_NANOS = 1_000_000;
@@ -58,6 +48,9 @@ final class Forwards {
   /** Whether the way to a leader was full in the last flush. */
   private boolean full;
 
+  /** Whether requests waited in the last flush for a leader that was not to be reached. */
+  private boolean lacksLeader;
+
   /** Whether requests that waited are being served here. */
   private boolean serving;
 
@@ -71,8 +64,7 @@ final class Forwards {
     this.groups = groups;
     this.link = link;
     this.kept = kept;
-    Timing timing = context.config.timing();
-    patienceNanos = Math.min(TIMEOUTS * timing.electionTimeoutNanos(), MOST_NANOS);
+    patienceNanos = context.config.timing().patienceNanos();
     this.scratch = scratch;
   }
 
@@ -206,6 +198,7 @@ final class Forwards {
   /** Sends or serves what can be, and gives up what has waited too long. */
   void flush(Requests here) {
     full = false;
+    lacksLeader = false;
     for (int i = busy.first(); i >= 0; i = busy.next(i)) {
       ForwardLine line = busy.valueAt(i);
       follow(line);
@@ -222,6 +215,10 @@ final class Forwards {
         busy.remove(line.group);
       }
     }
+  }
+
+  boolean lacksLeader() {
+    return lacksLeader || context.state == NodeState.RECOVERING;
   }
 
   /** Gives up what has waited too long for this node to read its log. */
@@ -294,6 +291,7 @@ final class Forwards {
       first = line.firstWaiting();
     }
     full |= first != null && isReachable(line);
+    lacksLeader |= first != null && !isReachable(line);
   }
 
   /** Whether the leader is known, has not refused to be it, and is connected. */

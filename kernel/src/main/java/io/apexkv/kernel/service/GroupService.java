@@ -35,6 +35,7 @@ final class GroupService implements Applier.Results {
   private final SessionTable sessions;
   private final NewSessions newSessions;
   private final Promises promises;
+  private final Congestion congestion;
   private final ExpiryTicks ticks;
   private final WaitingReads waiting = new WaitingReads();
   private final PendingWrites writes = new PendingWrites();
@@ -67,6 +68,7 @@ final class GroupService implements Applier.Results {
     entryRun = new EntryRun(context.log);
     ahead = new Ahead(engine);
     promises = new Promises(engine, sessions, slabs, context);
+    congestion = new Congestion(raft, context);
     ticks = new ExpiryTicks(raft, engine, sessions, context);
     Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
     applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
@@ -90,6 +92,10 @@ final class GroupService implements Applier.Results {
 
   NewSessions newSessions() {
     return newSessions;
+  }
+
+  Congestion congestion() {
+    return congestion;
   }
 
   SessionTable sessions() {
@@ -161,6 +167,7 @@ final class GroupService implements Applier.Results {
       return;
     }
     context.admission.admit(request);
+    context.pace.wrote(context.nowNanos, proposal.payloadBytes());
     writes.add(index, request, room);
     promises.appended(room);
     if (proposal.kind() == EntryCodec.OPEN_SESSION) {

@@ -1,86 +1,168 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongMap;
-import io.apexkv.kernel.raft.Group;
-import io.apexkv.kernel.raft.Groups;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Requests that wait while this node hands their group over. Afterwards they are handled in the
- * order in which they came: they learn of the next leader, or this node serves them after all.
+ * Requests that wait at a group's leader. Afterwards they are handled in the order in which they
+ * came. They wait for one of two things:
  *
- * <p>A refusal would not do: it promises a peer that this node accepts nothing more in this term
- * ({@link ForwardLine}), but a hand-over may fail. Requests without flags wait in {@link Forwards}.
+ * <ul>
+ *   <li><b>Room in the log</b> ({@link Congestion}). A write waits, and so does all that comes
+ *       behind it on its connection. After most of a request's time it waits no more, and is
+ *       refused if there is still no room.
+ *   <li><b>The end of a hand-over.</b> Then they learn of the next leader, or this node serves them
+ *       after all. A refusal would not do: it promises a peer that this node accepts nothing more
+ *       in this term ({@link ForwardLine}), but a hand-over may fail. Requests without flags wait
+ *       for that in {@link Forwards}.
+ * </ul>
  */
 final class HeldRequests {
 
+  /** Room comes in many ways, so it is looked for again after this time. */
+  private static final long RETRY_NANOS = 1_000_000;
+
+  /** The client libraries leave a node that is silent for 1.5 s, and they retry after a refusal. */
+  private static final long LIBRARY_NANOS = 1_000_000_000L;
+
+  /** The requests of one group; never empty. */
+  private static final class Line {
+    final ArrayDeque<ForwardedRequest> requests = new ArrayDeque<>();
+
+    /** By {@link Request#origin}: how many of them it has. */
+    final LongLongMap ofOrigin = new LongLongMap(0);
+  }
+
   private final ServiceContext context;
-  private final Groups groups;
+  private final GroupServices groups;
   private final KeptFrames kept;
   private final ByteBuffer scratch;
 
-  /** By group; no line is empty. */
-  private final LongMap<ArrayDeque<ForwardedRequest>> lines = new LongMap<>();
+  /** By group. */
+  private final LongMap<Line> lines = new LongMap<>();
 
   private final ArrayDeque<ForwardedRequest> free = new ArrayDeque<>();
+
+  /** Whether the request that is being handled has had its turn here. */
+  private boolean releasing;
 
   /**
    * @param scratch where a frame is put together again
    */
-  HeldRequests(ServiceContext context, Groups groups, KeptFrames kept, ByteBuffer scratch) {
+  HeldRequests(ServiceContext context, GroupServices groups, KeptFrames kept, ByteBuffer scratch) {
     this.context = context;
     this.groups = groups;
     this.kept = kept;
     this.scratch = scratch;
   }
 
-  /** Whether a new request must wait, for a hand-over or behind those that waited for it. */
-  boolean holds(GroupService group) {
-    return group.raft().leadershipTransfer().holdsRequests()
-        || (!lines.isEmpty() && lines.get(group.number()) != null);
+  boolean isEmpty() {
+    return lines.isEmpty();
   }
 
+  /** Whether the request that is being handled comes from here. None may be put before it. */
+  boolean isReleasing() {
+    return releasing;
+  }
+
+  /** Whether an earlier request of the same origin waits, so that this one must. */
+  boolean hasEarlier(Request request, long group) {
+    Line line = lines.isEmpty() || releasing ? null : lines.get(group);
+    return line != null && line.ofOrigin.containsKey(request.origin);
+  }
+
+  /** Whether a write must wait at this leader: for room, or behind others that do. */
+  boolean lacksRoom(GroupService group, int bytes) {
+    return !releasing
+        && ((!lines.isEmpty() && lines.get(group.number()) != null)
+            || group.congestion().holds(bytes));
+  }
+
+  /**
+   * @param read whether the request needs no room in the log
+   */
   void add(Request request, long group, boolean read, ByteBuffer frame, int offset, int length) {
     int copy = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(frame, offset, length);
     if (copy == KeptFrames.NONE) {
-      context.answers.error(request, "BUSY: too many requests wait for a leader");
+      context.answers.error(request, "BUSY: too many requests wait at the leader");
       return;
     }
-    ArrayDeque<ForwardedRequest> line = lines.get(group);
+    Line line = lines.get(group);
     if (line == null) {
-      line = new ArrayDeque<>();
+      line = new Line();
       lines.put(group, line);
+      if (!isHandingOver(groups.get(group))) {
+        context.traces.add(Trace.WRITES_WAIT, group, request.origin, length);
+      }
     }
     ForwardedRequest held = free.isEmpty() ? new ForwardedRequest() : free.removeLast();
     held.begin(request, group, read, copy);
-    line.addLast(held);
+    line.requests.addLast(held);
+    line.ofOrigin.put(request.origin, line.ofOrigin.get(request.origin) + 1);
     context.admission.admit(request);
-    context.admission.keep(request.origin, kept.memoryBytes(copy));
+    context.admission.hold(request.origin, kept.memoryBytes(copy));
   }
 
-  /** Handles the requests of groups whose hand-over has ended. */
+  /** Handles the requests whose turn has come. */
   void flush(Requests here) {
     for (int i = lines.first(); i >= 0; i = lines.next(i)) {
-      Group group = groups.find(lines.keyAt(i));
-      if (group == null || !group.leadershipTransfer().holdsRequests()) {
-        ArrayDeque<ForwardedRequest> line = lines.valueAt(i);
+      GroupService group = groups.get(lines.keyAt(i));
+      Line line = lines.valueAt(i);
+      while (!line.requests.isEmpty() && mayGo(group, line.requests.getFirst())) {
+        release(line, here);
+      }
+      if (line.requests.isEmpty()) {
         lines.remove(lines.keyAt(i));
-        while (!line.isEmpty()) {
-          release(line.removeFirst(), here);
-        }
       }
     }
   }
 
-  private void release(ForwardedRequest held, Requests here) {
+  /** When {@link #flush} must run at the latest. The end of a hand-over has its own timer. */
+  long nextDeadlineNanos() {
+    for (int i = lines.first(); i >= 0; i = lines.next(i)) {
+      if (!isHandingOver(groups.get(lines.keyAt(i)))) {
+        return context.nowNanos + RETRY_NANOS;
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private static boolean isHandingOver(GroupService group) {
+    return group.raft().leadershipTransfer().holdsRequests();
+  }
+
+  private boolean mayGo(GroupService group, ForwardedRequest first) {
+    if (isHandingOver(group)) {
+      return false;
+    }
+    if (first.read || !group.congestion().holds(first.request.bytes)) {
+      return true;
+    }
+    long waitedNanos = context.nowNanos - first.request.startedNanos;
+    boolean isOfLibrary = !first.request.ordered() && !first.request.forwarded();
+    return waitedNanos >= group.congestion().patienceNanos
+        || (isOfLibrary && waitedNanos >= LIBRARY_NANOS);
+  }
+
+  private void release(Line line, Requests here) {
+    ForwardedRequest held = line.requests.removeFirst();
+    long origin = held.request.origin;
+    long left = line.ofOrigin.remove(origin) - 1;
+    if (left > 0) {
+      line.ofOrigin.put(origin, left);
+    }
     int length = kept.length(held.frame);
     kept.copy(held.frame, scratch, 0);
-    context.admission.keep(held.request.origin, -kept.memoryBytes(held.frame));
+    context.admission.hold(origin, -kept.memoryBytes(held.frame));
     context.admission.finish(held.request);
     kept.remove(held.frame);
+    releasing = true;
     here.again(held.request, scratch, length);
+    releasing = false;
     free.addLast(held);
   }
 }

@@ -160,7 +160,10 @@ final class KeyspaceRequests implements CallListener, PageListener {
       request.command = code;
       request.copyTo(waiting.get(cookie));
       context.admission.admit(request);
-      context.admission.keep(request.origin, KeptFrames.BLOCK_BYTES);
+      context.admission.keep(request.origin, KeptFrames.memoryBytesOf(request.bytes));
+      if (code == ClientCommand.PUT || code == ClientCommand.DEL) {
+        context.admission.writesCopies(request.origin);
+      }
     }
     return refusal;
   }
@@ -205,7 +208,7 @@ final class KeyspaceRequests implements CallListener, PageListener {
     Request request = waiting.get(cookie);
     freeCookies.addLast(cookie);
     context.admission.finish(request);
-    context.admission.keep(request.origin, -KeptFrames.BLOCK_BYTES);
+    context.admission.keep(request.origin, -KeptFrames.memoryBytesOf(request.bytes));
     return request;
   }
 }

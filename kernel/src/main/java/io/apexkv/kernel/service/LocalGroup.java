@@ -105,6 +105,7 @@ final class LocalGroup implements LocalLog, GroupState {
       promises.cancel(room);
       return NO_ROOM;
     }
+    context.pace.wrote(context.nowNanos, proposal.payloadBytes());
     pending.addLast(index);
     pending.addLast(room);
     return index;

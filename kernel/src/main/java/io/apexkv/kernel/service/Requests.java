@@ -449,7 +449,7 @@ final class Requests {
   /** The group's service if it leads here; else the request was taken care of. */
   private @Nullable GroupService lead(
       long group, boolean read, ByteBuffer frame, int offset, int length) {
-    if (!context.admission.hasRoom(length)) {
+    if (!context.admission.hasRoom(request)) {
       long pendingBytes = context.admission.pendingBytes();
       context.traces.add(Trace.BUSY, group, request.origin, pendingBytes);
       refuse("BUSY: requests of " + pendingBytes + " bytes wait for answers");

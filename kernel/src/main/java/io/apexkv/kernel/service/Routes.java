@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 
 /**
@@ -53,25 +54,48 @@ final class Routes {
       return null;
     }
     group.settleDeposed();
+    boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
     if (context.state == NodeState.STOPPING) {
       context.answers.error(request, STOPPING);
+    } else if (held.hasEarlier(request, number) && !isQuestion(request)) {
+      held.add(request, number, !needsRoom, frame, offset, length);
     } else if (request.ordered()) {
-      if (group.raft().leadsUpToDate() && !forwards.isWaiting(number)) {
-        return group;
+      if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
+        return inTurn(request, group, needsRoom, frame, offset, length);
       }
       forwards.add(request, number, read, frame, offset, length);
     } else if (context.state == NodeState.RECOVERING) {
       context.answers.error(request, context.recovering());
-    } else if (held.holds(group)) {
-      held.add(request, number, read, frame, offset, length);
+    } else if (group.raft().leadershipTransfer().holdsRequests()) {
+      held.add(request, number, !needsRoom, frame, offset, length);
     } else if (leadsFor(request, group.raft())) {
-      return group;
+      return inTurn(request, group, needsRoom, frame, offset, length);
     } else if (request.forwarded() || maps.address(group.raft().leaderNode()).isEmpty()) {
       context.answers.error(request, "NO_LEADER: group " + number + " has no leader here");
     } else {
       context.answers.text(request, ClientAnswer.REDIRECT, maps.address(group.raft().leaderNode()));
     }
     return null;
+  }
+
+  /** A replica asks how far the log is committed. No client's write comes before that. */
+  private static boolean isQuestion(Request request) {
+    return request.command == ClientCommand.READ_INDEX && ReplicaReads.isQuestion(request);
+  }
+
+  /** The group, unless the request has to wait for room in its log. */
+  private @Nullable GroupService inTurn(
+      Request request,
+      GroupService group,
+      boolean needsRoom,
+      ByteBuffer frame,
+      int offset,
+      int length) {
+    if (needsRoom && held.lacksRoom(group, length)) {
+      held.add(request, group.number(), false, frame, offset, length);
+      return null;
+    }
+    return group;
   }
 
   /**

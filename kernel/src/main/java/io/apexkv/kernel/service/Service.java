@@ -46,6 +46,7 @@ public final class Service implements PeerReceiver {
   private final AnswerOrder order;
   private final Forwards forwards;
   private final HeldRequests held;
+  private final Intake intake;
   private final ReplicaReads replicaReads;
   private final Requests requests;
   private final ReplayOrder replayOrder;
@@ -96,7 +97,7 @@ public final class Service implements PeerReceiver {
       MapService.Owner mapOwner) {
     link = new ForwardLink(config, outbox);
     replies = new ReplyQueue(config.memory(), pools.replyChunks());
-    admission = new Admission(config.limits(), pools, config.memory().chunkBytes(), replies);
+    admission = new Admission(config, pools, replies);
     forwardAnswers = new ForwardAnswers(link, config.memory());
     KeptFrames kept = new KeptFrames(config.memory(), pools.keptChunks());
     order = new AnswerOrder(admission, replies, kept);
@@ -105,10 +106,11 @@ public final class Service implements PeerReceiver {
     ByteBuffer scratch =
         ByteBuffer.allocate(2 * config.limits().maxValueBytes() + Limits.MAX_KEY_BYTES + 128);
     forwards = new Forwards(context, rafts, link, kept, scratch);
-    held = new HeldRequests(context, rafts, kept, scratch);
+    intake = new Intake(context, forwards, pools);
     active = rafts.active();
     this.slabs = slabs;
     groups = new GroupServices(rafts);
+    held = new HeldRequests(context, groups, kept, scratch);
     replicaReads = new ReplicaReads(context, groups, forwards, link);
     replayOrder = new ReplayOrder(slabs, config.timing());
     maps = new MapService(context, outbox, mapOwner);
@@ -167,6 +169,7 @@ public final class Service implements PeerReceiver {
     context.nowNanos = nowNanos;
     context.wallMillis = wallMillis;
     order.time(nowNanos);
+    admission.time(nowNanos);
     keyspaces.time();
   }
 
@@ -218,6 +221,11 @@ public final class Service implements PeerReceiver {
     order.closed(connection);
     watches.closed(connection);
     admission.closed(connection);
+  }
+
+  /** See {@link io.apexkv.kernel.Inputs#takesRequest}. */
+  public boolean takesRequest(long connection, int unreadBytes) {
+    return intake.takesRequest(connection, unreadBytes);
   }
 
   /** A client's frame. */
@@ -337,7 +345,8 @@ public final class Service implements PeerReceiver {
     if (!leaving.isEmpty() && leaving.getFirst().clear()) {
       leaving.removeFirst();
     }
-    return budgetBytes <= 0 || !leaving.isEmpty();
+    boolean madeRoom = budgetBytes < FLUSH_BUDGET_BYTES && !held.isEmpty();
+    return budgetBytes <= 0 || madeRoom || !leaving.isEmpty();
   }
 
   private int flushGroups(int budgetBytes) {
@@ -377,6 +386,8 @@ public final class Service implements PeerReceiver {
     long deadline =
         Math.min(forwards.nextDeadlineNanos(context.nowNanos), replicaReads.nextDeadlineNanos());
     deadline = Math.min(deadline, forwardAnswers.nextDeadlineNanos(context.nowNanos));
+    deadline = Math.min(deadline, held.nextDeadlineNanos());
+    deadline = Math.min(deadline, context.pace.nextDeadlineNanos(context.nowNanos));
     deadline = Math.min(deadline, context.expiryTimers.nextDeadlineNanos());
     return Math.min(deadline, Math.min(watches.nextDeadlineNanos(), keyspaces.nextDeadlineNanos()));
   }

@@ -28,6 +28,7 @@ final class ServiceContext {
   final TraceQueue traces;
   final Service.LogView log;
   final Snapshots snapshots;
+  final LogPace pace;
 
   /** By the place of a group: when its leader looks for due keys. */
   final TimerQueue expiryTimers = new TimerQueue();
@@ -73,6 +74,7 @@ final class ServiceContext {
     this.traces = traces;
     this.log = log;
     this.snapshots = snapshots;
+    pace = new LogPace(log, snapshots, config.limits().logBudgetBytes());
   }
 
   /** The history of a group that exists. */

@@ -22,11 +22,7 @@ final class AdmissionTest {
 
   /** 1,000 bytes for the node, 100 for a connection. */
   private final Admission admission =
-      new Admission(
-          TestHost.CONFIG.limits(),
-          MemoryPools.of(TestHost.CONFIG),
-          HeapMemory.CHUNK_BYTES,
-          replies);
+      new Admission(TestHost.CONFIG, MemoryPools.of(TestHost.CONFIG), replies);
 
   private static Request request(long origin, int bytes) {
     Request request = new Request();
@@ -38,6 +34,29 @@ final class AdmissionTest {
   private List<String> orders() {
     replies.endFlush(host);
     return List.copyOf(host.effects);
+  }
+
+  /** Returns the window after so many requests, of which each takes the same time. */
+  private int windowAfter(int rounds, int atOnce, long millis) {
+    Request request = request(1, 0);
+    admission.time(millis * 1_000_000);
+    for (int round = 0; round < rounds; round++) {
+      for (int i = 0; i < atOnce; i++) {
+        admission.admit(request);
+      }
+      for (int i = 0; i < atOnce; i++) {
+        admission.finish(request);
+      }
+    }
+    return Objects.requireNonNull(admission.connection(1)).window;
+  }
+
+  @Test
+  void aQueueClosesTheWindowButADistantServerDoesNot() {
+    admission.opened(1);
+    assertEquals(2, windowAfter(1, 100, 400), "it falls to 1, and the last request is alone");
+    assertEquals(102, windowAfter(50, 2, 400));
+    assertEquals(2, windowAfter(1, 100, 900));
   }
 
   @Test

@@ -19,11 +19,7 @@ final class AnswerOrderTest {
   private final HeapMemory memory = new HeapMemory(3);
   private final ReplyQueue replies = new ReplyQueue(memory, 1);
   private final Admission admission =
-      new Admission(
-          TestHost.CONFIG.limits(),
-          MemoryPools.of(TestHost.CONFIG),
-          HeapMemory.CHUNK_BYTES,
-          replies);
+      new Admission(TestHost.CONFIG, MemoryPools.of(TestHost.CONFIG), replies);
   private final AnswerOrder order = new AnswerOrder(admission, replies, new KeptFrames(memory, 1));
 
   private void answer(long connection, int number) {

@@ -223,6 +223,11 @@ public final class Snapshots {
     return retryAtNanos != TimerQueue.NONE;
   }
 
+  /** Whether a snapshot is being written, or its file is being made. */
+  public boolean isSaving() {
+    return save != null || isMakingFile;
+  }
+
   /** Whether the disk still works for a job that is over. */
   private boolean isBusy() {
     return isMakingFile || writer.isWriting() || reader.isReading();

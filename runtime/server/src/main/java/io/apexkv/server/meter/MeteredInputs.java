@@ -100,6 +100,11 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
+  public boolean takesRequest(long connection, int unreadBytes) {
+    return kernel.takesRequest(connection, unreadBytes);
+  }
+
+  @Override
   public long bootId() {
     return kernel.bootId();
   }

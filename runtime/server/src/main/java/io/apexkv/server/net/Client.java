@@ -8,8 +8,8 @@ import io.apexkv.server.protocol.Codec;
 import java.nio.ByteBuffer;
 
 /**
- * A client's connection. Requests are delivered as they come, unless the kernel paused the client
- * or the client does not read its answers. If the client ends the stream or sends invalid bytes, it
+ * A client's connection. Requests are delivered as they come, unless the kernel wants none now or
+ * the client does not read its answers. If the client ends the stream or sends invalid bytes, it
  * still gets the answers to all earlier requests.
  */
 final class Client implements ConnectionRole, Codec.RequestSink {
@@ -19,6 +19,13 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** So much of what waits for it a client takes while our patience lasts. */
   private static final int LEAST_TAKEN_BYTES = 64 << 10;
+
+  /**
+   * As in the kernel: a client that knows an answer by its place alone may have given up by now.
+   */
+  private static final long LATE_NANOS = 4_500_000_000L;
+
+  private static final long NEVER = Long.MAX_VALUE;
 
   final long id;
   private final Link link;
@@ -36,6 +43,12 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** The kernel asked for a pause. */
   private boolean paused;
+
+  /** The kernel does not want its next request yet. */
+  private boolean waitsForTurn;
+
+  /** If its only request had to wait for its turn: when the answer is too late to be sent. */
+  private long lateAtNanos = NEVER;
 
   /** Too many answers wait for the client to read them. */
   private boolean backlogged;
@@ -87,6 +100,10 @@ final class Client implements ConnectionRole, Codec.RequestSink {
         clients.deliverLater(link);
         break;
       }
+      if (!clients.isTaken(this)) {
+        waitForTurn(nowNanos);
+        break;
+      }
       int owedBefore = owed;
       if (!codec.next(link.in, this)) {
         break;
@@ -108,9 +125,34 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     }
   }
 
+  private void waitForTurn(long nowNanos) {
+    waitsForTurn = true;
+    if (owed == 0 && !codec.readsLate()) {
+      lateAtNanos = Math.min(lateAtNanos, nowNanos + LATE_NANOS);
+    }
+  }
+
+  boolean waitsForTurn() {
+    return waitsForTurn;
+  }
+
+  /** Its turn has come. */
+  void call() {
+    waitsForTurn = false;
+    proceed();
+  }
+
+  /** At most so many bytes wait for the kernel. The codec may hold a whole command. */
+  int unreadBytes() {
+    return codec.isInCommand() ? Integer.MAX_VALUE : link.in.size();
+  }
+
   /** Of the codec: one request. */
   @Override
   public void request(ByteBuffer frame, int offset, int length) {
+    if (owed > 0 || (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0) {
+      lateAtNanos = NEVER; // it does not wait for each answer, or knows answers by their numbers
+    }
     owed++;
     clients.request(id, frame, offset, length);
     full = !window.isOpen(owed);
@@ -165,6 +207,11 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Effect: one whole answer. */
   void reply(ByteBuffer frame, int offset, int length) {
+    if (owed > 0 && lateAtNanos != NEVER && clients.nowNanos() - lateAtNanos >= 0) {
+      closeWhenWritten();
+      return;
+    }
+    lateAtNanos = NEVER;
     if ((ClientFrame.flags(frame, offset) & ClientFrame.FLAG_FURTHER) == 0) {
       owed--;
       window.answered(length);
@@ -243,7 +290,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Whether requests have to wait, whatever the reason. */
   private boolean isHeld() {
-    return paused || backlogged || full || codec.isWaiting();
+    return paused || waitsForTurn || backlogged || full || codec.isWaiting();
   }
 
   @Override

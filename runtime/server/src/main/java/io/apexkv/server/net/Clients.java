@@ -7,7 +7,9 @@ import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,10 @@ final class Clients {
   private static final int MOST_OWN_STEPS = 128;
 
   private final LongMap<Client> byId = new LongMap<>();
+
+  /** Those whose next request the kernel does not want yet, in the order in which they get on. */
+  private final Set<Client> waiting = new LinkedHashSet<>();
+
   private final ServerTransport transport;
   private final NetBounds bounds;
   private final Protocols protocols;
@@ -45,6 +51,30 @@ final class Clients {
   /** Whether another request may be delivered in this batch. */
   boolean mayDeliver() {
     return left > 0;
+  }
+
+  /** Whether the kernel wants a client's next request. If not, the client waits for its turn. */
+  boolean isTaken(Client client) {
+    if (Objects.requireNonNull(kernel).takesRequest(client.id, client.unreadBytes())) {
+      if (!waiting.isEmpty()) {
+        waiting.remove(client);
+      }
+      return true;
+    }
+    waiting.add(client);
+    return false;
+  }
+
+  /** After a flush: clients whose requests the kernel wants now are first in the next batch. */
+  void callWaiting(Inputs flushed) {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    for (Client client : waiting) {
+      if (client.waitsForTurn() && flushed.takesRequest(client.id, client.unreadBytes())) {
+        client.call();
+      }
+    }
   }
 
   /** Delivers a request. */
@@ -101,6 +131,7 @@ final class Clients {
   /** Forgets a client that closes, and tells the kernel. */
   void gone(Client client, Inputs kernel, long nowNanos) {
     byId.remove(client.id);
+    waiting.remove(client);
     kernel.connectionClosed(nowNanos, client.id);
   }
 

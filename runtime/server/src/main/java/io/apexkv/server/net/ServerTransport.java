@@ -171,6 +171,7 @@ public final class ServerTransport implements AutoCloseable {
   /** Writes what the flush has queued, then sees to peers and patience. */
   public void transmit(Inputs kernel) {
     peers.dial(kernel, nowNanos);
+    clients.callWaiting(kernel);
     if (nowNanos - sweepAtNanos >= 0) {
       sweep();
     }

@@ -94,6 +94,7 @@ public final class TraceLog implements RuntimeHost.Traces {
       case SERVER_ALIVE -> say(Level.INFO, event, group, "server", first, "incarnation", second);
       case SUSPICION_REFUTED -> say(Level.INFO, event, group, "incarnation", first, "", second);
       case DATAGRAMS_UNANSWERED -> say(Level.WARN, event, group, "server", first, "probes", second);
+      case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
       case ENTRIES_RELOCATED -> say(Level.INFO, event, group, "index", first, "entries", second);
       case HINTS_DELIVERED -> say(Level.INFO, event, group, "keyspace", first, "hints", second);
       case COPIES_REPAIRED -> say(Level.INFO, event, group, "keyspace", first, "writes", second);

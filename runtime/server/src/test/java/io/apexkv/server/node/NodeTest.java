@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real kernel on real files and sockets, in this process. */
+@Tag("full")
 class NodeTest {
 
   @TempDir Path temporary;
@@ -163,15 +165,9 @@ class NodeTest {
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(settings.port())) {
       client.put("k", "kept");
-      int accepted = 0;
-      while (accepted < 100) {
-        // Whether a write has to wait depends on how fast the snapshots are.
+      for (int i = 0; i < 100; i++) {
         RawSocketClient.Answer answer = client.put("big", 500_000);
-        if (answer.code() == ClientAnswer.OK) {
-          accepted++;
-        } else {
-          assertTrue(answer.text().startsWith("BUSY: the log reached its budget"), answer.text());
-        }
+        assertEquals(ClientAnswer.OK, answer.code(), answer::text);
         assertEquals("kept", client.get("k"));
       }
       assertEquals(new Ending.Stopped(true), node.stop());

@@ -72,6 +72,7 @@ public enum RarePath implements Mark {
       Needs.SEVERAL_GROUPS.and(Needs.any(FaultKind.UNEVEN_MEMORY)),
       100),
   BUSY("a request was refused because a limit was reached", Needs.SMALL_PENDING),
+  WRITES_WAIT("a write waited at its leader for room in the log", Needs.SNAPSHOTS),
   FRAME_DROPPED(
       "a checksum found a damaged frame, and the frame was dropped",
       Needs.PEERS.and(Needs.any(FaultKind.BIT_FLIP))),

@@ -41,11 +41,12 @@ final class ScannedKeys implements StampedOracle {
     String key = scanned.wish.key();
     WriteStamp stamp = scanned.stamp;
     String page =
-        "a page of node %d (step %d) %s"
-            .formatted(
-                scanned.node,
-                scanned.sentAt,
-                stamp.isEmpty() ? "leaves " + key + " out" : "has " + stamp + " for " + key);
+        "a page of node "
+            + scanned.node
+            + " (step "
+            + scanned.sentAt
+            + ") "
+            + (stamp.isEmpty() ? "leaves " + key + " out" : "has " + stamp + " for " + key);
     if (!stamp.isEmpty()
         && history.everStored(key).stream()
             .noneMatch(

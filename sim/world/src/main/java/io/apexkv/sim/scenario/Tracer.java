@@ -162,6 +162,7 @@ final class Tracer implements WorldObserver {
       case SERVER_ALIVE -> "finds node " + first + " alive";
       case SUSPICION_REFUTED -> "refutes a suspicion";
       case DATAGRAMS_UNANSWERED -> "hears node " + first + ", but gets no datagrams from it";
+      case WRITES_WAIT -> "lets writes wait for room";
       case ENTRIES_RELOCATED -> "writes " + second + " entries again, from index " + first;
       case HINTS_DELIVERED -> "has delivered " + second + " hints";
       case COPIES_REPAIRED -> "has taken " + second + " writes from another copy";

@@ -212,6 +212,7 @@ final class PlantedBugs {
               KERNEL + "service.ServiceContext",
               "full = usedBytes >= budgetBytes &&",
               "full = false &&"),
+          new Edit(KERNEL + "service.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
           new Edit(KERNEL + "DiskWatch", "wal.usedBytes() >= budgetBytes + 8 * eighth", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */

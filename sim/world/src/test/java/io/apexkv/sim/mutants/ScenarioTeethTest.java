@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * scenario could not fail, and would prove nothing. (That the kernel as it is passes all of them is
  * another test's business.)
  */
+@Tag("full")
 class ScenarioTeethTest {
 
   /**
@@ -93,7 +95,7 @@ class ScenarioTeethTest {
         checked("copy-of-a-running-node-is-refused", ofMutant(71), "leader-completeness"),
         told("unsafe-cluster-loses-power", ofMutant(72), "leads"),
         checked("read-does-not-see-a-later-write", CONFIRMS_READS_LATE, "connection-order"),
-        told("full-log-refuses-writes", LOG_HAS_NO_BUDGET, "never reported log-full"),
+        told("full-log-refuses-writes", LOG_HAS_NO_BUDGET, "never reported writes-wait"),
         told("full-disk-refuses-writes", ofMutant(47), "was told failed (LOG_FULL), expected ok"),
         told("full-disk-refuses-writes", REFUSES_DELETIONS_TOO, "was told failed (LOG_FULL)"),
         told("full-disks-take-writes", FORGETS_NOTHING, "was told failed (LOG_FULL)"),

@@ -126,7 +126,8 @@ class ScenarioErrorsTest {
             + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
-            + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated",
+            + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
+            + " writes-wait",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {

@@ -1,0 +1,61 @@
+package io.apexkv.kernel.service;
+
+import io.apexkv.kernel.store.snapshot.Snapshots;
+
+/**
+ * Slows writes down while a snapshot is written, so that it is done before the log is full. Clients
+ * then see a lower rate, and no long stop.
+ *
+ * <p>It acts in the second half of the log's budget. If a part <i>p</i> of that half is left, the
+ * log may grow by <i>p</i>² halves in a second. So the rest lasts for a long time.
+ */
+final class LogPace {
+
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  /** Time that was not used is kept for so long, so that writes still come in batches. */
+  private static final long BURST_NANOS = 5_000_000;
+
+  /**
+   * Small writes, such as the renewals of leases, must get through whatever others have written.
+   */
+  private static final long LONGEST_PAUSE_NANOS = 500_000_000;
+
+  /** The rate falls no further when one part in so many is left. */
+  private static final long LEAST_PART = 1024;
+
+  private final Service.LogView log;
+  private final Snapshots snapshots;
+  private final long halfBytes;
+  private long nextWriteNanos = Long.MIN_VALUE;
+
+  LogPace(Service.LogView log, Snapshots snapshots, long budgetBytes) {
+    this.log = log;
+    this.snapshots = snapshots;
+    halfBytes = budgetBytes / 2;
+  }
+
+  /** Whether the next write should wait. */
+  boolean isAhead(long nowNanos) {
+    return nowNanos < nextWriteNanos && snapshots.isSaving();
+  }
+
+  /** When that ends by itself. */
+  long nextDeadlineNanos(long nowNanos) {
+    return isAhead(nowNanos) ? nextWriteNanos : Long.MAX_VALUE;
+  }
+
+  /** An entry of so many bytes was appended. */
+  void wrote(long nowNanos, int bytes) {
+    long leftBytes = snapshots.isSaving() ? 2 * halfBytes - log.usedBytes() : halfBytes;
+    if (leftBytes >= halfBytes) {
+      nextWriteNanos = Long.MIN_VALUE;
+      return;
+    }
+    leftBytes = Math.max(leftBytes, halfBytes / LEAST_PART + 1);
+    long nanosForRest = SECOND_NANOS / LEAST_PART * (halfBytes * LEAST_PART / leftBytes);
+    nextWriteNanos = Math.max(nextWriteNanos, nowNanos - BURST_NANOS);
+    nextWriteNanos += nanosForRest * bytes / leftBytes;
+    nextWriteNanos = Math.min(nextWriteNanos, nowNanos + LONGEST_PAUSE_NANOS);
+  }
+}
