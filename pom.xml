@@ -56,14 +56,21 @@
     <!-- More options of Error Prone for one module. -->
     <error-prone.more></error-prone.more>
 
+    <!-- How many Javas share the test classes of one module. -->
+    <test-java.count>2</test-java.count>
+
     <!-- More options for the Java that runs the tests of one module. -->
     <test-java.more></test-java.more>
 
     <!-- Fields that a framework fills, so that they need no initializer to be non-null. -->
     <filled-from-outside>picocli.CommandLine.ArgGroup,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</filled-from-outside>
 
-    <!-- check | fix: what `verify` does about the format of the sources -->
-    <format>check</format>
+    <!-- Which tests run, by their tags: those of the quick tier, unless -Dtier names another. -->
+    <tests.with></tests.with>
+    <tests.without>full</tests.without>
+
+    <!-- The tests of the quick tier end before optimized code would pay for itself. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -359,9 +366,11 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Two Javas share a module's test classes. So no test may use a fixed port or file. -->
-            <forkCount>2</forkCount>
-            <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED -Djqwik.database=target/jqwik-database-${surefire.forkNumber} ${test-java.more}</argLine>
+            <!-- Several Javas share a module's test classes. So no test may use a fixed port or file. -->
+            <forkCount>${test-java.count}</forkCount>
+            <groups>${tests.with}</groups>
+            <excludedGroups>${tests.without}</excludedGroups>
+            <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED -Djqwik.database=target/jqwik-database-${surefire.forkNumber} ${tests.compiler} ${test-java.more}</argLine>
             <systemPropertyVariables>
               <!-- The nodes of tests end before optimized code would pay for itself. -->
               <apex.nodeOptions>-XX:+UseSerialGC -Xms256m -Xmx256m -XX:TieredStopAtLevel=1</apex.nodeOptions>
@@ -398,7 +407,7 @@
   </build>
 
   <profiles>
-    <!-- -Dfast: compile and package only, for ./apex; no tests, no analysis, no format check. -->
+    <!-- -Dfast: compile and package only, for ./apex; no tests. -->
     <profile>
       <id>fast</id>
       <activation>
@@ -491,11 +500,57 @@
       </build>
     </profile>
 
+    <!-- -Dtier=full: the tests that `verify` leaves out. -->
+    <profile>
+      <id>tier-full</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <tests.compiler></tests.compiler>
+        <tests.with>full</tests.with>
+        <tests.without></tests.without>
+      </properties>
+    </profile>
+
+    <!-- -Dtier=all: the tests of both tiers. -->
+    <profile>
+      <id>tier-all</id>
+      <activation>
+        <property>
+          <name>tier</name>
+          <value>all</value>
+        </property>
+      </activation>
+      <properties>
+        <tests.compiler></tests.compiler>
+        <tests.without></tests.without>
+      </properties>
+    </profile>
+
+    <!-- -Dtest=Name: that test, whatever its tier. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.compiler></tests.compiler>
+        <tests.without></tests.without>
+      </properties>
+    </profile>
+
+    <!-- -Danalysis: Error Prone and NullAway look at all that is compiled. -->
     <profile>
       <id>analysis</id>
       <activation>
         <property>
-          <name>!fast</name>
+          <name>analysis</name>
         </property>
       </activation>
       <build>
@@ -533,7 +588,20 @@
               </compilerArgs>
             </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
 
+    <!-- -Dformat=check or -Dformat=fix -->
+    <profile>
+      <id>format</id>
+      <activation>
+        <property>
+          <name>format</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
           <!-- The format of all modules is checked once, at the root: google-java-format needs a JDK 25
                and would otherwise run inside Maven's own, possibly older, Java. -->
           <plugin>

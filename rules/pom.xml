@@ -15,6 +15,10 @@
   <description>Tests that read the class files of all other modules (purity of the kernel, banned calls, directions), and check the models in docs</description>
 
   <properties>
+    <!-- All rules share one reading of the class files. -->
+    <test-java.count>1</test-java.count>
+    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

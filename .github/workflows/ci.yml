@@ -24,15 +24,24 @@ jobs:
       # .ci/run installs only as root. The runner has Python, Node.js, Go, Rust and Chromium; promtool is only unpacked.
       - run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip
+          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip openjdk-17-jre-headless redis-server
           pipx install ruff
           pipx install mypy
       - run: .ci/run
 
+  long:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: .ci/long
+
   # Each archive is made and tried on its own processor.
   pack:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [test, long]
     strategy:
       matrix:
         include:
@@ -55,7 +64,7 @@ jobs:
 
   packages:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [test, long]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestFactory;
  * Runs what clojure.test finds under {@code test/clojure}, each {@code deftest} as a test of its
  * own. Jepsen is not on Maven Central, so nothing here may need it.
  */
+@Tag("full")
 class ClojureTest {
 
   private static final Path TESTS = Path.of("test", "clojure");

@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guide docs/own-simulation.md has the code of this package, and what that code prints. */
+@Tag("full")
 class OwnSimulationGuideTest {
 
   private static final Path REPOSITORY = Path.of("..", "..");

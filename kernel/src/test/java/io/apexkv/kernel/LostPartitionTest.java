@@ -13,12 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Of five servers two die. One partition loses its majority, with writes in its log that can't be
  * committed. Its survivor leads group 0, and shares its log with healthy partitions.
  */
+@Tag("full")
 final class LostPartitionTest {
 
   private static final int GROUPS = 10;

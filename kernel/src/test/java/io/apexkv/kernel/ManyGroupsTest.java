@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
 import io.apexkv.kernel.store.EngineFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node sets aside is for the node, not for each of its groups. */
+@Tag("full")
 final class ManyGroupsTest {
 
   private static final int GROUPS = 1_000;

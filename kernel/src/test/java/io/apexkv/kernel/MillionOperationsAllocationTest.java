@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * kernels together allocate less than a byte for each. What they do allocate is the index of their
  * logs: 16 bytes for each 64 KiB.
  */
+@Tag("full")
 final class MillionOperationsAllocationTest {
 
   private static final int OPERATIONS = 1_000_000;

@@ -11,9 +11,11 @@ import io.apexkv.kernel.wire.PeerFrame;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Public bug reports of similar systems, each in its closest form. */
+@Tag("full")
 class QuorumHistoryTest {
   private static final long YEAR_MILLIS = 365 * 86_400_000L;
   private static final String LARGE = "v".repeat(8000);

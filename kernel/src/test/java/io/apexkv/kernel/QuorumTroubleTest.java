@@ -14,9 +14,11 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Quorum keyspaces with wrong clocks, full memory and malformed frames. */
+@Tag("full")
 class QuorumTroubleTest {
   private static final long HOUR_MILLIS = 3_600_000;
 

@@ -9,9 +9,11 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three warm kernels serve without allocating: {@code docs/contract.md}, rule 7. */
+@Tag("full")
 final class WarmPathAllocationTest {
 
   private static final int ROUNDS = 2_000;

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * what Maelstrom does, without Maelstrom. The linearizability checker judges what the clients saw.
  */
 @Timeout(180)
+@Tag("full")
 class ClusterTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3", "n4", "n5");

@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apex bench} with a real cluster of one node, for a short time. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("full")
 class BenchCommandTest {
 
   @TempDir Path directory;

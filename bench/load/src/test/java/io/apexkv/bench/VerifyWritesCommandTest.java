@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apex bench --verify} and {@code apex bench verify} on a real cluster of one node. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("full")
 class VerifyWritesCommandTest {
 
   @TempDir Path directory;

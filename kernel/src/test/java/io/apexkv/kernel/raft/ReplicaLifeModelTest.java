@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.raft.ReplicaLifeModel.Flaw;
 import io.apexkv.kernel.raft.ReplicaLifeModel.Outcome;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules for making and dropping replicas are enough, and each of them is needed. */
+@Tag("full")
 final class ReplicaLifeModelTest {
 
   private static final int SEEDS = 1_000;

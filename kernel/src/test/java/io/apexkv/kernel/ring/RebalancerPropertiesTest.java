@@ -15,8 +15,10 @@ import java.util.Objects;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Random lives of a cluster. {@link MapModel} checks each step, and these check the end. */
+@Tag("full")
 class RebalancerPropertiesTest {
 
   private static final List<Integer> WEIGHTS = List.of(150, 150, 150, 150, 1, 75, 300, 1500);

@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gossip under random faults, and the times of {@code docs/gossip.md}. */
+@Tag("full")
 final class GossipFaultsTest {
 
   private final SeededRuns runs = new SeededRuns();

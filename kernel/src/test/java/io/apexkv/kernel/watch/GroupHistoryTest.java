@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Cursors read exactly their changes, or end, while the ring wraps and loses its memory. */
+@Tag("full")
 final class GroupHistoryTest implements GroupHistory.Clock {
   private static final int CHUNKS = 4;
   private static final String[] KEYS = {"a", "ab", "abc", "b"};

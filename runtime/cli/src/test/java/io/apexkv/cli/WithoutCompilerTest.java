@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release runs on a JRE: here this JDK, cut down to the modules that every JRE has. */
+@Tag("full")
 class WithoutCompilerTest {
 
   @TempDir private Path directory;

@@ -13,8 +13,10 @@ import io.apexkv.client.Lock;
 import io.apexkv.client.core.Transaction;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /** The Java client's locks and leases, in simulated time. */
+@Tag("full")
 class LocksAndLeasesTest {
 
   private static final Duration LIVES = Duration.ofSeconds(6);

@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.wal.WalBatchBenchmark;
 import io.apexkv.sim.event.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -17,6 +18,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Every benchmark runs: once, in this process, for a moment. */
+@Tag("full")
 class SmokeTest {
 
   private static final Set<String> CLASSES =

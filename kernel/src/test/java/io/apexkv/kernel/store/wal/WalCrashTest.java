@@ -8,12 +8,14 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.kit.SeededRuns;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever a crash leaves, what was acknowledged is there and nothing else is: random lives of a
  * node, each ended by a crash at a random place, with marks that show that the rare cases came up.
  */
+@Tag("full")
 class WalCrashTest {
 
   private static final int SEEDS = 200;

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code ./apex} does with Maven's local repository after a build that was interrupted. */
+@Tag("full")
 class DamagedDownloadsTest {
 
   @TempDir private Path repository;

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real cluster is saved while it is written to and loses a leader; a new one has its data. */
 @Timeout(value = 400, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
+@Tag("full")
 class BackupEndToEndTest {
 
   private static final int KEYS = 100;
@@ -82,11 +84,7 @@ class BackupEndToEndTest {
     refused(64, "there is no group 4", apex("old", "transfer", "4"));
     refused(64, "there is no node 4", apex("old", "transfer", "--to", "4"));
     String moved = done(apex("old", "transfer", "1", "--timeout", "60"));
-    assertTrue(
-        moved.matches(
-            "group 1: node . took over from node .\\R"
-                + "This cluster spreads its leaders evenly, so it soon moves them back.\\R"),
-        moved);
+    assertTrue(moved.matches("group 1: node . took over from node .\\R"), moved);
     String json = done(apex("old", "transfer", "--to", "1", "--json", "--timeout", "60"));
     assertEquals(4, json.split("\"leader\":1,\"done\":true", -1).length, json);
   }

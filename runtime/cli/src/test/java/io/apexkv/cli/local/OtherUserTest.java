@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that root started, and somebody else who finds it. Only root can play both. */
+@Tag("full")
 class OtherUserTest {
 
   private static final String NOBODY = "65534";

@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The programs and commands on the pages of features run on a real node, and print what is shown.
  */
+@Tag("full")
 class ExamplesTest {
 
   private static final Path DOCS = Path.of("..", "..", "docs");

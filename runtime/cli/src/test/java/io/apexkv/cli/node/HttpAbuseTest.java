@@ -22,12 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP clients do their worst to a process that has half the heap of a usual node. */
 @Timeout(120)
+@Tag("full")
 class HttpAbuseTest {
 
   private static final int MIB = 1 << 20;

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code apex node} as an operator sees it: open files, signals, exit codes, words. */
+@Tag("full")
 class SpawnedNodeTest {
 
   private static final int O_DSYNC = 0_010000; // on every Linux that Java runs on

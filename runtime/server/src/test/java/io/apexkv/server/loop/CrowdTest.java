@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What many clients together, idle, slow or hostile, may not do to the others. */
+@Tag("full")
 class CrowdTest {
 
   private static final byte[] HALF_A_HEADER = Arrays.copyOf(RawSocketClient.ping(1), 9);

@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Handshakes, credit and failures between servers; node 2 of 1, 2, 3, the others played here. */
+@Tag("full")
 class PeerConnectionsTest {
 
   private static final int CREDIT = ToyNode.BOUNDS.peerCreditBytes();

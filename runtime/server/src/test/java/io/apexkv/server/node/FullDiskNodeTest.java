@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node on a small disk of its own, a tmpfs; skipped where the user may not mount one. */
+@Tag("full")
 class FullDiskNodeTest {
 
   @TempDir Path disk;

@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A warm node serves without allocating, from socket to disk and back. */
+@Tag("full")
 class NodeAllocationTest {
 
   private static final int ROUNDS = 8;

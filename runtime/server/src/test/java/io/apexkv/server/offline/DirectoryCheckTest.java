@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The directory of a real node that was stopped, whole and with all kinds of damage. */
+@Tag("full")
 class DirectoryCheckTest {
 
   @TempDir static Path shared;

@@ -19,10 +19,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with four groups, so that most requests are forwarded. */
+@Tag("full")
 class RedisClusterTest {
 
   private static final String CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
@@ -129,12 +131,23 @@ class RedisClusterTest {
 
   @Test
   void textSelectsAKeyspaceToo() throws IOException {
-    client.send("SELECT 1\nSET t a b\nGET t\nSELECT 0\nGET t\nSELECT 1\nDEL t\nGET t\nKEYS\n");
+    client.send("SELECT 1\nSET t a b\nGET t\nSELECT 0\nGET t\nSELECT 1\nDEL t\nGET t\n");
+    client.send("SET only-text 1\nKEYS only-\nDEL only-text\n");
     for (String reply :
-        List.of("OK", "OK", "VALUE a b", "OK", "NOT_FOUND", "OK", "OK", "NOT_FOUND")) {
+        List.of(
+            "OK",
+            "OK",
+            "VALUE a b",
+            "OK",
+            "NOT_FOUND",
+            "OK",
+            "OK",
+            "NOT_FOUND",
+            "OK",
+            "KEYS only-text",
+            "OK")) {
       assertEquals(reply, client.line());
     }
-    assertTrue(client.line().startsWith("ERROR UNSUPPORTED: a quorum keyspace has no KEYS."));
   }
 
   @Test

@@ -11,10 +11,12 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands and damaged bytes for a real node. {@code -Dfuzz.seeds=N} runs more of them. */
+@Tag("full")
 class RedisFuzzTest {
 
   private static final int SEEDS = Integer.getInteger("fuzz.seeds", 300);

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Long histories of a register that works, and of the same with one wrong answer. */
+@Tag("full")
 class MutatedHistoriesTest {
   private static final int OPERATIONS = 2000;
 

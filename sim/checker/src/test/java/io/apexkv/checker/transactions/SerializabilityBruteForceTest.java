@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The search leaves out orders, but its verdict is that of a search which tries all of them. */
+@Tag("full")
 class SerializabilityBruteForceTest {
 
   private static final int HISTORIES = 3000;

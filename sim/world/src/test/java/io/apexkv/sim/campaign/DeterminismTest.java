@@ -11,8 +11,10 @@ import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class DeterminismTest {
 
   private static final long SEED = 5; // a short run

@@ -19,8 +19,10 @@ import io.apexkv.sim.world.Violation;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class LockStepTest {
 
   private static final long SECOND = 1_000_000_000L;

@@ -10,12 +10,14 @@ import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Clients that choose their keys stop nobody: a committed entry can always be applied, even if all
  * keys have one hash.
  */
+@Tag("full")
 class ChosenKeysTest {
 
   /** The first seed in which clients choose their keys. */

@@ -10,12 +10,14 @@ import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a cluster owes whose memory was full: answers to GET and DEL all the time, and once all is
  * deleted to PUT as well. A kernel that refuses more than it has to is found.
  */
+@Tag("full")
 class FullMemoryServiceTest {
 
   /** Its plan has one group and few chunks, and they run full. */

@@ -8,8 +8,10 @@ import io.apexkv.sim.cli.ScenarioFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class HuntTest {
 
   private static final String RECEIVER = "io.apexkv.kernel.raft.AppendReceiver";

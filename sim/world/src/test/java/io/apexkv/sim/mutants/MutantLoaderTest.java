@@ -12,8 +12,10 @@ import io.apexkv.sim.run.Run;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class MutantLoaderTest {
 
   private static final long SEED = 2;

@@ -9,8 +9,10 @@ import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.shrink.Shrinker;
 import io.apexkv.sim.shrink.Shrinker.Shrunk;
 import io.apexkv.sim.shrink.Trials;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class MutantPlansTest {
 
   private static final Mutant ACK_BEFORE_SYNC = Mutants.find("10").orElseThrow();

@@ -26,10 +26,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clicks through pages in a real browser. Without a Chromium it is skipped, and says so. */
+@Tag("full")
 class PageInBrowserTest {
 
   /** As in lanes.js. */

@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stories of known bugs, each told by a run that finds it. */
+@Tag("full")
 class StoryTest {
 
   private static final long MILLI = 1_000_000L;

@@ -32,12 +32,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A kernel depends on nothing but its inputs: what a recorded one did in a world full of faults, a
  * fresh one does again.
  */
+@Tag("full")
 final class ReplayTest {
 
   private static final int SEED_OFFSET = 8;

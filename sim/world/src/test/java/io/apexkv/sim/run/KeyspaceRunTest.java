@@ -12,8 +12,10 @@ import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class KeyspaceRunTest {
 
   private static void assertPassesThrough(long seed, RarePath... paths) {

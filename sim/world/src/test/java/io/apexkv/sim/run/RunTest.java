@@ -14,6 +14,7 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +77,7 @@ class RunTest {
   }
 
   /** Three gave an older disk to the only voter of a group; in 3565 learners were far behind. */
+  @Tag("full")
   @ParameterizedTest
   @ValueSource(longs = {2178, 2816, 2860, 3565})
   void aServerThatVotesAloneRaisesNoFalseAlarm(long seed) {

@@ -9,10 +9,12 @@ import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class PlanScenarioTest {
 
   private static Plan read(String text) {

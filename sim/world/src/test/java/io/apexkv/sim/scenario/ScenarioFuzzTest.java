@@ -20,8 +20,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Whatever a scenario's text says, it is understood or answered; what is understood can be run. */
+@Tag("full")
 class ScenarioFuzzTest {
 
   /** Words that golden scenarios have no reason to say. */

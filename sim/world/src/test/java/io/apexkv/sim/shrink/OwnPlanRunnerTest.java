@@ -15,8 +15,10 @@ import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioReader;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class OwnPlanRunnerTest {
 
   private static final String NOISY =
