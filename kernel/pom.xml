@@ -14,6 +14,11 @@
   <name>ApexKV kernel</name>
   <description>The server as one pure, single-threaded, deterministic state machine; java.base alone</description>
 
+  <properties>
+    <!-- Its properties run long enough for the full compiler. -->
+    <tests.compiler></tests.compiler>
+  </properties>
+
   <build>
     <plugins>
       <!-- The contract's tests, which every host extends. -->

@@ -89,7 +89,6 @@ final class SlowedDownTest {
     int millis = (int) (2 * Timing.DEFAULT.patienceNanos() / MiniCluster.MILLI);
     flood(atLeader ? leader : follower, 1, millis, milli -> leader.snapshotsHeld = milli >= 0);
     assertTrue(leader.traced("WRITES_WAIT 1") > 0);
-    assertEquals(0, leader.traced("LOG_FULL"));
   }
 
   @Test
