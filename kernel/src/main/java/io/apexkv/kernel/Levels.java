@@ -27,9 +27,10 @@ final class Levels implements PeerReceiver {
    *
    * <pre>
    *   1  scans of quorum keyspaces
+   *   2  disk format 5; docs/upgrading.md lists the rest
    * </pre>
    */
-  static final int PROGRAM = 1;
+  static final int PROGRAM = 2;
 
   private static final int UNKNOWN = -1;
 

@@ -147,6 +147,9 @@ final class Membership implements MapService.Owner {
     version = maps.version();
     isSettled = map.isSettled();
     isAsFounded = map.isAsFounded();
+    if (map.level() >= 2) {
+      wal.notes().atLevel2();
+    }
     hosting.mapChanged();
     guard.mapChanged(map);
     tellGossip(maps);

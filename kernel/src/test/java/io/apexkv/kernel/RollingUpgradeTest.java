@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MiniClient.Payload;
+import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,21 @@ final class RollingUpgradeTest {
     assertLevel(1);
     start(2, 2);
     assertLevel(2);
+  }
+
+  @Test
+  void levelTwoRaisesTheDiskFormatForGood() {
+    start(1, 2);
+    start(2, 2);
+    start(3, 1);
+    assertEquals(Superblock.VERSION_WITH_MAP, diskFormat(1));
+    start(3, 2);
+    start(1, 2);
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
+  }
+
+  private int diskFormat(int node) {
+    return ByteBuffer.wrap(cluster.server(node).files.get(Superblock.FILE)).getShort(4);
   }
 
   @Test

@@ -18,7 +18,8 @@ import java.util.List;
  *
  * @param sequence of this copy, from 1; it is in slot {@code sequence mod 2}
  * @param bootCounter how often a kernel has recovered from this directory
- * @param flags {@link #RUNS_UNSAFE}, {@link #IN_DOUBT}, {@link #REFUSED} and {@link #JOINED}
+ * @param flags {@link #RUNS_UNSAFE}, {@link #IN_DOUBT}, {@link #REFUSED}, {@link #JOINED} and
+ *     {@link #AT_LEVEL_2}
  * @param log its segments and their files
  * @param durableSequence the last batch of the log known durable when this was written, 0 if none
  * @param mapCommitIndex the log of group 0 is durable and committed up to here
@@ -87,6 +88,9 @@ public record Superblock(
   /** A flag: this server came after the cluster was founded. */
   public static final int JOINED = 8;
 
+  /** A flag: the cluster has reached level 2, so the files may hold what that level adds. */
+  public static final int AT_LEVEL_2 = 16;
+
   static final int MAGIC = 0x41505853; // "APXS"
 
   /** The version of the disk format in a cluster that was never changed. */
@@ -95,8 +99,11 @@ public record Superblock(
   /** The version from the first change of the cluster on. */
   public static final int VERSION_WITH_MAP = 3;
 
-  /** The version from the first quorum keyspace on. This program reads all three. */
+  /** The version from the first quorum keyspace on. */
   public static final int VERSION_WITH_LOCAL_GROUP = 4;
+
+  /** The version from level 2 of the cluster on. This program reads all four. */
+  public static final int VERSION_AT_LEVEL_2 = 5;
 
   /** Magic number, version and length: what a copy has in every version. */
   static final int VERSIONED_BYTES = 12;
@@ -129,6 +136,9 @@ public record Superblock(
 
   /** The lowest version of the format that has all of this content. */
   public int version() {
+    if (has(AT_LEVEL_2)) {
+      return VERSION_AT_LEVEL_2;
+    }
     if (!hardStates.isEmpty() && hardStates.getLast().group() == Config.LOCAL_GROUP) {
       return VERSION_WITH_LOCAL_GROUP;
     }
@@ -248,7 +258,7 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    return with(newBootCounter, doubt | unsafe | (flags & JOINED));
+    return with(newBootCounter, doubt | unsafe | (flags & (JOINED | AT_LEVEL_2)));
   }
 
   /** Whether a flag is set. */

@@ -52,6 +52,13 @@ public final class SuperblockNotes {
     }
   }
 
+  /** The cluster has reached level 2: older programs must not read this directory any more. */
+  public void atLevel2() {
+    if (!store.current().has(Superblock.AT_LEVEL_2)) {
+      store.write(store.current().with(Superblock.AT_LEVEL_2));
+    }
+  }
+
   /** Another node has refused this directory as an older copy. */
   public void refused() {
     if (!store.current().has(Superblock.REFUSED)) {

@@ -58,7 +58,7 @@ public record SuperblockSlot(
             && contentBytes <= Sectors.payloadCapacity(Superblock.SLOT_BYTES)
             && Sectors.sectoredBytes(contentBytes) <= sectorCount * Sectors.SECTOR_BYTES;
     int version = buffer.getShort(offset + 4) & 0xFFFF;
-    if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_WITH_LOCAL_GROUP)) {
+    if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_AT_LEVEL_2)) {
       return new SuperblockSlot(null, version, damagedAt, highestSequence);
     }
     Superblock copy = null;

@@ -111,7 +111,7 @@ class ReleaseUpgradeTest {
         until("level " + level + " on node " + node, () -> map(node).map().level() == level);
       }
 
-      theReleasedProgramHalts(level);
+      theReleasedProgramHalts();
     }
 
     /** The first node gets snapshots from the other program, and then leads it. */
@@ -132,13 +132,13 @@ class ReleaseUpgradeTest {
       return apex("transfer", "1", "--to=1", "--servers", cluster.address(1)).exitCode() == 0;
     }
 
-    private void theReleasedProgramHalts(int level) throws Exception {
+    private void theReleasedProgramHalts() throws Exception {
       stop(2);
       load.markReleasedEnd();
       cluster.start(2, Program.RELEASED);
       String output = cluster.awaitEnd(2, 2);
       load.markReleasedEnd();
-      assertTrue(output.contains("the cluster is at level " + level + ", but this"), output);
+      assertTrue(output.contains("disk format version"), output);
       start(2, Program.PRESENT);
       stop(3); // now each majority needs the node that has halted
     }

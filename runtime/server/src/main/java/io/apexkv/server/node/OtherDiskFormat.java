@@ -19,8 +19,7 @@ public final class OtherDiskFormat {
                 + " data directories to 'apex migrate FILE DIR...'. See docs/upgrading.md.")
         : new StartRefused(
             "'%s' has disk format version %d, but this program reads versions %d to %d."
-                .formatted(
-                    directory, version, Superblock.VERSION, Superblock.VERSION_WITH_LOCAL_GROUP),
+                .formatted(directory, version, Superblock.VERSION, Superblock.VERSION_AT_LEVEL_2),
             "Run the version of ApexKV that wrote it.");
   }
 }

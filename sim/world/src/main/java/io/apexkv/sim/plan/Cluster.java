@@ -19,6 +19,7 @@ import io.apexkv.kernel.wire.Placement;
  * @param durability of all nodes
  * @param spares how many of the nodes, the last ones, are no founders; they run once they have
  *     joined
+ * @param level the servers hold the cluster at this level; see {@link Plan#level}
  */
 public record Cluster(
     int nodes,
@@ -28,7 +29,21 @@ public record Cluster(
     int chunkBytes,
     int memoryChunks,
     DurabilityMode durability,
-    int spares) {
+    int spares,
+    int level) {
+
+  /** A cluster that stays at level 0. */
+  public Cluster(
+      int nodes,
+      int groups,
+      Timing timing,
+      Limits limits,
+      int chunkBytes,
+      int memoryChunks,
+      DurabilityMode durability,
+      int spares) {
+    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, 0);
+  }
 
   /** A cluster of founders with the usual durability. */
   public Cluster(
@@ -38,24 +53,40 @@ public record Cluster(
 
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
-    return new Cluster(nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares);
+    return new Cluster(
+        nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares, level);
   }
 
   /** The same cluster with other servers. */
   public Cluster withServers(int newNodes, int newSpares) {
     return new Cluster(
-        newNodes, groups, timing, limits, chunkBytes, memoryChunks, durability, newSpares);
+        newNodes, groups, timing, limits, chunkBytes, memoryChunks, durability, newSpares, level);
   }
 
   /** The same cluster with other limits. */
   public Cluster with(Limits other) {
-    return new Cluster(nodes, groups, timing, other, chunkBytes, memoryChunks, durability, spares);
+    return new Cluster(
+        nodes, groups, timing, other, chunkBytes, memoryChunks, durability, spares, level);
   }
 
   /** The same cluster with other clocks of gossip. */
   public Cluster with(GossipTiming gossip) {
     return new Cluster(
-        nodes, groups, timing.with(gossip), limits, chunkBytes, memoryChunks, durability, spares);
+        nodes,
+        groups,
+        timing.with(gossip),
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level);
+  }
+
+  /** The same cluster, which rises to another level. */
+  public Cluster withLevel(int other) {
+    return new Cluster(
+        nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, other);
   }
 
   /** How many servers the cluster begins with. They have the lowest ids. */

@@ -76,7 +76,8 @@ public final class KeyspacePlanner {
         usual.chunkBytes(),
         usual.memoryChunks() + (usual.hasFewChunks() ? MORE_CHUNKS : 0),
         usual.durability(),
-        usual.spares());
+        usual.spares(),
+        usual.level());
   }
 
   /** One or two; none if the plan has no clients for them. */

@@ -73,9 +73,12 @@ public record Plan(
     return changesCluster();
   }
 
-  /** Whether the servers hold the cluster at level 0, at which group 0 need not begin. */
-  public boolean holdsLevel() {
-    return keyspaces().isEmpty();
+  /**
+   * The level to which the cluster rises after its start. At level 0, group 0 need not begin. Scans
+   * of keyspaces need level 1.
+   */
+  public int level() {
+    return Math.max(cluster.level(), keyspaces().isEmpty() ? 0 : 1);
   }
 
   /** The quorum keyspaces that its clients use. */
@@ -186,6 +189,9 @@ public record Plan(
         "memory",
         cluster.memoryChunks() + " chunks of " + PlanText.bytes(cluster.chunkBytes()));
     line(text, "durability", cluster.durability().label());
+    if (level() > 0) {
+      line(text, "level", level());
+    }
     PlanText sections = new PlanText(text);
     sections.limits(cluster.limits());
     sections.shapes(shapes);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
@@ -56,6 +57,11 @@ public final class Planner {
     return plan.withTransactionClients(transactionClients(new Luck(plan.seed())));
   }
 
+  /** Half of the seeds run as new clusters do. The others are held back, as during an upgrade. */
+  private static boolean rises(long seed) {
+    return Math.floorMod(seed + 1, 4) < 2;
+  }
+
   private static int transactionClients(Luck luck) {
     return 2 + (int) section(luck, 30).below(2);
   }
@@ -103,6 +109,7 @@ public final class Planner {
     }
     cluster = withSnapshots(cluster, section(luck, 16));
     cluster = cluster.with(durability(section(luck, 17)));
+    cluster = cluster.withLevel(rises(seed) ? Compatibility.PROGRAM_LEVEL : 0);
     Shapes shapes = shapes(section(luck, 3));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
     int core = changes ? cluster.everyNode() : core(phases, cluster);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.scenario;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
@@ -63,6 +64,12 @@ final class Settings {
 
   private static final Setting<DurabilityMode> DURABILITY =
       named("durability", DurabilityMode.values(), plan -> plan.cluster().durability());
+  private static final Setting<Integer> LEVEL =
+      add(
+          "level",
+          ValueFormats.number(0, Compatibility.PROGRAM_LEVEL),
+          0,
+          p -> p.cluster().level());
 
   // Its limits.
 
@@ -396,7 +403,8 @@ final class Settings {
             get(CHUNK),
             get(CHUNKS),
             get(DURABILITY),
-            get(SPARES));
+            get(SPARES),
+            get(LEVEL));
     Shapes shapes =
         new Shapes(
             get(PEER_LINK),

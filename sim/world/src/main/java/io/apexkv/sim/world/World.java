@@ -277,7 +277,7 @@ public final class World {
         cluster.durability(),
         "simulated",
         node.id() > cluster.founders(),
-        plan.holdsLevel() ? new Compatibility(0, false) : Compatibility.DEFAULT);
+        new Compatibility(plan.level(), false));
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {
