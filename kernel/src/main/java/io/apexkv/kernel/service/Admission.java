@@ -134,6 +134,7 @@ final class Admission {
     Connection connection = connections.get(request.origin);
     if (connection != null) {
       connection.pendingBytes += request.bytes;
+      connection.isAlone = connection.pendingRequests == 0;
       connection.pendingRequests++;
       connection.writesCopies = false;
       pauseOrResume(connection);
@@ -163,12 +164,12 @@ final class Admission {
     long leastNanos = patienceNanos / SLOW_PARTS;
     if (tookNanos < patienceNanos
         && connection.pendingRequests == 0
-        && (connection.window == 1 || tookNanos < leastNanos)) {
+        && (connection.isAlone || connection.window == 1 || tookNanos < leastNanos)) {
       connection.aloneNanos = tookNanos;
     }
     if (tookNanos < Math.min(Math.max(leastNanos, 2 * connection.aloneNanos), patienceNanos / 2)) {
       connection.window = Math.min(Connection.MOST_WINDOW, connection.window + 1);
-    } else if (tookNanos < patienceNanos) {
+    } else if (tookNanos < patienceNanos && !connection.isAlone) {
       connection.window = Math.max(1, Math.min(connection.window, connection.pendingRequests));
     }
   }

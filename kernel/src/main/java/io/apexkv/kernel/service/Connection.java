@@ -22,6 +22,9 @@ final class Connection {
   /** How many it should have pending at most. Slow answers lower it, and quick ones raise it. */
   int window = MOST_WINDOW;
 
+  /** Whether its last request came when no other was pending. */
+  boolean isAlone;
+
   /** What an answer took when no queue of this connection was before it. */
   long aloneNanos;
 

@@ -52,6 +52,13 @@ final class AdmissionTest {
   }
 
   @Test
+  void oneSlowRequestIsNoQueue() {
+    admission.opened(1);
+    assertEquals(Connection.MOST_WINDOW, windowAfter(1, 1, 400));
+    assertEquals(Connection.MOST_WINDOW, windowAfter(1, 1, 2_000));
+  }
+
+  @Test
   void aQueueClosesTheWindowButADistantServerDoesNot() {
     admission.opened(1);
     assertEquals(2, windowAfter(1, 100, 400), "it falls to 1, and the last request is alone");
