@@ -95,7 +95,8 @@ final class Levels implements PeerReceiver {
     } else if (map.level() < offered && lowest(map) > map.level()) {
       kernel.group(ClusterMap.GROUP);
       if (maps.isIdleLeader()) {
-        maps.write(map.withLevel(lowest(map)));
+        ClusterMap risen = map.withLevel(lowest(map));
+        maps.write(map.incarnation() == 0 ? maps.renewed(risen) : risen);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -25,6 +26,8 @@ import java.util.List;
  * changed it moves nothing.
  */
 final class Membership implements MapService.Owner {
+
+  private static final int INCARNATION = 0x1CA2;
 
   private final Kernel kernel;
   private final Wal wal;
@@ -81,6 +84,11 @@ final class Membership implements MapService.Owner {
   @Override
   public int programLevel() {
     return levels.offered();
+  }
+
+  @Override
+  public long randomBits() {
+    return Streams.draw(kernel.bootId(), INCARNATION, kernel.wallMillis(), kernel.nowNanos(), 0);
   }
 
   /** Gossip begins. */

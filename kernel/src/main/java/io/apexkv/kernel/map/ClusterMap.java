@@ -24,7 +24,8 @@ public record ClusterMap(
     int level,
     List<ServerRow> servers,
     List<Assignment> assignments,
-    KeyspaceTable keyspaces) {
+    KeyspaceTable keyspaces,
+    Identity identity) {
 
   /**
    * What the cluster does by itself.
@@ -54,7 +55,8 @@ public record ClusterMap(
 
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =
-      new ClusterMap(0, 0, new Policy(0, 0), 0, List.of(), List.of(), KeyspaceTable.NONE);
+      new ClusterMap(
+          0, 0, new Policy(0, 0), 0, List.of(), List.of(), KeyspaceTable.NONE, Identity.NONE);
 
   public ClusterMap {
     servers = List.copyOf(servers);
@@ -92,7 +94,13 @@ public record ClusterMap(
         0,
         servers,
         assignments,
-        KeyspaceTable.NONE);
+        KeyspaceTable.NONE,
+        Identity.NONE);
+  }
+
+  /** What tells this cluster from all others, for clients; 0 if it has none yet. */
+  public long incarnation() {
+    return identity.incarnation();
   }
 
   /** The row of a server, or null if it has none. */
@@ -159,7 +167,8 @@ public record ClusterMap(
       rows.set(place, server);
     }
     int highest = Math.max(highestServer, server.id());
-    return new ClusterMap(highest, highestReplica, policy, level, rows, assignments, keyspaces);
+    return new ClusterMap(
+        highest, highestReplica, policy, level, rows, assignments, keyspaces, identity);
   }
 
   /** The same without a server, which is gone from now on. */
@@ -167,7 +176,7 @@ public record ClusterMap(
     List<ServerRow> rows = new ArrayList<>(servers);
     rows.remove(server(server));
     return new ClusterMap(
-        highestServer, highestReplica, policy, level, rows, assignments, keyspaces);
+        highestServer, highestReplica, policy, level, rows, assignments, keyspaces, identity);
   }
 
   /** The same with another assignment of one group. The ids of its replicas are used up. */
@@ -178,22 +187,28 @@ public record ClusterMap(
     for (Row row : assignment.target()) {
       highest = Math.max(highest, row.replica());
     }
-    return new ClusterMap(highestServer, highest, policy, level, servers, rows, keyspaces);
+    return new ClusterMap(
+        highestServer, highest, policy, level, servers, rows, keyspaces, identity);
   }
 
   public ClusterMap with(Policy newPolicy) {
     return new ClusterMap(
-        highestServer, highestReplica, newPolicy, level, servers, assignments, keyspaces);
+        highestServer, highestReplica, newPolicy, level, servers, assignments, keyspaces, identity);
   }
 
   public ClusterMap with(KeyspaceTable table) {
     return new ClusterMap(
-        highestServer, highestReplica, policy, level, servers, assignments, table);
+        highestServer, highestReplica, policy, level, servers, assignments, table, identity);
+  }
+
+  public ClusterMap with(Identity newIdentity) {
+    return new ClusterMap(
+        highestServer, highestReplica, policy, level, servers, assignments, keyspaces, newIdentity);
   }
 
   /**
-   * Whether nothing but the level has changed since the cluster was founded. Then the cluster moves
-   * neither replicas nor leaders by itself.
+   * Whether nothing but level and identity has changed since the cluster was founded. Then the
+   * cluster moves neither replicas nor leaders by itself.
    */
   public boolean isAsFounded() {
     if (servers.isEmpty() || servers.size() != assignment(GROUP).target().size()) {
@@ -203,11 +218,11 @@ public record ClusterMap(
     for (ServerRow server : servers) {
       founders.add(new Member(server.id(), server.address()));
     }
-    return equals(ofFounders(founders, partitions().size()).withLevel(level));
+    return equals(ofFounders(founders, partitions().size()).withLevel(level).with(identity));
   }
 
   public ClusterMap withLevel(int newLevel) {
     return new ClusterMap(
-        highestServer, highestReplica, policy, newLevel, servers, assignments, keyspaces);
+        highestServer, highestReplica, policy, newLevel, servers, assignments, keyspaces, identity);
   }
 }

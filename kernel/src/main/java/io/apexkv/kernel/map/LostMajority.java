@@ -61,7 +61,8 @@ public final class LostMajority {
             before.level(),
             servers,
             before.assignments(),
-            before.keyspaces());
+            before.keyspaces(),
+            before.identity());
     for (Assignment assignment : before.assignments()) {
       boolean survives =
           assignment.group() == ClusterMap.GROUP

@@ -145,6 +145,12 @@ public final class MapCodec {
             .row(fieldsOf(map.policy()))
             .row(servers)
             .row(assignments);
+    Identity identity = map.identity();
+    if (identity.lineage() != 0) {
+      return out.number(map.level())
+          .row(KeyspaceCodec.fieldsOf(map.keyspaces()))
+          .row(new FieldWriter().number(identity.lineage()).number(identity.incarnation()));
+    }
     return map.keyspaces().highest() == 0
         ? out.lastNumber(map.level())
         : out.number(map.level()).row(KeyspaceCodec.fieldsOf(map.keyspaces()));
@@ -251,8 +257,13 @@ public final class MapCodec {
     }
     int level = in.optionalInt();
     KeyspaceTable keyspaces = in.hasMore() ? KeyspaceCodec.table(in.row()) : KeyspaceTable.NONE;
+    Identity identity = in.hasMore() ? identity(in.row()) : Identity.NONE;
     return new ClusterMap(
-        highestServer, highestReplica, policy, level, servers, assignments, keyspaces);
+        highestServer, highestReplica, policy, level, servers, assignments, keyspaces, identity);
+  }
+
+  private static Identity identity(FieldReader in) {
+    return new Identity(in.longUpTo(Long.MAX_VALUE), in.longUpTo(Long.MAX_VALUE));
   }
 
   private static Policy policy(FieldReader in) {

@@ -5,6 +5,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
@@ -46,6 +47,9 @@ public final class MapService {
 
     /** The highest {@link ClusterMap#level} to which this node lets the cluster rise. */
     int programLevel();
+
+    /** 64 bits that no other process draws, and this one only now. */
+    long randomBits();
   }
 
   private static final byte[] KEY = {'m', 'a', 'p'};
@@ -239,9 +243,11 @@ public final class MapService {
       context.answers.error(request, "BUSY: the leader of group 0 was elected a moment ago");
       return;
     }
-    MapRules.Verdict verdict =
-        MapRules.apply(isWriting(leader) ? written : map, change, owner.seen());
-    Proposal proposal = proposal(verdict.map());
+    ClusterMap last = isWriting(leader) ? written : map;
+    MapRules.Verdict verdict = MapRules.apply(last, change, owner.seen());
+    boolean refounds = change instanceof MapChange.GiveUp && !verdict.map().equals(last);
+    ClusterMap next = refounds ? renewed(verdict.map()) : verdict.map();
+    Proposal proposal = proposal(next);
     if (!verdict.refusal().isEmpty()) {
       context.answers.error(request, "REFUSED: " + verdict.refusal());
     } else if (proposal == null) {
@@ -250,9 +256,16 @@ public final class MapService {
       long lastIndex = leader.raft().view().lastIndex();
       leader.write(request, proposal, Room.NONE);
       if (leader.raft().view().lastIndex() > lastIndex) {
-        wrote(leader, verdict.map());
+        wrote(leader, next);
       }
     }
+  }
+
+  /** A map with a new incarnation, if its level has them. */
+  public ClusterMap renewed(ClusterMap next) {
+    return next.level() < Identity.LEVEL
+        ? next
+        : next.with(next.identity().renewed(owner.randomBits()));
   }
 
   /** Writes a map for the cluster's own reasons, if there is room; {@link #isIdleLeader} holds. */

@@ -72,7 +72,8 @@ class MapCodecTest {
       ByteBuffer bytes = MapCodec.encode(change);
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
-    MapReport report = new MapReport(77, 300, List.of(1, 301), moving().withLevel(2), OPINIONS, 3);
+    ClusterMap risen = moving().withLevel(2).with(Identity.NONE.renewed(-1).renewed(12));
+    MapReport report = new MapReport(77, 300, List.of(1, 301), risen, OPINIONS, 3);
     ByteBuffer bytes = MapCodec.encode(report);
     assertEquals(report, MapCodec.decodeReport(bytes, 0, bytes.capacity()));
   }
@@ -100,7 +101,7 @@ class MapCodecTest {
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
             "01 01 ffff03 0503e0a71277 0c 0b0103613a31009601000077 0a 09000205010002050177 00"
-                + " 0100 0177"));
+                + " 0100 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
 
