@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class DeterminismTest {
 
-  private static final long SEED = 5; // a short run
+  private static final long SEED = 62; // a short run
 
   /** A campaign of one seed, in the world of the class loader that defines this class. */
   public static final class OneSeed implements Supplier<String> {

@@ -32,7 +32,7 @@ class LockStepTest {
    * long as its seed says before it asks for votes.
    */
   private static final Plan PLAN =
-      Planner.plan(5)
+      Planner.plan(62)
           .withWholeCore()
           .withPhases(4 * SECOND, SECOND / 2)
           .withFaults(

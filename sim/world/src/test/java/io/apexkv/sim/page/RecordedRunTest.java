@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class RecordedRunTest {
 
-  private static final long SEED = 5;
+  private static final long SEED = 62; // a short run
 
   private static RecordedRun run;
   private static Map<String, Object> data;
@@ -29,7 +29,7 @@ class RecordedRunTest {
     run = RecordedRun.of(Planner.plan(SEED), KernelSubject.FACTORY, Set.of());
     data =
         JsonReader.object(
-            JsonReader.read(run.page(new Origin("Seed 5", "./apex sim --seed 5", ""))));
+            JsonReader.read(run.page(new Origin("Seed 62", "./apex sim --seed 62", ""))));
   }
 
   private static List<Object> rows(String name) {
