@@ -2,10 +2,9 @@ package io.apexkv.cli;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
@@ -13,7 +12,7 @@ import picocli.CommandLine.Option;
 final class ClusterKeyOption {
 
   /** Enough for two keys. A wrong file may be endless. */
-  private static final int MOST_BYTES = 4096;
+  private static final int MOST_CHARS = 4096;
 
   @Option(
       names = "--cluster-key",
@@ -33,10 +32,10 @@ final class ClusterKeyOption {
     if (file == null) {
       return ClusterKeys.NONE;
     }
-    try (InputStream in = Files.newInputStream(file)) {
-      return ClusterKeys.parse(new String(in.readNBytes(MOST_BYTES), StandardCharsets.ISO_8859_1));
+    try {
+      return ClusterKeys.parse(TextInput.read(file, MOST_CHARS).replaceAll("(?m)^\\s*#.*", ""));
     } catch (IOException refused) {
-      throw invalid("which can't be read: " + refused);
+      throw invalid("which can't be read: " + FileProblem.of(refused));
     } catch (IllegalArgumentException wrong) {
       throw invalid("but " + wrong.getMessage());
     }

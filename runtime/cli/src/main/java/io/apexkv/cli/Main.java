@@ -25,6 +25,7 @@ import io.apexkv.cli.server.RefoundCommand;
 import io.apexkv.cli.server.RingCommand;
 import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.text.ByteWriter;
+import io.apexkv.cli.text.ControlFilter;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.TerminalWidth;
@@ -36,13 +37,13 @@ import io.apexkv.sim.cli.SimCommand;
 import io.apexkv.sim.cli.StandardError;
 import io.apexkv.sim.cli.shell.Arguments;
 import io.apexkv.sim.cli.shell.FileName;
+import io.apexkv.sim.cli.shell.FileProblem;
 import io.apexkv.sim.mutants.NoCompilerException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -178,8 +179,8 @@ public final class Main {
   static int run(String[] args, PrintStream out, PrintStream err, boolean colour) {
     CommandLine apex =
         commandLine()
-            .setOut(new ByteWriter(out))
-            .setErr(new PrintWriter(err, true, StandardCharsets.UTF_8))
+            .setOut(new ByteWriter(out, new ControlFilter(colour, args)))
+            .setErr(new ByteWriter(err, new ControlFilter(colour || isErrStyled(), args)))
             .setColorScheme(CommandLine.Help.defaultColorScheme(colour ? Ansi.ON : Ansi.OFF));
     if (args.length == 0) {
       return usage(apex);
@@ -271,11 +272,10 @@ public final class Main {
   /** A full disk or a missing permission is not a bug. */
   private static String asSentence(IOException failed) {
     if (failed instanceof FileSystemException refused) {
-      String reason = refused.getReason();
       return "can't use '"
           + refused.getFile()
           + "': "
-          + (reason == null ? failed.getClass().getSimpleName() : reason)
+          + FileProblem.of(refused)
           + ". Check the path, and that you may read and write there.";
     }
     return "input or output failed: " + failed.getMessage() + ".";
@@ -325,12 +325,17 @@ public final class Main {
 
   private static void complain(CommandLine command, String paragraph) {
     String name = command.getCommandSpec().root().name();
-    String complaint = colourOfErrors().string("@|bold,red " + name + ":|@ ") + paragraph;
+    String shown = command.getErr() instanceof ByteWriter err ? err.filtered(paragraph) : paragraph;
+    String complaint = colourOfErrors().string("@|bold,red " + name + ":|@ ") + shown;
     int columns = TerminalWidth.ofErrors();
     complaint
         .lines()
         .flatMap(line -> Paragraph.lines(line, columns).stream())
         .forEach(command.getErr()::println);
+  }
+
+  private static boolean isErrStyled() {
+    return StandardError.isTerminal() || StandardError.hasColour();
   }
 
   private static Ansi colourOfErrors() {

@@ -174,7 +174,7 @@ class MainTest {
   void whatTheSystemRefusesIsNoBug() {
     assertEquals(ExitCodes.FAILED, explain(new AccessDeniedException(".apex")));
     assertEquals(
-        "apex: can't use '.apex': AccessDeniedException. Check the path, and that you may read and"
+        "apex: can't use '.apex': permission is denied. Check the path, and that you may read and"
             + " write there.\n",
         err());
     err.reset();

@@ -1,11 +1,14 @@
 package io.apexkv.cli;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.config.NodeConfig;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,8 +126,29 @@ class NodeConfigTest {
     refused("port: {a: b}", "line 1: expected a single value");
     refused("port=1", "line 1: expected names with values");
     refused("port: 1\n\tbind: x", "line 2: found character");
+    refused("port: 1\r\n\r\nbind: a\007", "line 3: it has the character U+0007");
+    refused("\ndata-dir: \u201cmy data\u201d", "line 2: it has the character U+201C");
+    refused("port:\u00a07001", "line 1: it has the character U+00A0 (NO-BREAK SPACE)");
     refused("\nport: many", "--port comes from a.yaml, line 2.");
     refused("\n\nlog-level: loud", "--log-level comes from a.yaml, line 3.");
+  }
+
+  @Test
+  void filesAreReadAsWindowsSavesThem() throws IOException {
+    Path file = directory.resolve("a.yaml");
+    for (Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1)) {
+      Files.writeString(file, "# K\u00f6ln\r\nport: 7 # gr\u00fcn\r\n", charset);
+      assertTrue(
+          table(Map.of(), "--config", file.toString()).contains("port | a.yaml, line 2 | 7"));
+    }
+    Files.writeString(file, "port: 7\ndata-dir: K\u00f6ln", StandardCharsets.ISO_8859_1);
+    String said = printConfig(file.toString()).err();
+    assertTrue(said.contains("line 2: 'K\uFFFDln' is not UTF-8"), said);
+
+    Files.writeString(file, "# ours\r\n" + "ab".repeat(32) + "\r\n", StandardCharsets.UTF_16);
+    ClusterKeyOption key = new ClusterKeyOption();
+    new CommandLine(key).parseArgs("--cluster-key", file.toString());
+    assertDoesNotThrow(key::keys);
   }
 
   private void refused(String text, String words) throws IOException {

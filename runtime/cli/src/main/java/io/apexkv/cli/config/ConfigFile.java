@@ -2,9 +2,10 @@ package io.apexkv.cli.config;
 
 import io.apexkv.cli.UserMistake;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -23,6 +26,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
  * A YAML file with options for all nodes at its top, and for single nodes below {@code nodes}.
@@ -32,6 +36,11 @@ final class ConfigFile {
 
   private static final String NODES = "nodes";
   private static final String EXAMPLE = "Write one option in each line, like 'memory: 4g'.";
+  private static final int MOST_CHARS = 3 << 20;
+
+  /** What word processors and web pages put in the place of quotes and spaces. */
+  private static final Pattern PASTED =
+      Pattern.compile("^[\u2018\u201C\u201E]|(?:^|(?<=:))[\u00A0\u200B]|[\u00A0\u200B]$");
 
   private final Path file;
   private final Map<String, SourcedValue> top = new HashMap<>();
@@ -86,17 +95,33 @@ final class ConfigFile {
   }
 
   private @Nullable Node parse() {
-    try (Reader reader = Files.newBufferedReader(file)) {
-      return new Yaml().compose(reader);
+    String text = "";
+    try {
+      text = TextInput.withoutInvalid(TextInput.read(file, MOST_CHARS));
+      return new Yaml().compose(new StringReader(text));
     } catch (MarkedYAMLException invalid) {
       throw new UserMistake(
           place(invalid.getProblemMark().getLine()) + ": " + invalid.getProblem() + ".",
           "The file must be YAML. " + EXAMPLE);
-    } catch (IOException | YAMLException unreadable) {
+    } catch (ReaderException control) {
+      String before = text.substring(0, text.indexOf(control.getCodePoint()) + 1);
       throw new UserMistake(
-          "--config is '" + file + "', which can't be read: " + unreadable + ".",
-          "Give a YAML file in UTF-8.");
+          place((int) before.lines().count() - 1) + ": " + unusual(control.getCodePoint()) + ".",
+          "Delete it. " + TextInput.SAVE_AS_UTF_8);
+    } catch (YAMLException invalid) {
+      throw unreadable(String.valueOf(invalid.getMessage()));
+    } catch (IOException failed) {
+      throw unreadable(FileProblem.of(failed));
     }
+  }
+
+  private UserMistake unreadable(String why) {
+    return new UserMistake(
+        "--config is '" + file + "', which can't be read: " + why + ".", "Give a YAML file.");
+  }
+
+  private static String unusual(int character) {
+    return "it has the character U+%04X (%s)".formatted(character, Character.getName(character));
   }
 
   private void addEntry(NodeTuple entry, List<String> names) {
@@ -133,6 +158,9 @@ final class ConfigFile {
 
   private List<NodeTuple> pairs(Node node) {
     if (!(node instanceof MappingNode mapping)) {
+      if (node instanceof ScalarNode scalar) {
+        requirePlainText(scalar);
+      }
       throw invalid(node, "expected names with values", EXAMPLE);
     }
     Set<String> seen = new HashSet<>();
@@ -149,7 +177,23 @@ final class ConfigFile {
     if (!(node instanceof ScalarNode scalar)) {
       throw invalid(node, "expected a single value", EXAMPLE);
     }
+    requirePlainText(scalar);
     return scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue(); // ~ and null
+  }
+
+  /** Another encoding does no harm in a comment, but a path would name another file. */
+  private void requirePlainText(ScalarNode scalar) {
+    String text = scalar.getValue();
+    if (text.indexOf(TextInput.REPLACEMENT) >= 0) {
+      throw invalid(scalar, "'" + text + "' is not UTF-8", TextInput.SAVE_AS_UTF_8);
+    }
+    Matcher pasted = PASTED.matcher(text);
+    if (scalar.isPlain() && pasted.find()) {
+      throw invalid(
+          scalar,
+          unusual(pasted.group().charAt(0)),
+          "Write plain spaces and straight quotes. If you mean it, put the value in quotes.");
+    }
   }
 
   private UserMistake invalid(Node node, String problem, String remedy) {

@@ -2,12 +2,10 @@ package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.UserMistake;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,7 +27,7 @@ record RedisUrl(
     @Nullable String password) {
 
   private static final int USUAL_PORT = 6379;
-  private static final int MOST_PASSWORD_BYTES = 64 << 10;
+  private static final int MOST_PASSWORD_CHARS = 64 << 10;
 
   /** The login ends at the last at sign, so most passwords need no escapes. */
   private static final Pattern FORM =
@@ -83,9 +81,10 @@ record RedisUrl(
 
   /** Without the byte order mark and the line end that editors add. */
   private static String read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      String text = ByteText.of(in.readNBytes(MOST_PASSWORD_BYTES));
-      return text.replaceFirst("\\A\\x{FEFF}", "").replaceFirst("[\r\n]+\\z", "");
+    try {
+      return TextInput.read(file, MOST_PASSWORD_CHARS).replaceFirst("[\r\n]+\\z", "");
+    } catch (TextInput.NotText other) {
+      throw new UserMistake("--password-file is " + other.kind() + ".", other.remedy());
     }
   }
 

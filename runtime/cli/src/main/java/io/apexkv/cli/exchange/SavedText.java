@@ -1,39 +1,22 @@
 package io.apexkv.cli.exchange;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.apexkv.cli.UserMistake;
 import io.apexkv.sim.cli.shell.ByteText;
-import java.io.BufferedInputStream;
+import io.apexkv.sim.cli.shell.TextInput;
+import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CodingErrorAction;
+import java.nio.CharBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
-/**
- * The text of a JSON file as people save it: with or without gzip, in UTF-8, UTF-16 or UTF-32. The
- * first bytes decide, not the name. Bytes that are invalid in the encoding become a lone surrogate,
- * which no valid text has.
- */
+/** The {@link TextInput} of a JSON file, and how much of the file is read. */
 final class SavedText {
 
-  private static final int BUFFER_BYTES = 64 << 10;
-  private static final int HEAD_BYTES = 1024;
-  private static final int TAR_MAGIC_AT = 257;
-  private static final String INVALID = String.valueOf(Character.MIN_LOW_SURROGATE);
+  private static final int HEAD_CHARS = 1024;
   private static final String BLANK = "[\\s\\x{FEFF}\\[\\]]*";
 
   private final CountedInput raw;
@@ -72,13 +55,13 @@ final class SavedText {
    */
   static SavedText of(InputStream in, String name, long bytes) throws IOException {
     CountedInput raw = new CountedInput(in);
-    InputStream stream = new BufferedInputStream(raw, BUFFER_BYTES);
-    String head = head(stream);
+    Reader reader;
+    String head;
     try {
-      while (head.startsWith("\037\213")) {
-        stream = new BufferedInputStream(new GZIPInputStream(stream, BUFFER_BYTES), BUFFER_BYTES);
-        head = head(stream);
-      }
+      reader = new BufferedReader(TextInput.reader(raw));
+      head = head(reader);
+    } catch (TextInput.NotText other) {
+      throw new UserMistake(name + " is " + other.kind() + ".", other.remedy());
     } catch (EOFException | ZipException broken) {
       throw new UserMistake(name + " is a gzip file that is cut off or damaged.", "Copy it again.");
     }
@@ -86,33 +69,19 @@ final class SavedText {
       throw new UserMistake(name + " is empty.", "Check the program that wrote it.");
     }
     refuseKnownKinds(head, name);
-    Charset charset = charset(head);
-    refuseOtherText(new String(head.getBytes(ISO_8859_1), charset), name);
-    CharsetDecoder decoder =
-        charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(INVALID);
-    return new SavedText(raw, bytes, new InputStreamReader(stream, decoder));
+    refuseOtherText(head, name);
+    return new SavedText(raw, bytes, reader);
   }
 
-  /** The first bytes, one in each char. They stay in the stream. */
-  private static String head(InputStream stream) throws IOException {
-    stream.mark(HEAD_BYTES);
-    byte[] head = stream.readNBytes(HEAD_BYTES);
-    stream.reset();
-    return new String(head, ISO_8859_1);
-  }
-
-  /** By the byte order mark, or else by the zeros of the first character, which is ASCII. */
-  private static Charset charset(String head) {
-    if (head.matches("(?s)(\377\376|.\0)\0\0.*")) {
-      return UTF_32LE;
+  /** The first characters. They stay in the reader. */
+  private static String head(Reader reader) throws IOException {
+    CharBuffer head = CharBuffer.allocate(HEAD_CHARS);
+    reader.mark(HEAD_CHARS + 1);
+    while (head.hasRemaining() && reader.read(head) >= 0) {
+      // A pipe gives them in pieces.
     }
-    if (head.startsWith("\0\0")) {
-      return UTF_32BE;
-    }
-    if (head.matches("(?s)(\377\376|.\0).*")) {
-      return UTF_16LE;
-    }
-    return head.matches("(?s)(\376\377|\0).*") ? UTF_16BE : UTF_8;
+    reader.reset();
+    return head.flip().toString();
   }
 
   private static void refuseKnownKinds(String head, String name) {
@@ -124,13 +93,6 @@ final class SavedText {
       throw new UserMistake(
           name + " is a file of Redis (RDB or AOF), not JSON lines.",
           "Start redis-server on it. Then run: ./apex import redis://127.0.0.1:6379");
-    }
-    if (head.matches("(?s)(PK\003\004|\3757zXZ|BZh|\\(\265/\375|7z\274\257).*")
-        || head.startsWith("ustar\0", TAR_MAGIC_AT)
-        || head.startsWith("ustar  \0", TAR_MAGIC_AT)) {
-      throw new UserMistake(
-          name + " is an archive (zip, tar, xz, bzip2, zstd or 7z); only gzip is read.",
-          "Unpack it first.");
     }
   }
 

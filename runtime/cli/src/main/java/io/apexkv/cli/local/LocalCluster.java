@@ -3,6 +3,7 @@ package io.apexkv.cli.local;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.kernel.Member;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The settings of a local cluster. {@code up} writes them, and the other commands read them.
@@ -40,6 +40,7 @@ public record LocalCluster(
 
   static final String HOST = "127.0.0.1";
 
+  private static final int MOST_CHARS = 1 << 20;
   private static final String PORT_OF = "port-of-node-";
   private static final String HEADER = "# Made by './apex up'; read by every command.";
 
@@ -152,7 +153,7 @@ public record LocalCluster(
           "Give --dir a new directory, or the directory of a local cluster.");
     }
     Map<String, String> settings = new TreeMap<>();
-    for (String line : Files.readAllLines(files.cluster())) {
+    for (String line : TextInput.read(files.cluster(), MOST_CHARS).lines().toList()) {
       int equals = line.indexOf('=');
       if (equals > 0 && !line.startsWith("#")) {
         settings.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
@@ -187,8 +188,10 @@ public record LocalCluster(
    * Whether {@code up} wrote a file of this name, and not somebody who keeps other things there.
    */
   static boolean isOurs(Path file) throws IOException {
-    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-      return lines.limit(1).anyMatch(HEADER::equals);
+    try {
+      return TextInput.read(file, MOST_CHARS).lines().limit(1).anyMatch(HEADER::equals);
+    } catch (TextInput.NotText other) {
+      return false;
     }
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.text.JsonLine;
 import io.apexkv.cli.text.Style;
+import io.apexkv.sim.cli.shell.Printable;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -96,7 +97,7 @@ record LogLine(
         time.equals(Instant.MIN) ? "" : CLOCK.format(time.atZone(ZoneId.systemDefault()));
     text.append(Style.DIM.paint(clock, colour)).append(' ');
     text.append(styleOf(level).paint("%-5s".formatted(level), colour)).append(' ');
-    text.append(message);
+    text.append(Printable.of(message));
     fields.forEach(
         (name, value) ->
             text.append("  ").append(Style.DIM.paint(name + "=", colour)).append(quoted(value)));
@@ -116,6 +117,7 @@ record LogLine(
   }
 
   private static String quoted(String value) {
-    return value.isEmpty() || value.indexOf(' ') >= 0 ? '"' + value + '"' : value;
+    String shown = Printable.of(value);
+    return value.isEmpty() || value.indexOf(' ') >= 0 ? '"' + shown + '"' : shown;
   }
 }

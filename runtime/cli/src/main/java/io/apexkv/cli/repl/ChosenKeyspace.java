@@ -1,10 +1,12 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.cli.local.ClusterView;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import java.io.IOException;
 import java.util.Objects;
 
 /** The keyspace that statements are about. */
@@ -23,6 +25,19 @@ record ChosenKeyspace(String name) {
 
   boolean isDefault() {
     return equals(DEFAULT);
+  }
+
+  /** Fails if the cluster is known to have no such keyspace. */
+  Outcome check(Interpreter.Target target) throws IOException {
+    ClusterView view = isDefault() ? null : target.view();
+    if (view == null || view.keyspaces().stream().anyMatch(one -> one.name().equals(name))) {
+      return new Outcome.Done();
+    }
+    // A busy node may not have told its map in time. So its answer to a read decides.
+    Outcome read = target.ask(ClientRequest.getIn(name, new byte[1]));
+    return read instanceof Outcome.Failed failed && failed.message().startsWith("REFUSED")
+        ? new Outcome.Failed(failed.message() + ". Commands fail until the next USE")
+        : new Outcome.Done();
   }
 
   /** The command of a statement, if this keyspace can't run it; else null. */

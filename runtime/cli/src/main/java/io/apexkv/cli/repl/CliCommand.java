@@ -17,6 +17,7 @@ import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -37,12 +38,13 @@ import picocli.CommandLine.Spec;
     customSynopsis = "apex cli [OPTIONS] [HOST:PORT]... [COMMAND]",
     description = {
       "Runs GET, PUT, DEL, CAS and other commands on the local cluster, or on that of HOST:PORT.",
-      "Give one command as arguments, or several with -c options or through a pipe (one per line; #"
-          + " begins a comment). Without a command you get a prompt.",
-      "In a line, a value is everything up to the end of the line. Other words with spaces need"
-          + " 'single' or \"double\" quotes; in double quotes you can write \\n \\r \\t \\\\ \\\""
-          + " \\' and \\xHH. Arguments are taken as your shell passes them. Everything after --"
-          + " belongs to the command, even if it looks like an option.",
+      "Give one command as arguments, or several with -c options or through a pipe (one per line; a"
+          + " line that begins with # is a comment). Without a command you get a prompt.",
+      "In a line, a value is everything up to the end of the line, also a #. Other words with"
+          + " spaces need 'single' or \"double\" quotes; in double quotes you can write \\n"
+          + " \\r"
+          + " \\t \\\\ \\\" \\' and \\xHH. Arguments are taken as your shell passes them."
+          + " Everything after -- belongs to the command, even if it looks like an option.",
       "You can give any node: the command finds the leaders by itself. A write without a definite"
           + " answer is UNKNOWN: it may or may not have been applied."
     },
@@ -200,9 +202,10 @@ public final class CliCommand implements Callable<Integer> {
       all.set(0, all.getFirst().andThen(System.in.readNBytes(ClientRequest.MAX_VALUE_BYTES + 1)));
     }
     List<Statement> statements = new ArrayList<>();
+    LineParser parser = new LineParser(Screen.of(spec));
     for (CommandWords words : all) {
       try {
-        statements.add(Statement.parse(words));
+        statements.add(parser.parse(words, ""));
       } catch (BadLine bad) {
         throw new UserMistake(
             bad.sentence(),
@@ -259,21 +262,31 @@ public final class CliCommand implements Callable<Integer> {
   /** Runs lines up to the last; false if nobody reads the answers any more. */
   private static boolean runPiped(InputStream in, Interpreter interpreter, Screen screen)
       throws IOException {
-    PipedLines lines = new PipedLines(in);
-    for (byte[] line = lines.next(); line != null; line = lines.next()) {
-      try {
-        if (!interpreter.run(Statement.parse(line))) {
+    PipedLines lines;
+    try {
+      lines = new PipedLines(in);
+    } catch (TextInput.NotText other) {
+      throw new UserMistake("the input is " + other.kind() + ".", other.remedy());
+    }
+    LineParser parser = new LineParser(screen);
+    try {
+      for (byte[] line = lines.next(); line != null; line = lines.next()) {
+        if (!interpreter.run(parser.parse(new LineWords(line), place(lines)))) {
           return true;
         }
         if (screen.out().checkError()) {
           return false;
         }
-      } catch (BadLine bad) {
-        throw new UserMistake(
-            "line " + lines.number() + " of the input: " + bad.sentence(),
-            "The lines before it were run. This line and those after it were not.");
       }
+    } catch (BadLine bad) {
+      throw new UserMistake(
+          place(lines) + bad.sentence(),
+          "The lines before it were run. This line and those after it were not.");
     }
     return true;
+  }
+
+  private static String place(PipedLines lines) {
+    return "line " + lines.number() + " of the input: ";
   }
 }

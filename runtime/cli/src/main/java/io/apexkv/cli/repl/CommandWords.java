@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.ByteText;
 import java.util.Arrays;
+import java.util.Set;
 
 /** The words of one command, one after the other. They are bytes, since keys and values are. */
 interface CommandWords {
@@ -16,6 +17,11 @@ interface CommandWords {
   /** All that is left, as one value; null if nothing is. */
   @Nullable
   Word rest() throws BadLine;
+
+  /** What is doubtful in the words that were read. */
+  default Set<LineDoubt> doubts() {
+    return Set.of();
+  }
 
   /**
    * One word.

@@ -15,6 +15,7 @@ import io.apexkv.client.core.Stamped;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.cli.shell.Printable;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -99,8 +100,8 @@ final class Interpreter {
       case Statement.Listing listing -> new ScanRun(target, screen, form, listing, keyspace).run();
       case Statement.Follow follow -> new WatchPrinter(screen, form).run(follow, target);
       case Statement.Use(ChosenKeyspace chosen) -> {
-        use(chosen);
-        yield tell(Verb.USE, new Outcome.Done(), 0);
+        use(chosen); // even a wrong one: what follows is not meant for the one before
+        yield tell(Verb.USE, chosen.check(target), 0);
       }
       case Statement.Ping() -> ping();
       case Statement.Metrics() -> metrics();
@@ -119,7 +120,7 @@ final class Interpreter {
     } else if (form == Form.JSON) {
       screen.say(OutcomeText.json(operation, outcome, took));
     } else {
-      say(text.text(), text.style(), took);
+      answer(outcome, text, took);
     }
     return text.result();
   }
@@ -135,11 +136,11 @@ final class Interpreter {
     if (form == Form.JSON) {
       screen.say(TransactionText.json(statement, outcome, took));
     } else if (form != Form.RAW) {
-      say(text.text(), text.style(), took);
+      answer(outcome, text, took);
     } else if (statement.verb() == Verb.GETSET && outcome instanceof TransactionResult result) {
       screen.write(Objects.requireNonNullElse(result.get(0).value(), new byte[0]));
     } else if (text.result() == Result.FINE) {
-      screen.say(text.text());
+      answer(outcome, text, took);
     } else {
       raw(outcome, text);
     }
@@ -184,6 +185,17 @@ final class Interpreter {
             ? "  " + screen.paint(Style.DIM, "(" + Amounts.took(tookNanos) + ")")
             : "";
     screen.say(screen.paint(style, text) + time);
+  }
+
+  /** A file or a pipe gets the text of a value unchanged, since a program may read it. */
+  private void answer(Outcome outcome, OutcomeText text, long tookNanos) {
+    if (outcome instanceof Outcome.Failed || outcome instanceof Outcome.Unknown) {
+      say(Printable.of(text.text()), text.style(), tookNanos);
+    } else if (screen.terminal() || form == Form.TIMED) {
+      say(text.text(), text.style(), tookNanos);
+    } else {
+      screen.sayUnchanged(screen.paint(text.style(), text.text()));
+    }
   }
 
   private Result metrics() throws IOException {

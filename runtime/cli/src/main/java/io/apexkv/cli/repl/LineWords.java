@@ -3,6 +3,8 @@ package io.apexkv.cli.repl;
 import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * Splits a line into words at spaces. A word with spaces needs quotes. A value does not: it is
@@ -22,6 +24,7 @@ import java.util.Arrays;
 final class LineWords implements CommandWords {
 
   private final byte[] line;
+  private final Set<LineDoubt> doubts = EnumSet.noneOf(LineDoubt.class);
   private int at;
 
   LineWords(byte[] line) {
@@ -59,13 +62,14 @@ final class LineWords implements CommandWords {
       while (isBlank(line[end - 1])) {
         end--;
       }
-      Word value = new Word(Arrays.copyOfRange(line, at, end), false);
+      Word value = unquoted(at, end);
       at = line.length;
       return value;
     }
     Word value = next();
     skipBlanks();
     if (at < line.length) {
+      bare(); // it may begin a comment
       throw new BadLine(
           "there is more after the closing quote: a value that begins with a quote ends with it.");
     }
@@ -77,7 +81,30 @@ final class LineWords implements CommandWords {
     while (at < line.length && !isBlank(line[at])) {
       at++;
     }
-    return new Word(Arrays.copyOfRange(line, from, at), false);
+    return unquoted(from, at);
+  }
+
+  private Word unquoted(int from, int to) {
+    Word word = new Word(Arrays.copyOfRange(line, from, to), false);
+    if (mayBeDoubtful(word.bytes())) {
+      String text = word.text();
+      Arrays.stream(LineDoubt.values()).filter(doubt -> doubt.isIn(text)).forEach(doubts::add);
+    }
+    return word;
+  }
+
+  private static boolean mayBeDoubtful(byte[] word) {
+    for (byte b : word) {
+      if (b < 0 || b == '#') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public Set<LineDoubt> doubts() {
+    return doubts;
   }
 
   private Word singleQuoted() throws BadLine {

@@ -1,46 +1,68 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.kernel.base.Nullable;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.TextInput;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
+import java.io.Reader;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 
-/**
- * Lines of a stream as bytes, since values need not be text. A byte order mark in front of the
- * first, as PowerShell writes it, is no part of it.
- */
+/** The lines of a script, in any form of {@link TextInput}. They are bytes, since values are. */
 final class PipedLines {
 
-  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+  /** Ctrl-Z, with which DOS ends a file. */
+  private static final String END_OF_FILE = "\032";
 
-  private final InputStream in;
+  private final Reader in;
+  private final Queue<String> read = new ArrayDeque<>();
   private long number;
 
-  PipedLines(InputStream in) {
-    this.in = new BufferedInputStream(in);
+  PipedLines(InputStream in) throws IOException {
+    this.in = new BufferedReader(TextInput.reader(in));
   }
 
   /** The next line, without its end; null after the last. */
-  byte @Nullable [] next() throws IOException {
-    int b = in.read();
-    if (b < 0) {
+  byte @Nullable [] next() throws IOException, BadLine {
+    if (read.isEmpty()) {
+      readUpToLineFeed();
+    }
+    if (read.isEmpty()) {
       return null;
     }
     number++;
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    while (b >= 0 && b != '\n') {
-      line.write(b);
-      b = in.read();
+    String line = TextInput.withoutMarks(read.remove());
+    if (line.codePoints().anyMatch(c -> c == Character.MIN_LOW_SURROGATE)) {
+      throw new BadLine(
+          "the input begins as UTF-16 or UTF-32, but this line is not. " + TextInput.SAVE_AS_UTF_8);
     }
-    byte[] bytes = line.toByteArray();
-    int mark = BYTE_ORDER_MARK.length;
-    boolean marked =
-        number == 1
-            && bytes.length >= mark
-            && Arrays.equals(bytes, 0, mark, BYTE_ORDER_MARK, 0, mark);
-    return marked ? Arrays.copyOfRange(bytes, mark, bytes.length) : bytes;
+    return ByteText.bytes(line);
+  }
+
+  private void readUpToLineFeed() throws IOException {
+    StringBuilder text = new StringBuilder();
+    int c = in.read();
+    for (; c >= 0 && c != '\n'; c = in.read()) {
+      text.append((char) c);
+    }
+    String line = text.toString();
+    if (c >= 0) {
+      read.add(line);
+    } else if (number == 0 && hasCommandAfterReturn(line)) {
+      read.addAll(line.lines().toList());
+    } else if (!line.isEmpty() && !line.equals(END_OF_FILE)) {
+      read.add(line);
+    }
+  }
+
+  /** A carriage return may be part of a value. So it ends lines only in a script without any LF. */
+  private static boolean hasCommandAfterReturn(String script) {
+    List<String> firstWords =
+        script.lines().skip(1).map(line -> line.strip().split("\\s", 2)[0]).toList();
+    return firstWords.stream().anyMatch(word -> word.startsWith("#") || Verb.of(word) != null);
   }
 
   /** The number of the line that was last read, from 1. */

@@ -2,6 +2,7 @@ package io.apexkv.cli.repl;
 
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
+import io.apexkv.sim.cli.shell.ByteText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +28,12 @@ final class Prompt {
 
   private final Interpreter interpreter;
   private final Screen screen;
+  private final LineParser parser;
 
   Prompt(Interpreter interpreter, Screen screen) {
     this.interpreter = interpreter;
     this.screen = screen;
+    parser = new LineParser(screen);
   }
 
   /** Reads and runs lines until EXIT or Ctrl-D. */
@@ -69,7 +72,7 @@ final class Prompt {
 
   private boolean runLine(String line, Terminal terminal) throws IOException {
     try {
-      Statement statement = Statement.parse(line);
+      Statement statement = parser.parse(new LineWords(ByteText.bytes(line)), "");
       boolean waits =
           statement instanceof Statement.Follow
               || (statement instanceof Statement.Transact each && each.verb() == Verb.LOCK);

@@ -75,4 +75,13 @@ public record Screen(PrintWriter out, PrintWriter err, boolean terminal, boolean
   public void say(String line) {
     out.println(line);
   }
+
+  /** Writes a line with its control characters, which {@link #say} would escape. */
+  public void sayUnchanged(String line) {
+    if (out instanceof ByteWriter stream) {
+      stream.printUnchanged(line);
+    } else {
+      out.println(line);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.cli.text;
 
+import io.apexkv.sim.cli.shell.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,7 +65,7 @@ public final class Table {
       throw new IllegalArgumentException(
           cells.size() + " cells for " + columns.size() + " columns");
     }
-    rows.add(List.copyOf(cells));
+    rows.add(cells.stream().map(one -> new Cell(Printable.of(one.text()), one.style())).toList());
   }
 
   /** Rows so far. */

@@ -1,5 +1,6 @@
 package io.apexkv.cli.text;
 
+import io.apexkv.sim.cli.shell.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ public final class ValueText {
         && !text.startsWith("\"")
         && !text.startsWith("'")
         && text.equals(text.strip())
-        && text.chars().noneMatch(Character::isISOControl);
+        && text.chars().noneMatch(Printable::isControl);
   }
 
   private static String quoted(byte[] value) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.text.ByteWriter;
+import io.apexkv.cli.text.ControlFilter;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.Watch;
@@ -28,6 +29,7 @@ class InterpreterTest {
 
   private final StringWriter out = new StringWriter();
   private final ArrayDeque<Outcome> outcomes = new ArrayDeque<>();
+  private @Nullable ClusterView view;
 
   @Test
   void everyOutcomeHasItsWordsAndItsExitCode() throws Exception {
@@ -151,6 +153,27 @@ class InterpreterTest {
   }
 
   @Test
+  void aKeyspaceThatDoesNotExistFailsAndIsNotReplacedByTheOneBefore() throws Exception {
+    view = new ClusterView(List.of(), null);
+    Interpreter interpreter = interpreter(Form.WORDS);
+    outcomes.add(new Outcome.Failed("REFUSED: this node knows no quorum keyspace 'typo'"));
+    interpreter.run(Statement.parse("USE typo"));
+    assertTrue(out.toString().startsWith("FAILED. REFUSED: this node knows no"), out::toString);
+    assertEquals(1, interpreter.worst().exitCode);
+    assertEquals("typo", interpreter.keyspace().name());
+  }
+
+  @Test
+  void aPipeGetsTheTextOfAValueUnchanged() throws Exception {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ByteWriter filtered = new ByteWriter(bytes, new ControlFilter(false));
+    Screen pipe = new Screen(filtered, filtered, false, false);
+    outcomes.add(new Outcome.Value("a\r\n\033".getBytes(StandardCharsets.UTF_8)));
+    new Interpreter(target(), pipe, Form.WORDS).run(Statement.parse("GET a"));
+    assertEquals("a\r\n\033\n", bytes.toString(StandardCharsets.UTF_8));
+  }
+
+  @Test
   void exitIsTheLastStatement() throws Exception {
     assertFalse(interpreter(Form.WORDS).run(new Statement.Exit()));
     assertTrue(interpreter(Form.WORDS).run(new Statement.Nothing()));
@@ -208,7 +231,7 @@ class InterpreterTest {
 
       @Override
       public @Nullable ClusterView view() {
-        return null;
+        return view;
       }
     };
   }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apexkv.kernel.base.Nullable;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class PipedLinesTest {
@@ -18,13 +20,33 @@ class PipedLinesTest {
   }
 
   @Test
-  void aByteOrderMarkIsNoPartOfTheFirstLine() throws Exception {
+  void aByteOrderMarkIsNoPartOfALine() throws Exception {
     byte[] text = "\uFEFFPUT a 1\n\uFEFF\nx".getBytes(StandardCharsets.UTF_8);
     PipedLines lines = new PipedLines(new ByteArrayInputStream(text));
     assertLine("PUT a 1", lines.next());
-    assertLine("\uFEFF", lines.next());
+    assertLine("", lines.next());
     assertLine("x", lines.next());
     assertNull(lines.next());
     assertEquals(3, lines.number());
+  }
+
+  @Test
+  void aScriptInUtf16GivesLinesInUtf8() throws Exception {
+    byte[] text = "PUT city K\u00f6ln\nGET city".getBytes(StandardCharsets.UTF_16);
+    PipedLines lines =
+        new PipedLines(new ByteArrayInputStream(Arrays.copyOf(text, text.length - 1)));
+    assertLine("PUT city K\u00f6ln", lines.next());
+    assertThrows(BadLine.class, lines::next, "half a character");
+  }
+
+  @Test
+  void aCarriageReturnEndsLinesOnlyInAScriptThatHasNoOtherEnds() throws Exception {
+    assertLine("PUT a 1", first("PUT a 1\rGET a\r"));
+    assertLine("PUT a 1\rGET a", first("PUT a 1\rGET a\n"));
+    assertLine("PUT a 1\r2", first("PUT a 1\r2"));
+  }
+
+  private static byte @Nullable [] first(String script) throws Exception {
+    return new PipedLines(new ByteArrayInputStream(script.getBytes(StandardCharsets.UTF_8))).next();
   }
 }

@@ -1,6 +1,7 @@
 package io.apexkv.sim.cli;
 
 import io.apexkv.sim.cli.shell.FileName;
+import io.apexkv.sim.cli.shell.FileProblem;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ record ChosenScenario(
       Optional<String> trace = ScenarioFiles.content(traceFile);
       return new ChosenScenario(name, read.text(), read.scenario(), trace, traceFile);
     } catch (IOException unreadable) {
-      throw WrongUse.found(line, traceFile + ", which can't be read", "the trace of " + name);
+      String found = traceFile + ", which can't be read (" + FileProblem.of(unreadable) + ")";
+      throw WrongUse.found(line, found, "the trace of " + name);
     }
   }
 

@@ -1,12 +1,15 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.sim.cli.shell.TextInput;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.scenario.ScenarioError;
 import io.apexkv.sim.scenario.ScenarioReader;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -14,25 +17,30 @@ import picocli.CommandLine.ParameterException;
 record ScenarioFile(Path path, String text, Scenario scenario) {
 
   /** More is no text that anybody wrote. */
-  private static final long MOST_BYTES = 1 << 20;
+  private static final int MOST_CHARS = 1 << 20;
+
+  private static final Pattern COMMENT = Pattern.compile("^\\s*#|\\s#\\s");
 
   /** Reads it, or says what is wrong with it. */
   static ScenarioFile read(CommandLine line, Path path) {
-    if (!Files.isRegularFile(path)) {
+    if (!Files.exists(path) || Files.isDirectory(path)) {
       throw WrongUse.found(line, "no file " + path, "a scenario's file");
     }
+    String saved;
     try {
-      if (Files.size(path) > MOST_BYTES) {
-        throw WrongUse.found(line, "more than 1 MiB in " + path, "a scenario's text");
-      }
-      String whole = Files.readString(path);
-      String text = whole.startsWith("\uFEFF") ? whole.substring(1) : whole; // a byte order mark
-      return new ScenarioFile(path, text, parse(line, path.toString(), text));
-    } catch (CharacterCodingException noText) {
-      throw WrongUse.found(line, "bytes in " + path + " that are no text in UTF-8", "a scenario");
+      saved = TextInput.read(path, MOST_CHARS);
     } catch (IOException unreadable) {
-      throw WrongUse.found(line, path + ", which can't be read", "a scenario's file");
+      throw new ParameterException(line, path + " can't be read: " + FileProblem.of(unreadable));
     }
+    List<String> lines = saved.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (!TextInput.isValid(COMMENT.split(lines.get(i), 2)[0])) {
+        String found = "bytes in " + path + ", line " + (i + 1) + ", that are no text in UTF-8";
+        throw WrongUse.found(line, found, "a scenario. " + TextInput.SAVE_AS_UTF_8);
+      }
+    }
+    String text = TextInput.withoutInvalid(saved);
+    return new ScenarioFile(path, text, parse(line, path.toString(), text));
   }
 
   /** Understands a scenario, or says where that ends. */

@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.sim.cli.shell.TextInput;
 import io.apexkv.sim.scenario.Scenario;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ public final class ScenarioFiles {
   private static final String ROOT = "/scenarios/";
   private static final String INDEX = "index";
   private static final String TRACE_ENDING = ".trace";
+  private static final int MOST_TRACE_CHARS = 1 << 29;
 
   private ScenarioFiles() {}
 
@@ -49,7 +51,9 @@ public final class ScenarioFiles {
 
   /** What a file holds, if there is one. */
   static Optional<String> content(Path file) throws IOException {
-    return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    return Files.exists(file)
+        ? Optional.of(TextInput.read(file, MOST_TRACE_CHARS))
+        : Optional.empty();
   }
 
   private static Optional<String> resource(String name) {

@@ -1,5 +1,6 @@
 package io.apexkv.sim.cli;
 
+import io.apexkv.sim.cli.shell.Printable;
 import java.io.PrintWriter;
 
 /**
@@ -42,7 +43,7 @@ public final class StatusLine {
   /** Draws a text in place of the one before. */
   public void show(String text) {
     if (moves) {
-      err.print(ERASE + DONT_WRAP + text + WRAP);
+      err.print(ERASE + DONT_WRAP + Printable.of(text) + WRAP);
       err.flush();
       shown = true;
     }

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,10 +123,19 @@ final class ScenarioCommandTest {
   }
 
   @Test
+  void aScenarioIsReadInUtf16AndWithCommentsInAnotherEncoding() throws IOException {
+    String text = "# K\u00f6ln.\r\nstart all # gr\u00fcn\r\n";
+    for (Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1)) {
+      Path file = Files.writeString(folder.resolve("x.scenario"), text, charset);
+      assertEquals(0, run(file.toString()), err::toString);
+    }
+  }
+
+  @Test
   void aFileThatIsNoTextGetsAnAnswer() throws IOException {
-    Path file = Files.write(folder.resolve("x.scenario"), new byte[] {'#', ' ', -1, -2, 0});
+    Path file = Files.write(folder.resolve("x.scenario"), new byte[] {'#', -1, '\n', -1, -2, 0});
     assertEquals(ScenarioCommand.WRONG_USE, run(file.toString()));
-    String answer = "found bytes in " + file + " that are no text in UTF-8, expected a scenario";
+    String answer = "found bytes in " + file + ", line 2, that are no text in UTF-8, expected a";
     assertTrue(err.toString().contains(answer), err::toString);
     assertEquals(ScenarioCommand.WRONG_USE, run(folder.toString()));
     assertTrue(err.toString().contains("found no file " + folder), err::toString);

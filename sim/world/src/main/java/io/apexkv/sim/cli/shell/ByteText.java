@@ -27,11 +27,16 @@ public final class ByteText {
     CoderResult result = decoder.decode(in, out, true);
     while (result.isMalformed()) {
       for (int i = 0; i < result.length(); i++) {
-        out.put((char) (FIRST - 0x80 + (in.get() & 0xFF)));
+        out.put(charOf(in.get()));
       }
       result = decoder.decode(in, out, true);
     }
     return out.flip().toString();
+  }
+
+  /** What stands for a byte that is not valid UTF-8. */
+  static char charOf(byte invalid) {
+    return (char) (FIRST - 0x80 + (invalid & 0xFF));
   }
 
   /** The bytes of a text. */
@@ -63,7 +68,7 @@ public final class ByteText {
   }
 
   /** Whether a char stands for a byte, and is not the second half of a pair. */
-  private static boolean isByte(String text, int index) {
+  static boolean isByte(String text, int index) {
     char c = text.charAt(index);
     return c >= FIRST
         && c <= LAST

@@ -1,0 +1,47 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.sim.cli.shell.TextInput;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * A sign that words without quotes mean something else than their writer thought. The line still
+ * runs as it is, because any bytes can be a key or a value.
+ */
+enum LineDoubt {
+  /** But not in {@code PUT colour #fff}. */
+  COMMENT(
+      Pattern.compile("[ \t]#|^#([ \t]|$)").asPredicate(),
+      "'#' begins a comment only at the start of a line, so here it is part of the command. Move"
+          + " the comment to its own line, or put the value in quotes."),
+  ENCODING(
+      text -> !TextInput.isValid(text),
+      "the line is not UTF-8, and its bytes are taken as they are. If it is text, save the file as"
+          + " UTF-8."),
+  CURLY_QUOTE(
+      Pattern.compile("^[\u2018\u201A\u201C\u201E]").asPredicate(),
+      "a curly quote is part of its word. To quote, write \" or '."),
+  /** But not between the words of a value that has plain spaces too. */
+  ODD_SPACE(
+      Pattern.compile("^[^ \t]*[\u00A0\u200B\uFEFF][^ \t]*$|^[\u00A0\u200B]|[\u00A0\u200B]$")
+          .asPredicate(),
+      "a no-break or zero-width space is part of its word. Write a plain space, or put the word in"
+          + " quotes.");
+
+  private final Predicate<String> sign;
+  private final String sentence;
+
+  LineDoubt(Predicate<String> sign, String sentence) {
+    this.sign = sign;
+    this.sentence = sentence;
+  }
+
+  /** Whether a word, or a value of several words, has this sign. */
+  boolean isIn(String unquoted) {
+    return sign.test(unquoted);
+  }
+
+  String sentence() {
+    return sentence;
+  }
+}

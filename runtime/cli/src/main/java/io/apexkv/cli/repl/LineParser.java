@@ -1,0 +1,52 @@
+package io.apexkv.cli.repl;
+
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Turns lines into statements, and tells on standard error what is doubtful in them. */
+final class LineParser {
+
+  /** Of each kind, since a long script may have the same in each line. */
+  private static final int MOST_WARNINGS = 5;
+
+  private final Screen screen;
+  private final Map<LineDoubt, Integer> warnings = new EnumMap<>(LineDoubt.class);
+
+  LineParser(Screen screen) {
+    this.screen = screen;
+  }
+
+  /**
+   * @param place such as "line 3 of the input: ", or empty
+   * @throws BadLine with the doubts, since they may be the cause
+   */
+  Statement parse(CommandWords words, String place) throws BadLine {
+    try {
+      Statement statement = Statement.parse(words);
+      if (!(statement instanceof Statement.Nothing)) {
+        words.doubts().forEach(doubt -> warn(place, doubt));
+      }
+      return statement;
+    } catch (BadLine bad) {
+      throw new BadLine(
+          bad.sentence()
+              + words.doubts().stream()
+                  .map(doubt -> " Note that " + doubt.sentence())
+                  .collect(Collectors.joining()));
+    }
+  }
+
+  private void warn(String place, LineDoubt doubt) {
+    int count = warnings.getOrDefault(doubt, 0) + 1;
+    if (count <= MOST_WARNINGS) {
+      warnings.put(doubt, count);
+      String last = count < MOST_WARNINGS ? "" : " More lines of this kind get no warning.";
+      Paragraph.lines("warning: " + place + doubt.sentence() + last, TerminalWidth.ofErrors())
+          .forEach(screen.err()::println);
+    }
+  }
+}

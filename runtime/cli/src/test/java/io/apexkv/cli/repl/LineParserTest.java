@@ -1,0 +1,65 @@
+package io.apexkv.cli.repl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.text.Screen;
+import io.apexkv.sim.cli.shell.ByteText;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LineParserTest {
+
+  private final StringWriter err = new StringWriter();
+  private final LineParser parser =
+      new LineParser(
+          new Screen(new PrintWriter(Writer.nullWriter()), new PrintWriter(err), false, false));
+
+  private String warnings(String line) throws BadLine {
+    err.getBuffer().setLength(0);
+    parser.parse(new LineWords(ByteText.bytes(line)), "line 1: ");
+    return err.toString();
+  }
+
+  @Test
+  void whatTheWriterHardlyMeantGetsAWarning() throws BadLine {
+    assertTrue(warnings("PUT port 8080  # the default").startsWith("warning: line 1: '#' begins"));
+    assertTrue(warnings("PUT city K\udcf6ln").contains("not UTF-8"));
+    assertTrue(warnings("PUT \u201cmy key\u201d v").contains("curly quote"));
+    assertTrue(warnings("GET key\u00a0").contains("no-break"));
+  }
+
+  @Test
+  void plainAndQuotedTextGetsNone() throws BadLine {
+    for (String line :
+        List.of(
+            "# a # b",
+            "PUT c #fff",
+            "PUT a#b c#",
+            "PUT k 'a # b'",
+            "PUT k 5\u00a0km to K\u00f6ln")) {
+      assertEquals("", warnings(line), line);
+    }
+  }
+
+  @Test
+  void anErrorNamesTheLikelyCause() {
+    for (String line : List.of("GET port # the default", "PUT k \"v\" # why")) {
+      String said = assertThrows(BadLine.class, () -> warnings(line)).sentence();
+      assertTrue(said.contains("Move the comment to its own line"), said);
+    }
+  }
+
+  @Test
+  void aLongScriptGetsFewWarnings() throws BadLine {
+    for (int i = 0; i < 4; i++) {
+      warnings("PUT a 1 # b");
+    }
+    assertTrue(warnings("PUT a 1 # b").contains("get no warning"));
+    assertEquals("", warnings("PUT a 1 # b"));
+  }
+}
