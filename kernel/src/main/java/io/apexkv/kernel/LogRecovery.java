@@ -112,6 +112,9 @@ final class LogRecovery implements RecoverySink {
     long group = newest.group();
     long index = newest.index();
     long term = newest.term();
+    if (newest.isRestored()) {
+      groups.group(group).recovery().restoredAt(index);
+    }
     LogStart start =
         groups.recoverSnapshot(group, index, term, newest.logTimeMillis(), newest.configuration());
     if (start == LogStart.VOID && newest.isFetched()) {

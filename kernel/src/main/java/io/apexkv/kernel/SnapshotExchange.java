@@ -50,6 +50,9 @@ final class SnapshotExchange implements TransferOwner {
       release(); // the group was dropped meanwhile
       return;
     }
+    if (header.isRestored()) {
+      kernel.groups().group(header.group()).recovery().restoredAt(header.index());
+    }
     boolean isState =
         kernel
             .groups()

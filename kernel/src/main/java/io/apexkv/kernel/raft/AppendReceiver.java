@@ -217,7 +217,8 @@ final class AppendReceiver {
     }
     // The first entry of a term is what reads wait for, and small: a full disk has room for it.
     boolean first =
-        EntryCodec.kind(buffer, at) == EntryCodec.NOOP
+        (EntryCodec.kind(buffer, at) == EntryCodec.NOOP
+                || EntryCodec.kind(buffer, at) == EntryCodec.JUMP)
             && EntryCodec.term(buffer, at) > log.lastTerm();
     // Entries of older terms stand before it, so they may exceed the budget.
     boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;

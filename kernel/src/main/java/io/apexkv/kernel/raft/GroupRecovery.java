@@ -32,6 +32,11 @@ public final class GroupRecovery {
     log.expectSnapshot(index);
   }
 
+  /** A restore has written the snapshot at this index, here or on the server that it came from. */
+  public void restoredAt(long index) {
+    log.restoredAt(index);
+  }
+
   /** The log begins at an index and is empty. */
   void start(long firstIndex, long termBeforeFirst) {
     log.recoverStart(firstIndex, termBeforeFirst);

@@ -50,9 +50,10 @@ public final class GroupRescue {
    * <p>The survivors still agree with each other if this one's log is the most up to date of all.
    *
    * @param term above that of every survivor, so that none has another entry of it
+   * @param jumps whether versions shall first skip all that the lost entries may have given
    * @return null, or why it is refused
    */
-  public @Nullable String refound(long nowNanos, long term) {
+  public @Nullable String refound(long nowNanos, long wallMillis, long term, boolean jumps) {
     GroupView view = group.view();
     if (view.replica() == Replicas.NONE) {
       return "this server has no replica of group " + view.group();
@@ -67,7 +68,11 @@ public final class GroupRescue {
     group.visitAgain();
     Proposal alone =
         Proposal.of(List.of(Row.voter(group.replicas().self().node(), view.replica())));
-    boolean fits = group.log().append(term, group.log().lastLogTimeMillis(), alone);
+    RaftLog log = group.log();
+    boolean fits =
+        (!(jumps || log.owesJump())
+                || log.append(term, log.lastLogTimeMillis(), Proposal.jump(wallMillis)))
+            && log.append(term, log.lastLogTimeMillis(), alone);
     return fits ? null : "this server has no memory for a log entry now";
   }
 }

@@ -45,7 +45,7 @@ final class Leadership {
   /** This replica was elected: it appends the first entry of its term (Raft, section 8). */
   void begin(long nowNanos, long wallMillis) {
     replication.lead(nowNanos, hardState.term());
-    if (!log.beginTerm(hardState.term(), clock.stamp(nowNanos, wallMillis))) {
+    if (!log.beginTerm(hardState.term(), clock.stamp(nowNanos, wallMillis), wallMillis)) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
     }

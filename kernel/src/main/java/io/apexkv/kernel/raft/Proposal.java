@@ -40,6 +40,12 @@ public final class Proposal {
     return new Proposal().set(EntryCodec.CONFIGURATION, payload, 0, payload.capacity());
   }
 
+  /** A {@link EntryCodec#JUMP}. */
+  static Proposal jump(long wallMillis) {
+    ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, wallMillis);
+    return new Proposal().set(EntryCodec.JUMP, payload, 0, Long.BYTES);
+  }
+
   /** The payload is a range, which is copied when the entry is appended. */
   public Proposal set(int newKind, ByteBuffer payload, int payloadOffset, int payloadBytes) {
     return set(newKind, NO_HEAD, payload, payloadOffset, payloadBytes);

@@ -46,6 +46,9 @@ final class RaftLog {
   /** Of the snapshot that this boot began with: the entries up to it need not be applied. */
   private long snapshotIndex;
 
+  /** Of the snapshot that a restore has written, if this replica has it; else -1. */
+  private long restoredIndex = -1;
+
   /** Entries at and above this index that the disk has are void, which it is still to be told. */
   private long voidFrom = NOTHING;
 
@@ -176,9 +179,17 @@ final class RaftLog {
     return tail.hasRoom(bytes);
   }
 
-  /** Appends the first entry of a leader's term, which says nothing; false likewise. */
-  boolean beginTerm(long term, long logTimeMillis) {
-    return append(term, logTimeMillis, new Proposal());
+  /**
+   * Appends the first entry of a leader's term; false likewise. Directly behind a restored snapshot
+   * it is a jump, so every log that goes on from there has one before all that clients can see.
+   */
+  boolean beginTerm(long term, long logTimeMillis, long wallMillis) {
+    return append(term, logTimeMillis, owesJump() ? Proposal.jump(wallMillis) : new Proposal());
+  }
+
+  /** Whether it ends with a restored snapshot. */
+  boolean owesJump() {
+    return lastIndex == restoredIndex;
   }
 
   /** Appends an encoded entry; false if memory has no room. */
@@ -383,6 +394,11 @@ final class RaftLog {
   /** The state after an entry will be loaded; to be told before the entries come. */
   void expectSnapshot(long lastCoveredIndex) {
     snapshotIndex = lastCoveredIndex;
+  }
+
+  /** A restore has written the snapshot at this index. */
+  void restoredAt(long index) {
+    restoredIndex = index;
   }
 
   /** Everything up to the end came from the disk. */

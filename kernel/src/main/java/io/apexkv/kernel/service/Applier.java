@@ -86,6 +86,15 @@ final class Applier {
     return applied;
   }
 
+  /** The version of that entry: how far the state is for clients. */
+  long version() {
+    return versions().at(applied);
+  }
+
+  Versions versions() {
+    return machine.versions();
+  }
+
   /** Whether there is no memory for the next entry; {@link #run} tries it again. */
   boolean isStalled() {
     return stalled;
@@ -225,7 +234,7 @@ final class Applier {
       return false;
     }
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry.offset());
-    transactions.draft(index, logTimeMillis);
+    transactions.draft(versions().at(index), logTimeMillis);
     if (!transactions.giveToSnapshot(results)) {
       return false;
     }

@@ -25,13 +25,15 @@ final class BackupRequests {
   }
 
   /** Offers the newest snapshot if it includes an entry; otherwise asks for a newer one. */
-  void save(Request request, GroupService service, long index) {
+  void save(Request request, GroupService service, long version) {
     if (!serves(request)) {
       return;
     }
     long group = service.number();
     SnapshotHeader newest = context.snapshots.newest(group);
-    if (newest != null && newest.index() >= index && !context.snapshots.files().isDamaged(group)) {
+    if (newest != null
+        && newest.version() >= version
+        && !context.snapshots.files().isDamaged(group)) {
       context.snapshots.keep(context.nowNanos, group);
       answers.encoded(
           request,
@@ -40,8 +42,8 @@ final class BackupRequests {
           (buffer, at) -> transfers.putSnapshot(group, buffer, at));
     } else if (service.raft().view().replica() == 0) {
       answers.error(request, "BUSY: this node has no replica of group " + group);
-    } else if (service.applied() < index) {
-      answers.error(request, "BUSY: this node has not applied entry " + index + " yet");
+    } else if (service.version() < version) {
+      answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
     } else if (context.snapshots.request(group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {

@@ -45,7 +45,7 @@ final class Draft {
   private ByteBuffer results = ByteBuffer.allocate(0);
   private int itemsEnd;
   private int entryEnd;
-  private long index;
+  private long version;
   private long logTimeMillis;
   private boolean isOutgrown;
 
@@ -69,10 +69,10 @@ final class Draft {
   }
 
   /**
-   * Runs the parsed transaction as the entry with this index and log time. Its keys are resident.
+   * Runs the parsed transaction as the entry with this version and log time. Its keys are resident.
    */
-  void make(Engine engine, long entryIndex, long entryMillis) {
-    index = entryIndex;
+  void make(Engine engine, long entryVersion, long entryMillis) {
+    version = entryVersion;
     logTimeMillis = entryMillis;
     begin(engine);
     for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
@@ -184,7 +184,7 @@ final class Draft {
       case GRANT ->
           (isPresent && current.lease() != current.changed())
               ? abort(ResultCodes.NAME_TAKEN, clause)
-              : write(clause, isPresent, 0, newExpiry(clause), index);
+              : write(clause, isPresent, 0, newExpiry(clause), version);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
       case RENEW -> changeLease(isPresent, newExpiry(clause));
       case REVOKE -> changeLease(isPresent, REVOKED);
@@ -213,7 +213,7 @@ final class Draft {
       Bytes.copy(current.buffer(), current.offset(), items, value, keptBytes);
     }
     Bytes.copy(clauses.buffer(), clauses.valueOffset(clause), items, value + keptBytes, ownBytes);
-    return addNumber(index, keptBytes + ownBytes);
+    return addNumber(version, keptBytes + ownBytes);
   }
 
   private long newExpiry(int clause) {
@@ -254,7 +254,7 @@ final class Draft {
 
   private boolean changeLock(int clause, boolean isPresent) {
     ClauseKind kind = clauses.kind(clause);
-    long token = kind == ClauseKind.LOCK ? index : clauses.number(clause);
+    long token = kind == ClauseKind.LOCK ? version : clauses.number(clause);
     int place = queue.placeOf(token);
     if (place < 0 && kind == ClauseKind.LOCK) {
       place = queue.add(token, clauses.number(clause));
@@ -333,7 +333,7 @@ final class Draft {
       return false;
     }
     Decimal.write(sum, items, Items.valueOffset(items, itemAfter[clause]));
-    return addNumber(index, sum);
+    return addNumber(version, sum);
   }
 
   /** Makes a clause's item, but for the bytes of its value; false if these are too many. */
@@ -346,7 +346,7 @@ final class Draft {
     int item = itemsEnd;
     int key = clauses.keyOffset(clause);
     Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
-    Items.setHistory(items, item, isPresent ? current.created() : index, index);
+    Items.setHistory(items, item, isPresent ? current.created() : version, version);
     if (lease == Items.NO_LEASE) {
       Items.setExpiry(items, item, expiresAtMillis);
     } else {

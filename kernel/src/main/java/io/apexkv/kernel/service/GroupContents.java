@@ -63,6 +63,16 @@ final class GroupContents implements GroupState {
   }
 
   @Override
+  public long versionOffset() {
+    return applier.versions().offset();
+  }
+
+  @Override
+  public void setVersionOffset(long offset) {
+    applier.versions().loaded(offset);
+  }
+
+  @Override
   public long durableIndex() {
     return raft.view().durableIndex();
   }
@@ -88,7 +98,7 @@ final class GroupContents implements GroupState {
   @Override
   public void loaded(long index) {
     applier.beginBehind(index);
-    context.history(group()).jumpTo(index);
+    context.history(group()).jumpTo(applier.version());
     raft.recovery().loaded(context.nowNanos, index);
     raft.visitAgain();
   }

@@ -86,6 +86,11 @@ final class GroupService implements Applier.Results {
     return applier.applied();
   }
 
+  /** See {@link Versions}. */
+  long version() {
+    return applier.version();
+  }
+
   Engine engine() {
     return engine;
   }
@@ -394,6 +399,9 @@ final class GroupService implements Applier.Results {
     if (outcome == StateMachine.Outcome.TOO_MANY_SESSIONS) {
       context.traces.add(Trace.SESSION_REFUSED, number, sessions.size(), index);
     }
+    if (outcome == StateMachine.Outcome.JUMPED) {
+      context.history(number).jumpTo(version());
+    }
     if (writes.firstIndex() != index) {
       return;
     }
@@ -443,7 +451,8 @@ final class GroupService implements Applier.Results {
               answering, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
       case BEYOND_WINDOW ->
           answers.error(answering, "BUSY: the number is beyond the session's window");
-      case NONE -> throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
+      case NONE, JUMPED ->
+          throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
     }
   }
 
@@ -457,14 +466,14 @@ final class GroupService implements Applier.Results {
     context.reads.request(slot).copyTo(answering);
     finish(answering);
     if (answering.command == ClientCommand.READ_INDEX) {
-      context.answers.index(answering, applier.applied());
+      context.answers.index(answering, ReplicaReads.isQuestion(answering) ? applied() : version());
       context.reads.remove(slot);
       return ClientFrame.HEADER_BYTES;
     }
     if (answering.command == ClientCommand.SCAN) {
       context.onScan.accept(number);
       long logTimeMillis = sessions.logTimeMillis();
-      return context.scans.answer(answering, slot, engine, applier.applied(), logTimeMillis);
+      return context.scans.answer(answering, slot, engine, version(), logTimeMillis);
     }
     context.metrics.got(context.nowNanos - answering.startedNanos);
     long hash = context.reads.hash(slot);

@@ -156,7 +156,7 @@ final class Histories {
 
     @Override
     public long applied() {
-      return groups.get(group).applied();
+      return groups.get(group).version();
     }
 
     @Override

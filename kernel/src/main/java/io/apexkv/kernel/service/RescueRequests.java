@@ -74,7 +74,9 @@ final class RescueRequests {
     String refusal = id == ClusterMap.GROUP ? problemOfMapGroup(lost) : problemOfPartition(id);
     if (refusal == null) {
       maps.beginGroup(ClusterMap.GROUP);
-      refusal = groups.get(id).raft().rescue().refound(context.nowNanos, term);
+      boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= LostMajority.JUMP_LEVEL;
+      refusal =
+          groups.get(id).raft().rescue().refound(context.nowNanos, context.wallMillis, term, jumps);
     }
     if (refusal == null) {
       context.traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());

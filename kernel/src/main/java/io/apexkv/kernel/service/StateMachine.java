@@ -24,6 +24,8 @@ final class StateMachine {
   enum Outcome {
     /** Nothing to say: a NOOP or a configuration. */
     NONE,
+    /** Versions have jumped. Nobody waits for that. */
+    JUMPED,
     OK,
     NOT_FOUND,
     CAS_FAILED,
@@ -45,6 +47,7 @@ final class StateMachine {
   private final Engine engine;
   private final SessionTable sessions;
   private final DueKeys dueKeys;
+  private final Versions versions = new Versions();
   private final Operation operation = new Operation();
   private final ValueRef current = new ValueRef();
   private boolean duplicate;
@@ -69,6 +72,10 @@ final class StateMachine {
   /** Whether an entry must wait until a snapshot has room for the keys that it lets expire. */
   boolean waitsForSnapshot(int kind, long logTimeMillis, Applier.Results snapshot) {
     return kind == EntryCodec.NOOP && !dueKeys.giveToSnapshot(logTimeMillis, snapshot);
+  }
+
+  Versions versions() {
+    return versions;
   }
 
   /** What the last entry did besides its own bytes, unless it was a transaction. */
@@ -135,7 +142,11 @@ final class StateMachine {
     workBytes = kind == EntryCodec.NOOP ? dueKeys.removeSome(logTimeMillis) : 0;
     return switch (kind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
-      case EntryCodec.COMMAND -> applyCommand(index, payload, offset, length);
+      case EntryCodec.COMMAND -> applyCommand(versions.at(index), payload, offset, length);
+      case EntryCodec.JUMP -> {
+        versions.jump(index, payload.getLong(offset));
+        yield Outcome.JUMPED;
+      }
       case EntryCodec.OPEN_SESSION ->
           sessions.open(
                   LogEntry.sessionOpened(index, payload, offset, length),
@@ -150,19 +161,19 @@ final class StateMachine {
     };
   }
 
-  private Outcome applyCommand(long index, ByteBuffer payload, int offset, int length) {
+  private Outcome applyCommand(long version, ByteBuffer payload, int offset, int length) {
     parse(payload, offset, length);
     long session = LogEntry.session(payload, offset);
     if (session == 0) {
-      return execute(index, payload);
+      return execute(version, payload);
     }
     long number = LogEntry.number(payload, offset);
     int admission = sessions.admit(session, number, LogEntry.lowestUnanswered(payload, offset));
     if (admission != SessionTable.NEW) {
       return notApplied(admission);
     }
-    Outcome outcome = execute(index, payload);
-    sessions.remember(session, number, answer(outcome), version(index, outcome));
+    Outcome outcome = execute(version, payload);
+    sessions.remember(session, number, answer(outcome), result(version, outcome));
     return outcome;
   }
 
@@ -196,26 +207,26 @@ final class StateMachine {
   }
 
   /** What the answer to a command may say besides: the version that its key got, 0 if none. */
-  private long version(long index, Outcome outcome) {
-    return outcome == Outcome.OK && operation.code() != ClientCommand.DEL ? index : 0;
+  private long result(long version, Outcome outcome) {
+    return outcome == Outcome.OK && operation.code() != ClientCommand.DEL ? version : 0;
   }
 
-  private Outcome execute(long index, ByteBuffer payload) {
+  private Outcome execute(long version, ByteBuffer payload) {
     keyHash = engine.hash(payload, operation.keyOffset(), operation.keyLength());
     dueKeys.remove(
         sessions.logTimeMillis(), keyHash, payload, operation.keyOffset(), operation.keyLength());
     return switch (operation.code()) {
-      case ClientCommand.PUT -> put(index, payload);
+      case ClientCommand.PUT -> put(version, payload);
       case ClientCommand.DEL ->
           engine.delete(keyHash, payload, operation.keyOffset(), operation.keyLength())
               ? Outcome.OK
               : Outcome.NOT_FOUND;
-      case ClientCommand.CAS -> holdsExpected(payload) ? put(index, payload) : Outcome.CAS_FAILED;
+      case ClientCommand.CAS -> holdsExpected(payload) ? put(version, payload) : Outcome.CAS_FAILED;
       default -> throw new IllegalStateException("no operation has code " + operation.code());
     };
   }
 
-  private Outcome put(long index, ByteBuffer payload) {
+  private Outcome put(long version, ByteBuffer payload) {
     PutStatus status =
         engine.put(
             keyHash,
@@ -225,7 +236,7 @@ final class StateMachine {
             payload,
             operation.valueOffset(),
             operation.valueLength(),
-            index);
+            version);
     Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
     return Outcome.OK;
   }

@@ -78,8 +78,8 @@ final class Transactions {
   }
 
   /** Computes what the entry would do, and what it needs. */
-  void draft(long index, long logTimeMillis) {
-    draft.make(engine, index, logTimeMillis);
+  void draft(long version, long logTimeMillis) {
+    draft.make(engine, version, logTimeMillis);
     count = 0;
     leaseWorkBytes = 0;
     for (int i = 0; i < draft.clauses().count(); i++) {

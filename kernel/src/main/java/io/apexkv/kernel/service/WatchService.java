@@ -125,11 +125,11 @@ final class WatchService {
     }
     histories.wantedHere(number);
     long after = frame.getLong(payload + WatchFrames.AFTER);
-    if (after < group.applied()) {
+    if (after < group.version()) {
       if ((options & WatchFrames.FROM_NOW) != 0) {
-        after = group.applied();
+        after = group.version();
       } else if (!isPrefix && group.engine().prefetch(key, 0, key.limit()) == Engine.READY) {
-        after = isUnchanged(group.engine(), key, after) ? group.applied() : after;
+        after = isUnchanged(group, key, after) ? group.version() : after;
       } else if (!isPrefix && after < history.floor()) {
         return "BUSY: the key is being fetched; watch again";
       }
@@ -147,10 +147,15 @@ final class WatchService {
     return null;
   }
 
-  /** A key that is present proves by its version that no history is needed. */
-  private boolean isUnchanged(Engine engine, ByteBuffer key, long since) {
+  /**
+   * A key that is present proves by its version that no history is needed. But a place from before
+   * a jump may be in a lost history, where the key had a later value.
+   */
+  private boolean isUnchanged(GroupService group, ByteBuffer key, long since) {
+    Engine engine = group.engine();
+    boolean mayBeLost = since <= group.version() - group.applied();
     return engine.get(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item)
-        && item.changed() <= since;
+        && (mayBeLost ? item.changed() == since : item.changed() <= since);
   }
 
   /** Why this node takes no watch now; null if it does. */

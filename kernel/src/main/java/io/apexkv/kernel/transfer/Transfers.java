@@ -60,19 +60,24 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
 
   @Override
   public int offerBytes(long group) {
-    return SnapshotOffer.bytes(newest(group).configuration());
+    return SnapshotOffer.bytes(newest(group).configuration(), newest(group).versionOffset());
   }
 
   @Override
   public void putOffer(long group, ByteBuffer buffer, int body) {
-    putSnapshot(group, buffer, body);
-    SnapshotOffer.putConfiguration(buffer, body, newest(group).configuration());
+    SnapshotHeader newest = newest(group);
+    put(newest, buffer, body);
+    SnapshotOffer.putEnd(buffer, body, newest.configuration(), newest.versionOffset());
   }
 
-  /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} with which an offer begins. */
+  /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} that a client gets for a backup. */
   public void putSnapshot(long group, ByteBuffer buffer, int body) {
-    SnapshotOffer.put(buffer, body, files.newestSequence(group));
-    newest(group).encode(buffer, body + SnapshotOffer.HEADER_AT);
+    put(newest(group).forBackup(), buffer, body);
+  }
+
+  private void put(SnapshotHeader header, ByteBuffer buffer, int body) {
+    SnapshotOffer.put(buffer, body, files.newestSequence(header.group()));
+    header.encode(buffer, body + SnapshotOffer.HEADER_AT);
   }
 
   private SnapshotHeader newest(long group) {
@@ -89,8 +94,12 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     SnapshotHeader header = SnapshotHeader.decode(buffer, body + SnapshotOffer.HEADER_AT);
     Configuration configuration = SnapshotOffer.configuration(buffer, body, bodyBytes);
     if (header != null && header.group() == group && configuration != null) {
+      long versionOffset = SnapshotOffer.versionOffset(buffer, body, bodyBytes, configuration);
       fetch.offered(
-          nowNanos, peer, header.with(configuration), SnapshotOffer.sequence(buffer, body));
+          nowNanos,
+          peer,
+          header.with(configuration).withVersionOffset(versionOffset),
+          SnapshotOffer.sequence(buffer, body));
     }
   }
 

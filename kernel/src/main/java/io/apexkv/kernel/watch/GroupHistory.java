@@ -15,7 +15,7 @@ import java.util.TreeMap;
 public final class GroupHistory {
   /** How far the replica is. */
   public interface Clock {
-    /** The index of the last entry that it has applied. The one that it applies is the next. */
+    /** The version of the last entry that it has applied. The one that it applies is the next. */
     long applied();
 
     /** The log time of the entry that it applies. */
@@ -100,8 +100,8 @@ public final class GroupHistory {
   /**
    * The state jumps to that after an entry: the changes on the way are missing. Ends all watches.
    */
-  public void jumpTo(long index) {
-    floor = Math.max(floor, index);
+  public void jumpTo(long version) {
+    floor = Math.max(floor, version);
     watches.values().forEach(WatchCursor::replace);
   }
 

@@ -33,6 +33,9 @@ public final class EntryCodec {
   /** A change of what a server has of the quorum keyspaces. It never travels in an append. */
   public static final int REGISTER_OP = 5;
 
+  /** Versions skip all that a lost history may have given. It has its leader's wall clock. */
+  public static final int JUMP = 7;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */
@@ -94,7 +97,9 @@ public final class EntryCodec {
           || payloadBytes > left - HEADER_BYTES
           || (kindAndZeros & 0xFFFFFF) != 0
           || kindAndZeros < 0
-          || kindAndZeros >> 24 > CONFIGURATION
+          || (kind(buffer, at) == JUMP
+              ? payloadBytes != Long.BYTES
+              : kindAndZeros >> 24 > CONFIGURATION)
           || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {
         return false;

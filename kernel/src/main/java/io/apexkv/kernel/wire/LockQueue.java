@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The value of a key that is a lock: <i>tickets</i>, in the order of their requests. The first
- * ticket that has not expired holds the lock. A ticket's token is the index of the log entry that
+ * ticket that has not expired holds the lock. A ticket's token is the version of the log entry that
  * asked for it, so each holder has a higher token than all before it.
  *
  * <pre>

@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 /**
  * The body of SNAPSHOT: what a leader's newest snapshot of the group is stamped with, and its
  * header as it stands in the file ({@code docs/disk-format.md}). The leader's commit index follows,
- * and then the snapshot's {@link Configuration}, unless that is the group's first.
+ * and then the snapshot's {@link Configuration}, unless that is the group's first. If the snapshot
+ * has an offset of versions, the configuration is always there, and then that offset.
  */
 public final class SnapshotOffer {
 
@@ -38,15 +39,30 @@ public final class SnapshotOffer {
     buffer.putLong(body + COMMIT_AT, commit);
   }
 
-  /** Bytes of the body for a snapshot with this configuration. */
-  public static int bytes(Configuration configuration) {
+  /** Bytes of the body for a snapshot with this configuration and this offset of versions. */
+  public static int bytes(Configuration configuration, long versionOffset) {
+    if (versionOffset != 0) {
+      return BYTES + configuration.bytes() + Long.BYTES;
+    }
     return BYTES + (configuration.index() == 0 ? 0 : configuration.bytes());
   }
 
-  public static void putConfiguration(ByteBuffer buffer, int body, Configuration configuration) {
-    if (configuration.index() > 0) {
+  /** Writes everything behind the commit index. */
+  public static void putEnd(
+      ByteBuffer buffer, int body, Configuration configuration, long versionOffset) {
+    if (configuration.index() > 0 || versionOffset != 0) {
       configuration.encode(buffer, body + BYTES);
     }
+    if (versionOffset != 0) {
+      buffer.putLong(body + BYTES + configuration.bytes(), versionOffset);
+    }
+  }
+
+  /** The offset of versions in a body of this length, which has this configuration. */
+  public static long versionOffset(
+      ByteBuffer buffer, int body, int length, Configuration configuration) {
+    int at = BYTES + configuration.bytes();
+    return length == at + Long.BYTES ? buffer.getLong(body + at) : 0;
   }
 
   /** The configuration in a body of this length; null if it is malformed. */
@@ -77,8 +93,12 @@ public final class SnapshotOffer {
   /** Whether the body is one that a leader of {@code term} may send. */
   public static boolean valid(ByteBuffer buffer, int body, int length, long term) {
     Configuration configuration = configuration(buffer, body, length);
-    return configuration != null
-        && length == bytes(configuration)
+    if (configuration == null) {
+      return false;
+    }
+    long versionOffset = versionOffset(buffer, body, length, configuration);
+    return versionOffset >= 0
+        && length == bytes(configuration, versionOffset)
         && configuration.index() <= index(buffer, body)
         && sequence(buffer, body) > 0
         && index(buffer, body) > 0

@@ -24,6 +24,14 @@ public interface GroupState {
   /** The configuration that holds at that entry. */
   Configuration appliedConfiguration();
 
+  /** See {@link SnapshotHeader#versionOffset}. */
+  default long versionOffset() {
+    return 0;
+  }
+
+  /** The state that was loaded has this offset. {@link #loaded} follows. */
+  default void setVersionOffset(long offset) {}
+
   /** The last entry that this node's disk has. */
   long durableIndex();
 

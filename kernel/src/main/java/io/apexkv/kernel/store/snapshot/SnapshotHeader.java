@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
  * @param isFetched whether another server made it: then this node's log may end before its index
  * @param configuration that holds at that index; {@link Configuration#FIRST} if no entry has set
  *     one
+ * @param versionOffset how far the group's versions are above the indexes of their entries
  */
 public record SnapshotHeader(
     long group,
@@ -35,7 +36,8 @@ public record SnapshotHeader(
     long sessionBytes,
     int crc,
     boolean isFetched,
-    Configuration configuration) {
+    Configuration configuration,
+    long versionOffset) {
 
   /**
    * Bytes of an encoded header. With the configuration behind it, it fits into one sector, which a
@@ -45,6 +47,42 @@ public record SnapshotHeader(
 
   private static final int MAGIC = 0x41505850; // "APXP"
   private static final int VERSION = 1;
+
+  /** In a file's first sector: behind the longest configuration. */
+  private static final int VERSION_OFFSET_AT = Sectors.PAYLOAD_BYTES - Long.BYTES;
+
+  /** The index of a snapshot that a restore has written. */
+  private static final long RESTORED_INDEX = 1;
+
+  /** A snapshot whose versions are the indexes of their entries. */
+  public SnapshotHeader(
+      long group,
+      long index,
+      long term,
+      long logTimeMillis,
+      long digest,
+      long items,
+      long itemBytes,
+      long sessions,
+      long sessionBytes,
+      int crc,
+      boolean isFetched,
+      Configuration configuration) {
+    this(
+        group,
+        index,
+        term,
+        logTimeMillis,
+        digest,
+        items,
+        itemBytes,
+        sessions,
+        sessionBytes,
+        crc,
+        isFetched,
+        configuration,
+        0);
+  }
 
   /** A snapshot of this node's own state, with the first configuration. */
   SnapshotHeader(
@@ -110,7 +148,50 @@ public record SnapshotHeader(
         sessionBytes,
         newCrc,
         newIsFetched,
-        other);
+        other,
+        versionOffset);
+  }
+
+  /** The same with another offset of versions. */
+  public SnapshotHeader withVersionOffset(long offset) {
+    return at(index, offset);
+  }
+
+  /** The version of its last entry. No key has a higher one. */
+  public long version() {
+    return index + versionOffset;
+  }
+
+  /** The same as clients and backups see it: they know only versions, so its index is one. */
+  public SnapshotHeader forBackup() {
+    return at(version(), 0);
+  }
+
+  /** The same as the beginning of a new cluster's log, whose first leader lets versions jump. */
+  public SnapshotHeader restored() {
+    return at(RESTORED_INDEX, Math.max(1, version())).with(crc, true, Configuration.FIRST);
+  }
+
+  /** Whether it is the result of {@link #restored}. */
+  public boolean isRestored() {
+    return index == RESTORED_INDEX && versionOffset > 0;
+  }
+
+  private SnapshotHeader at(long newIndex, long offset) {
+    return new SnapshotHeader(
+        group,
+        newIndex,
+        term,
+        logTimeMillis,
+        digest,
+        items,
+        itemBytes,
+        sessions,
+        sessionBytes,
+        crc,
+        isFetched,
+        configuration,
+        offset);
   }
 
   /** Writes the {@link #BYTES} of the header. */
@@ -124,10 +205,11 @@ public record SnapshotHeader(
     buffer.putInt(offset + 80, crc).putInt(offset + 84, 0);
   }
 
-  /** Writes the payload of a file's first sector: the header and the configuration. */
-  void encodeSector(ByteBuffer buffer, int offset) {
+  /** Writes the payload of a file's first sector: header, configuration and offset of versions. */
+  public void encodeSector(ByteBuffer buffer, int offset) {
     encode(buffer, offset);
     configuration.encode(buffer, offset + BYTES);
+    buffer.putLong(offset + VERSION_OFFSET_AT, versionOffset);
   }
 
   /** Reads the payload of a file's first sector; null if it is none that this program knows. */
@@ -135,7 +217,10 @@ public record SnapshotHeader(
     SnapshotHeader header = decode(buffer, offset);
     Configuration configuration =
         Configuration.decode(buffer, offset + BYTES, Sectors.PAYLOAD_BYTES - BYTES);
-    return header == null || configuration == null ? null : header.with(configuration);
+    long versionOffset = buffer.getLong(offset + VERSION_OFFSET_AT);
+    return header == null || configuration == null || versionOffset < 0
+        ? null
+        : header.with(configuration).withVersionOffset(versionOffset);
   }
 
   /**

@@ -78,6 +78,7 @@ final class SnapshotLoad {
       return Progress.LOADING;
     }
     state.sessions().expire(header.logTimeMillis());
+    state.setVersionOffset(header.versionOffset());
     verify();
     return Progress.LOADED;
   }

@@ -64,7 +64,8 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
                 state.sessions().size(),
                 0,
                 0)
-            .with(state.appliedConfiguration());
+            .with(state.appliedConfiguration())
+            .withVersionOffset(state.versionOffset());
   }
 
   /** Bytes of a group's items. */
@@ -89,7 +90,8 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
             begun.sessions(),
             sessionBytes,
             0)
-        .with(begun.configuration());
+        .with(begun.configuration())
+        .withVersionOffset(begun.versionOffset());
   }
 
   /** Payload that is still to be written. */

@@ -267,7 +267,7 @@ public record Superblock(
   }
 
   /** The same with a flag. */
-  Superblock with(int flag) {
+  public Superblock with(int flag) {
     return with(bootCounter, flags | flag);
   }
 

@@ -82,7 +82,7 @@ public final class RefoundCommand extends MapCommand {
       return;
     }
     if (!acceptsLoss || !isNamed(map)) {
-      say(facts(stuck, map), warning(stuck, map));
+      say(facts(stuck, map), warning(stuck, map, canJump(census)));
       String option =
           lost.isEmpty()
               ? ""
@@ -147,7 +147,7 @@ public final class RefoundCommand extends MapCommand {
             || LostMajority.awaitsRefounding(map.assignment(said.group())));
   }
 
-  private List<String> warning(List<Testimony> stuck, ClusterMap map) {
+  private List<String> warning(List<Testimony> stuck, ClusterMap map, boolean jumps) {
     List<Testimony> partitions = stuck.stream().filter(said -> said.group() != 0).toList();
     List<String> sentences = new ArrayList<>();
     if (!lost.isEmpty()) {
@@ -191,7 +191,11 @@ public final class RefoundCommand extends MapCommand {
     if (partitions.size() > MOST_LINES) {
       sentences.add("And " + (partitions.size() - MOST_LINES) + " more: --json.");
     }
-    sentences.add("The versions of lost writes will be given again, to other writes.");
+    if (!jumps) {
+      sentences.add(
+          "The versions and fencing tokens of lost writes will be given again, to other writes."
+              + " To avoid that, first upgrade all survivors, without --hold-level.");
+    }
     sentences.add(
         "Never start the lost servers again. The survivors refuse them, but among themselves they"
             + " could serve clients with other data.");
@@ -211,6 +215,13 @@ public final class RefoundCommand extends MapCommand {
         .add("group", said.group())
         .add("survivor", best.orElse(0))
         .add("lastIndex", best.map(server -> said.of(server).lastIndex()).orElse(0L));
+  }
+
+  /** Whether the cluster is, or will be without the lost servers, at the level that has jumps. */
+  private static boolean canJump(Census census) {
+    return census.map().level() >= LostMajority.JUMP_LEVEL
+        || census.voices().stream()
+            .allMatch(voice -> voice.report().programLevel() >= LostMajority.JUMP_LEVEL);
   }
 
   private boolean mapGroupLeads(Census census) {
@@ -251,6 +262,11 @@ public final class RefoundCommand extends MapCommand {
             .allMatch(row -> lost.contains(row.id()) || census.voice(row.id()) != null);
     if (voice == null || !hasAll || done.contains(said.group())) {
       return;
+    }
+    if (said.group() != ClusterMap.GROUP
+        && canJump(census)
+        && voice.report().map().level() < LostMajority.JUMP_LEVEL) {
+      return; // the level rises in a moment
     }
     long[] fields =
         LongStream.concat(

@@ -67,6 +67,8 @@ class BackupEndToEndTest {
     done(apex("new", "up"));
     try (ApexClient client = connect("new")) {
       assertTrue(client.compareAndSet("k0", version, 0 + VALUE));
+      long jumped = client.getItem("k0").orElseThrow().version();
+      assertTrue(jumped > 1L << 50 && jumped < 1L << 53, () -> "a jump by the clock: " + jumped);
       assertEquals(23, client.timeToLive("expiring").orElseThrow().toHours());
     }
     done(apex("new", "kill", "all"));

@@ -1,6 +1,7 @@
 package io.apexkv.server.backup;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -25,8 +26,9 @@ import java.util.function.LongConsumer;
 
 /**
  * Makes data directories of a new cluster from a backup. Each looks as if its node had fetched the
- * snapshots from a peer and had then stopped, so the kernel needs nothing special to start from it.
- * Each has all keys, also of quorum keyspaces; see {@link RestoredKeyspaces}.
+ * snapshots from a peer and had then stopped, but each partition's log begins anew: see {@link
+ * SnapshotHeader#restored}. Each has all keys, also of quorum keyspaces; see {@link
+ * RestoredKeyspaces}.
  */
 public final class Restore {
 
@@ -56,6 +58,7 @@ public final class Restore {
   /** Those of the new directories, ascending. */
   private List<SnapshotHeader> snapshots() {
     List<SnapshotHeader> snapshots = new ArrayList<>(backup.allSnapshots());
+    snapshots.replaceAll(saved -> Config.isPartition(saved.group()) ? saved.restored() : saved);
     if (!backup.keyspaces().isEmpty()) {
       ItemSums sums = new ItemSums();
       sums.add(keyspaces);
@@ -84,7 +87,9 @@ public final class Restore {
             .map(snapshot -> new Superblock.HardState(snapshot.group(), snapshot.term(), 0))
             .toList();
     Superblock first =
-        Superblock.formatted(cluster, node, backup.header().groups()).withHardStates(terms);
+        Superblock.formatted(cluster, node, backup.header().groups())
+            .withHardStates(terms)
+            .with(Superblock.AT_LEVEL_2);
     DataDirectory.format(directory, first, () -> writeAll(directory, Sectors.ofLog(cluster, node)));
   }
 
@@ -109,8 +114,8 @@ public final class Restore {
   }
 
   private void write(SnapshotHeader snapshot, StampedFile file) throws IOException, StartRefused {
-    ByteBuffer header = ByteBuffer.allocate(SnapshotHeader.BYTES);
-    snapshot.fetched().encode(header, 0);
+    ByteBuffer header = ByteBuffer.allocate(Sectors.PAYLOAD_BYTES);
+    snapshot.fetched().encodeSector(header, 0);
     file.append(header);
     if (snapshot.group() == ClusterMap.GROUP) {
       file.append(keyspaces);

@@ -15,7 +15,7 @@ final class ScanMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.service.GroupService",
-                  "slot, engine, applier.applied()",
+                  "slot, engine, version()",
                   "slot, engine, raft.view().lastIndex()")),
           Set.of(),
           Checker.SCAN_PAGES);

@@ -84,7 +84,7 @@ final class WatchMutants {
           "A history is gone only if changes are missing (watches.md).",
           List.of(
               new Edit(
-                  SERVICE, "    if (after < history.floor()) {", "if (after < group.applied()) {")),
+                  SERVICE, "    if (after < history.floor()) {", "if (after < group.version()) {")),
           Set.of(),
           Checker.WATCHES);
 
