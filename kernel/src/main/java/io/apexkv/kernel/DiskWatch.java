@@ -118,6 +118,11 @@ final class DiskWatch implements DiskRoom {
     }
   }
 
+  /** The node did not run for so long. A write may have begun only at the end of that time. */
+  void missed(long missedNanos) {
+    idleNanos += hangs ? 0 : missedNanos;
+  }
+
   /** For a write, or for the file of its next segment. A full disk has answered. */
   private boolean logWaits() {
     return wal.isWriting() || (kernel.bootId() != 0 && !wal.idle() && !wal.isFull());

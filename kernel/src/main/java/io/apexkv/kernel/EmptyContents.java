@@ -25,7 +25,7 @@ final class EmptyContents {
   }
 
   /** The map and the quorum keyspaces are read at any moment, so they are always in memory. */
-  void give(Group group, Service service) {
+  Group give(Group group, Service service) {
     long id = group.view().group();
     long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
     if (id == Config.LOCAL_GROUP) {
@@ -36,5 +36,6 @@ final class EmptyContents {
     } else {
       service.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
     }
+    return group;
   }
 }

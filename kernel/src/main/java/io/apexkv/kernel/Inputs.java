@@ -23,6 +23,13 @@ public interface Inputs {
    */
   void time(long nowNanos, long wallMillis);
 
+  /**
+   * For so long since the last batch the host could not listen: it was busy, or did not run. That
+   * time is no silence of peers or of the disk. A host may leave this out; it comes directly after
+   * {@link #time}.
+   */
+  default void missed(long nowNanos, long missedNanos) {}
+
   /** A handshake with a peer succeeded, which told its {@link BootId}. Credit starts at 0. */
   void peerUp(long nowNanos, int peer, long bootId);
 

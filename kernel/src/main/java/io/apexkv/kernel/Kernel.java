@@ -136,20 +136,15 @@ public final class Kernel implements Inputs, RaftListener {
   /** A group, which is made if this is its first use. */
   Group group(long id) {
     Group group = groups.find(id);
-    return group == null ? serve(groups.create(nowNanos, id)) : group;
+    return group == null ? contents.give(groups.create(nowNanos, id), service) : group;
   }
 
   /** Drops this node's replica of a group, with all that it holds; who waits for it is answered. */
   void vacate(Group group) {
     group.drain(nowNanos);
     service.drop(group);
-    serve(groups.vacate(nowNanos, group));
+    contents.give(groups.vacate(nowNanos, group), service);
     hasMore = true;
-  }
-
-  private Group serve(Group group) {
-    contents.give(group, service);
-    return group;
   }
 
   @Override
@@ -164,6 +159,12 @@ public final class Kernel implements Inputs, RaftListener {
     this.nowNanos = nowNanos;
     this.wallMillis = wallMillis;
     service.time(nowNanos, wallMillis);
+  }
+
+  @Override
+  public void missed(long nowNanos, long missedNanos) {
+    groups.missed(nowNanos, missedNanos);
+    diskWatch.missed(missedNanos);
   }
 
   @Override

@@ -327,6 +327,12 @@ public final class Group {
     stepped();
   }
 
+  void missed(long nowNanos, long missedNanos) {
+    standing.missed(nowNanos, missedNanos);
+    replication.missed(nowNanos, missedNanos);
+    transfer.missed(missedNanos);
+  }
+
   /** When {@link #onTime} next has something to do. */
   long nextDeadlineNanos(long nowNanos) {
     if (readIndex.hasFates()) {

@@ -220,6 +220,14 @@ public final class Groups implements PeerReceiver {
     }
   }
 
+  /** See {@link io.apexkv.kernel.Inputs#missed}. A timer that fires too early is set again. */
+  public void missed(long nowNanos, long missedNanos) {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      groups.at(place).missed(nowNanos, missedNanos);
+    }
+  }
+
   /**
    * A connection to a peer came up; the outbox is told by its owner.
    *

@@ -221,6 +221,11 @@ public final class LeadershipTransfer {
     failsAtNanos = nowNanos + timeoutNanos;
   }
 
+  /** Time in which the node did not run does not count against the target. */
+  void missed(long missedNanos) {
+    failsAtNanos += missedNanos;
+  }
+
   long nextDeadlineNanos() {
     return target == null ? TimerQueue.NONE : failsAtNanos;
   }

@@ -57,6 +57,13 @@ final class Replication {
     follower.heardNanos = Math.max(follower.heardNanos, nowNanos);
   }
 
+  /** The node could neither ask nor listen for so long, so that time is no silence of others. */
+  void missed(long nowNanos, long missedNanos) {
+    for (Replica follower : replicas.followers()) {
+      follower.heardNanos = Math.min(nowNanos, follower.heardNanos + missedNanos);
+    }
+  }
+
   /** When a majority was last heard, this replica included (CheckQuorum; thesis, 6.2). */
   long majorityHeardNanos(long nowNanos) {
     replicas.self().heardNanos = nowNanos;

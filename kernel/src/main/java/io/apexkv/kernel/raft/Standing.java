@@ -232,6 +232,14 @@ final class Standing {
     electionAtNanos = draining ? TimerQueue.NONE : nowNanos + waitNanos;
   }
 
+  /** The node could not listen for so long, so that time is no silence of the leader. */
+  void missed(long nowNanos, long missedNanos) {
+    leaderHeardNanos = Math.min(nowNanos, leaderHeardNanos + missedNanos);
+    if (electionAtNanos != TimerQueue.NONE) {
+      electionAtNanos += missedNanos;
+    }
+  }
+
   /** Whether it knows the leader, and has no reason to act by itself. */
   boolean isSettled() {
     return leader != null

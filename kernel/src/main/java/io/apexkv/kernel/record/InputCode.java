@@ -15,6 +15,7 @@ final class InputCode {
   static final int DISK_DONE = 11;
   static final int ADMIN = 12;
   static final int FLUSH = 13;
+  static final int MISSED = 14;
 
   private InputCode() {}
 }

@@ -43,6 +43,7 @@ public final class InputDecoder {
     switch (code) {
       case InputCode.BOOTED -> target.booted(now, source.u64());
       case InputCode.TIME -> target.time(now, source.u64());
+      case InputCode.MISSED -> target.missed(now, source.u64());
       case InputCode.PEER_UP -> target.peerUp(now, source.u32(), source.u64());
       case InputCode.PEER_DOWN -> target.peerDown(now, source.u32());
       case InputCode.SEND_SPACE -> target.sendSpace(now, source.u32(), source.u32());

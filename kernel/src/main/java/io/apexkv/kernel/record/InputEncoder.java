@@ -40,6 +40,12 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
+  public void missed(long nowNanos, long missedNanos) {
+    begin(InputCode.MISSED, nowNanos).u64(missedNanos).end();
+    target.missed(nowNanos, missedNanos);
+  }
+
+  @Override
   public void peerUp(long nowNanos, int peer, long bootId) {
     begin(InputCode.PEER_UP, nowNanos).u32(peer).u64(bootId).end();
     target.peerUp(nowNanos, peer, bootId);

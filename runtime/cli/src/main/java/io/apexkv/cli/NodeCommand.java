@@ -211,6 +211,8 @@ final class NodeCommand implements Callable<Integer> {
     warnOfClassesInFront(mutant);
     Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
+    // Else the first collection copies all that the start has made, and stops heartbeats for long.
+    System.gc();
     Ending ending = running.run();
     front.ifPresent(HttpFront::close);
     int code = exitCode(ending);

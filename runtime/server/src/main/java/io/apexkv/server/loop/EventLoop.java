@@ -2,6 +2,7 @@ package io.apexkv.server.loop;
 
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Timing;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
@@ -11,6 +12,10 @@ import java.util.function.BooleanSupplier;
  * One thread that drives one kernel, batch by batch, by the host's rules of {@code
  * docs/contract.md}: first it reads everything that is ready, then it reads the clock once, then it
  * tells the kernel and flushes it, and only then it writes.
+ *
+ * <p>It sleeps for one heartbeat interval at most. So a longer time between two batches shows that
+ * the node could not listen, and the kernel is told that it has {@linkplain Inputs#missed missed}
+ * the rest. Each batch still counts, so that a node that is always busy notices a silent leader.
  */
 public final class EventLoop {
 
@@ -26,8 +31,12 @@ public final class EventLoop {
   private final ServerTransport transport;
   private final AsyncDisk disk;
   private final Clock clock;
+  private final long heartbeatNanos;
   private final long drainNanos;
   private final BooleanSupplier otherWork = this::hasOtherWork;
+
+  /** The time of the last batch. */
+  private long batchNanos;
 
   private volatile boolean stopAsked;
   private boolean draining;
@@ -43,12 +52,14 @@ public final class EventLoop {
       ServerTransport transport,
       AsyncDisk disk,
       Clock clock,
+      Timing timing,
       long drainNanos) {
     this.kernel = kernel;
     this.host = host;
     this.transport = transport;
     this.disk = disk;
     this.clock = clock;
+    heartbeatNanos = timing.heartbeatNanos();
     this.drainNanos = drainNanos;
   }
 
@@ -82,6 +93,10 @@ public final class EventLoop {
       transport.receive(deadlineNanos(), clock.nowNanos(), otherWork);
       long now = clock.nowNanos(); // not before: leases rest on it
       kernel.time(now, clock.wallMillis());
+      long missedNanos = now - batchNanos - heartbeatNanos * 3 / 2;
+      if (missedNanos > 0) {
+        kernel.missed(now, missedNanos);
+      }
       if (stopAsked && !draining) {
         drain(now);
       }
@@ -100,6 +115,7 @@ public final class EventLoop {
   }
 
   private void flush(long now) {
+    batchNanos = now;
     kernel.flush(now);
     if (host.halted() != null) {
       return;
@@ -121,7 +137,7 @@ public final class EventLoop {
   }
 
   private long deadlineNanos() {
-    long deadline = kernel.nextDeadlineNanos();
+    long deadline = Math.min(kernel.nextDeadlineNanos(), batchNanos + heartbeatNanos);
     return draining ? Math.min(deadline, drainUntilNanos) : deadline;
   }
 

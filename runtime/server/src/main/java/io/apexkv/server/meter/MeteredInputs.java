@@ -34,6 +34,11 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
+  public void missed(long nowNanos, long missedNanos) {
+    kernel.missed(nowNanos, missedNanos);
+  }
+
+  @Override
   public void peerUp(long nowNanos, int peer, long bootId) {
     kernel.peerUp(nowNanos, peer, bootId);
   }

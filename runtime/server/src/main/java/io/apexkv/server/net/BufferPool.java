@@ -69,6 +69,11 @@ final class BufferPool {
     return buffer;
   }
 
+  /** Bytes that can be taken before a holder has to give way. */
+  long availableBytes() {
+    return (unallocated + free.size()) * BUFFER_BYTES;
+  }
+
   /** The holder has filled a buffer with what came in. */
   void gotOn(Holder holder) {
     holders.toEnd(holder.place);

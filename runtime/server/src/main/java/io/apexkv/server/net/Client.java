@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
  * A client's connection. Requests are delivered as they come, unless the kernel wants none now or
  * the client does not read its answers. If the client ends the stream or sends invalid bytes, it
  * still gets the answers to all earlier requests.
+ *
+ * <p>Many libraries send a whole pipeline before they read. So while a client does not take its
+ * answers, its requests are still read, and wait here. They are mostly shorter than their answers.
  */
 final class Client implements ConnectionRole, Codec.RequestSink {
 
@@ -33,7 +36,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private final Clients clients;
   private final NetBounds bounds;
 
-  /** Answers that may wait for the client before it is not read from. */
+  /** Answers that may wait for the client before its requests have to wait. */
   private final int pauseBytes;
 
   /** When the frame that is coming in began, and what had come of it by the last delivery. */
@@ -91,6 +94,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       codec.closed();
       link.close();
       return;
+    }
+    if (backlogged) {
+      link.excuse(Math.max(0, link.in.size() - frameBytes));
     }
     boolean anew = frameBytes == 0;
     boolean postponed = false;
@@ -184,6 +190,7 @@ final class Client implements ConnectionRole, Codec.RequestSink {
       link.fail("it does not read its answers: " + link.pendingBytes() + " bytes wait");
     } else if (link.pendingBytes() > pauseBytes) {
       backlogged = true;
+      link.in.readAhead(bounds.readAheadBytes());
       link.updateInterest();
     }
   }
@@ -262,13 +269,14 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   public void written(int bytes, long nowNanos) {
     if (backlogged && link.pendingBytes() <= pauseBytes / 2) {
       backlogged = false;
+      link.in.readAhead(0);
       proceed();
     }
   }
 
   @Override
   public boolean wantsBytes() {
-    return !finishing && !isHeld();
+    return !finishing && (backlogged ? clients.hasSpareBuffers() : !isHeld());
   }
 
   @Override
@@ -297,7 +305,12 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   public void sweep(long nowNanos) {
     long patience = bounds.patienceNanos();
     if (link.isStalled(nowNanos, patience, LEAST_TAKEN_BYTES)) {
-      link.fail("it did not read its answers, or too slowly");
+      link.fail(
+          backlogged && (link.in.isFull() || !clients.hasSpareBuffers())
+              ? "it reads no answers, and there is no room for more of its requests than "
+                  + link.in.size()
+                  + " bytes; it should send shorter pipelines"
+              : "it did not read its answers, or too slowly");
     } else if (finishing) {
       if (nowNanos - finishingNanos > patience) {
         link.fail("it ended, and its last requests were not answered in time");

@@ -21,6 +21,9 @@ final class Clients {
   /** Of all codecs together, in one batch. */
   private static final int MOST_OWN_STEPS = 128;
 
+  /** The clock is read again when so much of a batch's room for requests was used. */
+  private static final int BETWEEN_LOOKS = 64;
+
   private final LongMap<Client> byId = new LongMap<>();
 
   /** Those whose next request the kernel does not want yet, in the order in which they get on. */
@@ -37,6 +40,9 @@ final class Clients {
   /** Requests that may still be delivered in this batch. */
   private int left;
 
+  /** What {@link #left} was when the clock was last read. */
+  private int leftAtLook;
+
   Clients(ServerTransport transport, NetBounds bounds, Protocols protocols) {
     this.transport = transport;
     this.bounds = bounds;
@@ -46,11 +52,21 @@ final class Clients {
   void beginBatch(Inputs itsKernel) {
     kernel = itsKernel;
     left = bounds.batchRequests();
+    leftAtLook = left;
   }
 
   /** Whether another request may be delivered in this batch. */
   boolean mayDeliver() {
+    if (left > 0 && leftAtLook - left >= BETWEEN_LOOKS) {
+      leftAtLook = left;
+      left = transport.isBatchLong() ? 0 : left;
+    }
     return left > 0;
+  }
+
+  /** Whether buffers may be used for requests that are not needed yet. */
+  boolean hasSpareBuffers() {
+    return transport.clientBuffers().availableBytes() > bounds.clientBufferBytes() / 4;
   }
 
   /** Whether the kernel wants a client's next request. If not, the client waits for its turn. */

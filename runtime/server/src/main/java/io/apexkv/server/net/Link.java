@@ -22,6 +22,9 @@ final class Link implements Codec.ByteSink {
   private final SelectionKey key;
   private @Nullable ConnectionRole role;
 
+  /** Of a peer's connection, on which the {@link Pulse} writes too. */
+  private @Nullable PulseLine pulse;
+
   /** Its place among those that are connected; servers that have greeted have none. */
   final LongestFirst.Member<Link> place = new LongestFirst.Member<>(this);
 
@@ -135,14 +138,23 @@ final class Link implements Codec.ByteSink {
     transport.writeLater(this);
   }
 
+  /** It is a peer's, and heartbeats on it are repeated from now on. */
+  void joinPulse() {
+    pulse = transport.pulseLine(channel);
+  }
+
   /**
-   * Writes what remains in a buffer, unless something waits before it. Only what the socket does
-   * not take now is copied, and queued.
+   * Writes the peer frames that remain in a buffer, unless something waits before them. Only what
+   * the socket does not take now is copied, and queued.
    */
   void sendNow(ByteBuffer bytes, long nowNanos) {
-    if (out.pendingBytes() == 0 && failure == null && !closed) {
+    if (pulse != null) {
+      pulse.notice(bytes, bytes.position(), bytes.remaining(), nowNanos);
+    }
+    if (out.pendingBytes() == 0 && failure == null && !closed && beginWriting()) {
       try {
         role().written(channel.write(bytes), nowNanos);
+        endWriting(bytes.remaining());
       } catch (IOException broken) {
         fail(String.valueOf(broken.getMessage()));
       }
@@ -159,13 +171,26 @@ final class Link implements Codec.ByteSink {
       return;
     }
     try {
-      int written = out.write(channel, scratch);
-      takenBytes += written;
-      role().written(written, nowNanos);
+      if (beginWriting()) { // else the selector asks again
+        int written = out.write(channel, scratch);
+        endWriting(out.pendingBytes());
+        takenBytes += written;
+        role().written(written, nowNanos);
+      }
     } catch (IOException broken) {
       fail(String.valueOf(broken.getMessage()));
     }
     updateInterest();
+  }
+
+  private boolean beginWriting() {
+    return pulse == null || pulse.take();
+  }
+
+  private void endWriting(int leftBytes) {
+    if (pulse != null && leftBytes == 0) {
+      pulse.give();
+    }
   }
 
   /** Notes that the connection is of no use any more; its role hears of it in the next batch. */
@@ -223,6 +248,11 @@ final class Link implements Codec.ByteSink {
     takesSinceNanos = nowNanos;
     takenBytes = 0;
     return false;
+  }
+
+  /** The other side takes nothing because it still sends. These bytes count as if it took them. */
+  void excuse(int receivedBytes) {
+    takenBytes += receivedBytes;
   }
 
   /** Tells the other side that nothing more comes, after everything queued was written. */

@@ -9,8 +9,8 @@ import io.apexkv.kernel.map.ClusterMap;
  * @param standing additional connections, for those that have not yet said what they are, or are
  *     told why they are closed
  * @param clientBufferBytes all buffers of clients' connections together
- * @param backlogPauseBytes answers waiting for one client beyond which nothing more is read from
- *     it; for a protocol whose clients read late, a quarter of the next bound
+ * @param backlogPauseBytes answers waiting for one client beyond which its requests wait; for a
+ *     protocol whose clients read late, a quarter of the next bound
  * @param backlogCloseBytes answers waiting for one client beyond which it is closed as too slow
  * @param batchRequests most requests of clients that the kernel gets before it is flushed: answers
  *     that it has at once take heap until then
@@ -66,6 +66,11 @@ public record NetBounds(
       throw new IllegalArgumentException(
           "a client is paused before it is closed, and a peer's credit covers a frame of 4 MiB");
     }
+  }
+
+  /** Bytes of requests that are read ahead from a client that does not take its answers. */
+  int readAheadBytes() {
+    return (int) Math.min(clientBufferBytes / 2, 1 << 30);
   }
 
   /** How often connections are looked at for what lasts too long. */

@@ -86,6 +86,7 @@ final class PeerLink implements ConnectionRole {
       sendGreeting();
     }
     state = State.UP;
+    link.joinPulse();
     creditBytes = bounds.peerCreditBytes();
     kernel.peerUp(nowNanos, other.node, bootId);
     kernel.sendSpace(nowNanos, other.node, creditBytes);

@@ -41,6 +41,9 @@ final class ReceiveBuffer implements Codec.Received {
   /** See {@link #offset}. */
   private int offset;
 
+  /** So many bytes may wait besides a largest frame. */
+  private int aheadBytes;
+
   ReceiveBuffer(BufferPool.Holder holder, BufferPool pool) {
     this.holder = holder;
     this.pool = pool;
@@ -74,7 +77,12 @@ final class ReceiveBuffer implements Codec.Received {
 
   /** True if nothing more can be read before something is consumed. */
   boolean isFull() {
-    return size() >= BufferPool.LARGEST_FRAME_BYTES;
+    return size() - aheadBytes >= BufferPool.LARGEST_FRAME_BYTES;
+  }
+
+  /** Lets so many bytes more wait than usual. */
+  void readAhead(int bytes) {
+    aheadBytes = bytes;
   }
 
   @Override

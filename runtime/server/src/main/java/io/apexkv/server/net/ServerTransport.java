@@ -3,6 +3,7 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.protocol.Protocols;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +63,9 @@ public final class ServerTransport implements AutoCloseable {
 
   /** Null if this node does not gossip. */
   private @Nullable GossipPort gossip;
+
+  /** Null until {@link #startPulse}. */
+  private @Nullable Pulse pulse;
 
   private long nowNanos;
   private long sweepAtNanos;
@@ -107,6 +112,15 @@ public final class ServerTransport implements AutoCloseable {
   public void add(GossipPort port) throws IOException {
     port.register(selector);
     gossip = port;
+  }
+
+  /**
+   * From now on heartbeats do not wait for the work of clients. Call it before the loop runs.
+   *
+   * @param clock the loop's, which another thread may read
+   */
+  public void startPulse(Timing timing, LongSupplier clock, String threadName) {
+    pulse = Pulse.start(timing, clock, threadName);
   }
 
   /**
@@ -170,6 +184,9 @@ public final class ServerTransport implements AutoCloseable {
 
   /** Writes what the flush has queued, then sees to peers and patience. */
   public void transmit(Inputs kernel) {
+    if (pulse != null) {
+      pulse.flushed(nowNanos);
+    }
     peers.dial(kernel, nowNanos);
     clients.callWaiting(kernel);
     if (nowNanos - sweepAtNanos >= 0) {
@@ -258,6 +275,21 @@ public final class ServerTransport implements AutoCloseable {
 
   long nowNanos() {
     return nowNanos;
+  }
+
+  /** Whether this batch has lasted so long that the next heartbeat is due. */
+  boolean isBatchLong() {
+    return pulse != null && pulse.isDueSince(nowNanos);
+  }
+
+  /** What repeats heartbeats on a peer's connection; null if nothing does. */
+  @Nullable
+  PulseLine pulseLine(SocketChannel channel) {
+    return pulse == null ? null : pulse.add(channel);
+  }
+
+  BufferPool clientBuffers() {
+    return clientBuffers;
   }
 
   Places places() {
@@ -388,6 +420,9 @@ public final class ServerTransport implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    if (pulse != null) {
+      pulse.stop();
+    }
     for (SelectionKey key : selector.keys()) {
       if (key.attachment() instanceof Link link) {
         link.close();

@@ -1,5 +1,5 @@
 /**
- * A node's TCP connections and its UDP port, without locks, on the event loop's thread.
+ * A node's TCP connections and its UDP port, on the event loop's thread.
  *
  * <ul>
  *   <li>{@link io.apexkv.server.net.ServerTransport}: the one port and all connections. It reads
@@ -15,6 +15,8 @@
  *   <li>{@link io.apexkv.server.net.Peers}, {@link io.apexkv.server.net.PeerLink}: the other
  *       servers. The node with the lower id connects, and both send HELLO. The kernel has
  *       <em>credit</em> to send, and gets it back when bytes reach the socket.
+ *   <li>{@link io.apexkv.server.net.Pulse}: the one other thread. It repeats heartbeats while the
+ *       loop is late, on each peer's {@link io.apexkv.server.net.PulseLine}.
  *   <li>{@link io.apexkv.server.net.GossipPort}: datagrams, which a {@link
  *       io.apexkv.server.net.DatagramSeal} protects with the {@link
  *       io.apexkv.server.net.ClusterKeys}.

@@ -205,7 +205,9 @@ public final class Node {
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered =
         new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);
-    EventLoop loop = new EventLoop(metered, host, transport, disk, clock, drainNanos);
+    transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
+    EventLoop loop =
+        new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
     return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
   }
 

@@ -57,7 +57,7 @@ public interface Codec {
   /** The connection has ended. This is the last call. */
   default void closed() {}
 
-  /** What has come from the client and was not taken yet. At most 4 MiB wait here. */
+  /** What has come from the client and was not taken yet: up to a whole pipeline. */
   interface Received {
 
     /** Bytes that wait. */

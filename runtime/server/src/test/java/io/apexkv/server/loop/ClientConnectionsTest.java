@@ -1,6 +1,7 @@
 package io.apexkv.server.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -17,6 +18,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -312,6 +316,41 @@ class ClientConnectionsTest {
       assertEquals((1 << 20) - 16, client.read().payload().length);
     }
     assertEquals(2, client.read().sequence());
+  }
+
+  @Test
+  void aClientThatReadsNothingMaySendUpToHalfOfTheBuffers() throws Exception {
+    restart(ToyNode.BOUNDS.withClientBuffers(96 << 20));
+    ByteBuffer mebibyte = ByteBuffer.allocate(1 << 20);
+    client.send(RawSocketClient.ping(1));
+    client.read();
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    node.kernel.post(
+        host -> {
+          for (int i = 0; i < 16; i++) {
+            host.reply(1, mebibyte, 0, 1 << 20);
+          }
+          queued.complete(null);
+        });
+    queued.get(20, TimeUnit.SECONDS);
+    byte[] put = RawSocketClient.frame(ClientCommand.PUT, 2, new byte[1 << 20]);
+    Semaphore sent = new Semaphore(0);
+    Thread.ofPlatform().daemon().start(() -> sendForEver(client, put, sent));
+    assertTrue(sent.tryAcquire(48, 20, TimeUnit.SECONDS));
+    assertFalse(sent.tryAcquire(48, 200, TimeUnit.MILLISECONDS));
+    assertEquals(1, node.kernel.count(line -> line.startsWith("request")));
+    assertEquals(0, node.kernel.count("closed 1"::equals));
+  }
+
+  private static void sendForEver(RawSocketClient sender, byte[] frame, Semaphore sent) {
+    try {
+      while (true) {
+        sender.send(frame);
+        sent.release();
+      }
+    } catch (IOException closed) {
+      // The test is over.
+    }
   }
 
   @Test

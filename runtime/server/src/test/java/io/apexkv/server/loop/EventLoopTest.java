@@ -6,11 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,6 +77,72 @@ class EventLoopTest {
     @Override
     public long wallMillis() {
       return 0;
+    }
+  }
+
+  @Test
+  void theKernelIsToldOfTimeInWhichTheNodeDidNotRun() throws Exception {
+    SkippingClock clock = new SkippingClock();
+    try (ToyNode node = ToyNode.alone(ToyNode.BOUNDS, clock)) {
+      node.kernel.post(host -> clock.skipSeconds(100));
+      node.kernel.await(
+          line -> line.startsWith("missed ") && Long.parseLong(line.substring(7)) > 99.9e9);
+    }
+  }
+
+  @Test
+  void aBatchTakesNoMoreRequestsWhenAHeartbeatIsDue() throws Exception {
+    int clients = 8;
+    ByteArrayOutputStream pings = new ByteArrayOutputStream();
+    for (int i = 0; i < 32; i++) {
+      pings.writeBytes(RawSocketClient.ping(i));
+    }
+    try (ToyNode node = ToyNode.alone(ToyNode.BOUNDS)) {
+      List<RawSocketClient> all = new ArrayList<>();
+      for (int i = 0; i < clients; i++) {
+        all.add(new RawSocketClient(node.port));
+      }
+      node.kernel.requestNanos = 1_000_000;
+      for (RawSocketClient each : all) {
+        each.send(pings.toByteArray());
+      }
+      for (RawSocketClient each : all) {
+        try (each) {
+          for (int i = 0; i < 32; i++) {
+            assertEquals(i, each.read().sequence());
+          }
+        }
+      }
+      assertTrue(node.kernel.largestBatch <= 64, node.kernel.largestBatch + " in a batch");
+    }
+  }
+
+  @Test
+  void heartbeatsGoOnWhileABatchLasts() throws Exception {
+    ServerSocketChannel listener = ToyNode.listen();
+    Member self = ToyNode.member(3, listener);
+    List<Member> members =
+        List.of(new Member(1, "127.0.0.1:1"), new Member(2, "127.0.0.1:2"), self);
+    ByteBuffer heartbeat = ByteBuffer.allocate(PeerFrame.HEADER_BYTES);
+    PeerFrame.putHeader(heartbeat, 0, PeerFrame.HEARTBEAT, ToyNode.CLUSTER, 0, 3, 1, 0);
+    PeerFrame.seal(heartbeat, 0, PeerFrame.HEADER_BYTES, new Crc());
+    CompletableFuture<Void> batchEnds = new CompletableFuture<>();
+    try (ToyNode node = new ToyNode(3, members, listener, ToyNode.BOUNDS);
+        RawPeer first = RawPeer.dial(node.port)) {
+      first.sayHello(ToyNode.CLUSTER, 1, 3, 11);
+      first.readHello();
+      node.kernel.post(
+          host -> {
+            host.send(1, heartbeat, 0, PeerFrame.HEADER_BYTES);
+            batchEnds.join();
+          });
+      try {
+        for (int i = 0; i < 3; i++) {
+          assertEquals(heartbeat, first.read());
+        }
+      } finally {
+        batchEnds.complete(null);
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -51,6 +52,9 @@ final class PongKernel implements Inputs {
 
   /** Requests stay unanswered while this is set. */
   volatile boolean holding;
+
+  /** What each request takes. */
+  volatile long requestNanos;
 
   void on(Host itsHost) {
     host = itsHost;
@@ -122,6 +126,11 @@ final class PongKernel implements Inputs {
   }
 
   @Override
+  public void missed(long nowNanos, long missedNanos) {
+    note("missed " + missedNanos);
+  }
+
+  @Override
   public void peerUp(long nowNanos, int peer, long bootId) {
     note("up " + peer + " boot " + BootId.counter(bootId));
   }
@@ -158,6 +167,7 @@ final class PongKernel implements Inputs {
   public void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length) {
     int sequence = ClientFrame.sequence(buffer, offset);
     note("request " + connection + " #" + sequence + " " + length + " at " + nowNanos);
+    LockSupport.parkNanos(requestNanos);
     unanswered.add(new Asked(connection, sequence));
     largestBatch = Math.max(largestBatch, ++requestsOfBatch);
   }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Placement;
 import io.apexkv.server.disk.AsyncDisk;
@@ -29,6 +30,8 @@ final class ToyNode implements AutoCloseable {
   static final ClusterId CLUSTER = new ClusterId(0xAB, 0xCD);
 
   static final NetBounds BOUNDS = NetBounds.DEFAULT;
+
+  static final Timing TIMING = Timing.DEFAULT;
 
   /** Bounds in time that tests reach soon. */
   static final NetBounds IMPATIENT =
@@ -82,7 +85,10 @@ final class ToyNode implements AutoCloseable {
         new RuntimeHost(
             transport, disk, (event, group, first, second) -> {}, new NodeMeters(System::nanoTime));
     kernel.on(host);
-    loop = new EventLoop(kernel, host, transport, disk, clock, TimeUnit.SECONDS.toNanos(1));
+    if (clock.equals(Clock.SYSTEM)) { // the clocks of tests are for one thread
+      transport.startPulse(TIMING, clock::nowNanos, "pulse-" + node);
+    }
+    loop = new EventLoop(kernel, host, transport, disk, clock, TIMING, TimeUnit.SECONDS.toNanos(1));
     Thread thread = new Thread(() -> ending.complete(loop.run()), "node-" + node);
     thread.setDaemon(true);
     thread.start();

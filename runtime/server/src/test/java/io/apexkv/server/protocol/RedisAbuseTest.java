@@ -4,7 +4,6 @@ import static io.apexkv.server.protocol.RedisSocket.array;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.wire.ClientCommand;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,15 +97,15 @@ class RedisAbuseTest {
     sent.get();
   }
 
-  /** The writes at its end are more than the sockets and the node's input hold. */
+  /** The replies are more than may wait for a client, and the writes more than sockets hold. */
   @Test
   void aPipelineMayBeSentWholeBeforeAnyReplyIsRead() throws Exception {
     String value = "v".repeat(10_000);
     good.call("SET a " + value);
-    String pipeline = "GET a\r\n".repeat(1500) + ("SET b " + value + "\r\n").repeat(3000);
+    String pipeline = "GET a\r\n".repeat(3000) + ("SET b " + value + "\r\n").repeat(3000);
     sendMeanwhile(pipeline, 1).get(25, TimeUnit.SECONDS);
-    for (int i = 0; i < 4500; i++) {
-      assertEquals(i < 1500 ? '"' + value + '"' : "+OK", bad.reply());
+    for (int i = 0; i < 6000; i++) {
+      assertEquals(i < 3000 ? '"' + value + '"' : "+OK", bad.reply());
     }
   }
 
@@ -155,11 +153,12 @@ class RedisAbuseTest {
   /** Without a pause, the node would close the client at 64 MiB of replies. */
   @ParameterizedTest
   @ValueSource(strings = {"GET a\r\n", "GET a\n", "MGET a a a\r\n", "COMMAND\r\n"})
-  void aClientThatDoesNotReadIsNotReadFrom(String command) throws Exception {
+  void theCommandsOfAClientThatDoesNotReadWait(String command) throws Exception {
     good.call("SET a " + "v".repeat(400_000));
-    CompletableFuture<Void> sent = sendMeanwhile(command.repeat(100_000), 200);
-    assertThrows(TimeoutException.class, () -> sent.get(1, TimeUnit.SECONDS));
-    assertEquals("+OK", good.call("SET b 1"));
+    good.call("DEL last");
+    String pipeline = command.repeat(3_000_000) + "SET last 1\r\n";
+    sendMeanwhile(pipeline, 1).get(25, TimeUnit.SECONDS);
+    assertEquals("$-1", good.call("GET last"));
   }
 
   @Test

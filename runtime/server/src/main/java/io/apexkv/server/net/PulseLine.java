@@ -1,0 +1,144 @@
+package io.apexkv.server.net;
+
+import io.apexkv.kernel.wire.PeerFrame;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * What the event loop and the {@link Pulse} share of a peer's connection: the frames to repeat, and
+ * the right to write. A thread keeps that right until its frames are whole in the socket, and
+ * neither thread waits for it.
+ */
+final class PulseLine {
+
+  private static final int FREE = 0;
+  private static final int OF_LOOP = 1;
+  private static final int OF_PULSE = 2;
+
+  /** The frame of one kind that is repeated. */
+  private static final class Beat {
+
+    /** If the kernel flushes so long after it and sends no other, it has nothing more to say. */
+    private final long validNanos;
+
+    private byte[] frame = {};
+    private int bytes;
+    private long madeNanos;
+    private long sentNanos;
+
+    Beat(long validNanos) {
+      this.validNanos = validNanos;
+    }
+
+    /** Shorter frames come between the regular ones, and have only some of the groups. */
+    void keep(ByteBuffer frames, int offset, int length, long nowNanos) {
+      if (length < bytes && nowNanos - madeNanos < validNanos) {
+        return;
+      }
+      if (frame.length < length) {
+        frame = new byte[2 * length];
+      }
+      frames.get(offset, frame, 0, length);
+      bytes = length;
+      madeNanos = nowNanos;
+      sentNanos = nowNanos;
+    }
+  }
+
+  private final WritableByteChannel channel;
+  private final long lateNanos;
+  private final Beat heartbeat;
+  private final Beat answer;
+
+  /** The loop may still have its greeting to write. */
+  private final AtomicInteger writer = new AtomicInteger(OF_LOOP);
+
+  /** Of the pulse's thread: what it has begun to write. */
+  private ByteBuffer unwritten = ByteBuffer.allocate(0);
+
+  PulseLine(WritableByteChannel channel, long heartbeatNanos) {
+    this.channel = channel;
+    lateNanos = heartbeatNanos * 3 / 2;
+    heartbeat = new Beat(heartbeatNanos);
+    answer = new Beat(heartbeatNanos * 5 / 2); // the heartbeats may come late themselves
+  }
+
+  // The event loop's side.
+
+  /** The kernel sends these frames. */
+  void notice(ByteBuffer frames, int offset, int length, long nowNanos) {
+    int end = offset + length;
+    int at = offset;
+    int bytes = PeerFrame.lengthOf(frames, at, length);
+    while (bytes > 0 && bytes <= end - at) {
+      int kind = PeerFrame.kind(frames, at);
+      if (kind == PeerFrame.HEARTBEAT || kind == PeerFrame.HEARTBEAT_ANSWER) {
+        synchronized (this) {
+          (kind == PeerFrame.HEARTBEAT ? heartbeat : answer).keep(frames, at, bytes, nowNanos);
+        }
+      }
+      at += bytes;
+      bytes = PeerFrame.lengthOf(frames, at, end - at);
+    }
+  }
+
+  /** Takes the right to write; false if the pulse has it. */
+  boolean take() {
+    return writer.compareAndExchange(FREE, OF_LOOP) != OF_PULSE;
+  }
+
+  /** The loop has the right to write, and has written all its frames. */
+  void give() {
+    writer.set(FREE);
+  }
+
+  // The pulse's side.
+
+  boolean isClosed() {
+    return !channel.isOpen();
+  }
+
+  /**
+   * Repeats the frames that are late.
+   *
+   * @param flushedNanos the time of the loop's last flush
+   * @param mayBegin false if it only finishes what it has begun
+   */
+  void beat(long nowNanos, long flushedNanos, boolean mayBegin) {
+    if (!unwritten.hasRemaining() && !(mayBegin && begin(nowNanos, flushedNanos))) {
+      return;
+    }
+    try {
+      channel.write(unwritten);
+    } catch (IOException broken) {
+      unwritten.limit(0); // the loop notices it too
+    }
+    if (!unwritten.hasRemaining()) {
+      writer.set(FREE);
+    }
+  }
+
+  private synchronized boolean begin(long nowNanos, long flushedNanos) {
+    int heartbeatBytes = dueBytes(heartbeat, nowNanos, flushedNanos);
+    int answerBytes = dueBytes(answer, nowNanos, flushedNanos);
+    int bytes = heartbeatBytes + answerBytes;
+    if (bytes == 0 || !writer.compareAndSet(FREE, OF_PULSE)) {
+      return false;
+    }
+    if (unwritten.capacity() < bytes) {
+      unwritten = ByteBuffer.allocate(2 * bytes);
+    }
+    unwritten.clear().put(heartbeat.frame, 0, heartbeatBytes).put(answer.frame, 0, answerBytes);
+    unwritten.flip();
+    heartbeat.sentNanos = heartbeatBytes > 0 ? nowNanos : heartbeat.sentNanos;
+    answer.sentNanos = answerBytes > 0 ? nowNanos : answer.sentNanos;
+    return true;
+  }
+
+  private int dueBytes(Beat beat, long nowNanos, long flushedNanos) {
+    boolean isValid = flushedNanos - beat.madeNanos < beat.validNanos;
+    return isValid && nowNanos - beat.sentNanos >= lateNanos ? beat.bytes : 0;
+  }
+}
