@@ -78,6 +78,7 @@
     <forbiddenapis.version>3.11</forbiddenapis.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <jackson.version>3.2.4</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <jline.version>4.4.8</jline.version>
@@ -226,6 +227,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -30,13 +30,24 @@ final class ClusterSurvey {
     this.node = node;
     client =
         new OnFirstUse<>(() -> ApexClient.builder(node.localAddress()).timeout(PATIENCE).build());
-    own = new BrieflyKept<>(() -> ask(node.settings().node(), node.localAddress()).join());
+    own = new BrieflyKept<>(this::ownNow);
     cluster = new BrieflyKept<>(this::askAll);
   }
 
   /** What this node says. Empty if it does not answer. */
   Optional<ClusterDescription> own() {
     return own.get();
+  }
+
+  /** The same, and not from a moment ago. */
+  Optional<ClusterDescription> ownNow() {
+    return ask(node.settings().node(), node.localAddress()).join();
+  }
+
+  /** What these servers say, without those that do not answer. */
+  List<ClusterDescription> of(List<ClusterDescription.Member> servers) {
+    var answers = servers.stream().map(server -> ask(server.node(), server.address())).toList();
+    return answers.stream().flatMap(answer -> answer.join().stream()).toList();
   }
 
   /** The servers in this node's map. If it does not answer, those that it was started with. */

@@ -1,12 +1,13 @@
 package io.apexkv.http;
 
-import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The two questions of a supervisor: should this node be restarted, and should it get requests? */
-record HealthEndpoint(ServedNode node, ClusterSurvey survey) {
+record HealthEndpoint(ServedNode node, Readiness readiness) {
 
   private static final long STUCK_SECONDS = 10;
 
@@ -20,19 +21,17 @@ record HealthEndpoint(ServedNode node, ClusterSurvey survey) {
     return node.identity().put("status", "live");
   }
 
-  /** The node serves, and knows a leader of each group. */
-  JsonNode ready() throws HttpRefusal {
-    ClusterDescription own =
-        survey.own().orElseThrow(() -> notReady("does not answer on its own port"));
-    if (own.state() != ClusterDescription.State.SERVING) {
-      throw notReady("is " + HttpCall.label(own.state()));
+  /** Of the parameters only {@code keyspace} counts: supervisors may add their own. */
+  JsonNode ready(HttpCall call) throws HttpRefusal {
+    ObjectNode json = node.identity().put("status", "ready");
+    Optional<String> keyspace = QueryString.quorumKeyspace(call);
+    if (keyspace.isPresent()) {
+      readiness.requireForQuorumKeyspace(keyspace.get());
+      return json;
     }
-    for (GroupStatus group : own.groups()) {
-      if (group.leader() == 0) {
-        throw notReady("knows no leader of group " + group.group());
-      }
-    }
-    return node.identity().put("status", "ready");
+    List<Long> leaderless = readiness.requireForDefaultKeyspace();
+    leaderless.forEach(json.putArray("leaderlessGroups")::add);
+    return json;
   }
 
   static HttpRefusal notReady(String reason) {

@@ -3,28 +3,64 @@ package io.apexkv.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
 import java.net.URLDecoder;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.impl.EnglishReasonPhraseCatalog;
+import org.apache.hc.core5.http.impl.io.ChunkedOutputStream;
+import org.apache.hc.core5.http.impl.io.IdentityOutputStream;
+import org.apache.hc.core5.http.impl.io.SessionOutputBufferImpl;
+import org.apache.hc.core5.http.io.SessionOutputBuffer;
+import org.apache.hc.core5.http.protocol.HttpDateGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * One request and its answer.
- *
- * @param sending begins the time that the client has to take an answer, or one event of it
- */
-record HttpCall(HttpExchange exchange, Runnable sending) {
+/** One request and its answer. */
+final class HttpCall {
 
   static final JsonMapper JSON = JsonMapper.shared();
 
-  /** For as long as a connection is open, the JDK keeps a buffer of twice its largest write. */
-  private static final int WRITE_BYTES = 8 << 10;
+  /** A small answer goes out in one packet. */
+  private static final int BUFFER_BYTES = 1 << 10;
+
+  /** For each write, the JDK takes that much memory outside of the heap. */
+  private static final int WRITE_BYTES = 16 << 10;
+
+  private static final int CHUNK_BYTES = 4 << 10;
+
+  private final HttpConnection connection;
+  private final HttpRequest request;
+  private final Map<String, String> answerHeaders = new LinkedHashMap<>();
+  private boolean staysOpen;
+
+  /** 0 until the answer has begun. */
+  private int status;
+
+  HttpCall(HttpConnection connection, HttpRequest request) {
+    this.connection = connection;
+    this.request = request;
+    staysOpen = request.wantsToStayConnected();
+  }
+
+  HttpConnection connection() {
+    return connection;
+  }
+
+  int status() {
+    return status;
+  }
+
+  boolean leavesConnectionOpen() {
+    return staysOpen;
+  }
 
   /** The name of a constant in JSON and in metrics. */
   static String label(Enum<?> constant) {
@@ -32,7 +68,7 @@ record HttpCall(HttpExchange exchange, Runnable sending) {
   }
 
   String method() {
-    return exchange.getRequestMethod();
+    return request.method();
   }
 
   boolean isRead() {
@@ -43,9 +79,13 @@ record HttpCall(HttpExchange exchange, Runnable sending) {
     return method().equals("HEAD");
   }
 
+  URI uri() {
+    return request.uri();
+  }
+
   /** With its escapes. */
   String path() {
-    return exchange.getRequestURI().getRawPath();
+    return uri().getRawPath();
   }
 
   /** The rest of the path, as a key. */
@@ -66,12 +106,16 @@ record HttpCall(HttpExchange exchange, Runnable sending) {
   /** A repeated header is returned as one list, so that no part of it is ignored. */
   @Nullable
   String header(String name) {
-    List<String> values = exchange.getRequestHeaders().get(name);
-    return values == null ? null : String.join(", ", values);
+    return request.header(name);
   }
 
+  boolean accepts(String type) {
+    return request.lists("Accept", type);
+  }
+
+  /** Only the first letter of a name stays a capital: scripts look for "Etag". */
   void setHeader(String name, String value) {
-    exchange.getResponseHeaders().set(name, value);
+    answerHeaders.put(name.charAt(0) + name.substring(1).toLowerCase(Locale.ROOT), value);
   }
 
   HttpRefusal wrongMethod(String allowed) {
@@ -82,60 +126,78 @@ record HttpCall(HttpExchange exchange, Runnable sending) {
         "This path does not take " + method() + ". Use one of " + allowed + ".");
   }
 
+  /** Tells a client to send its body, if it waits for that. */
+  void inviteBody() throws IOException {
+    if (!request.isOld() && request.lists("Expect", "100-continue")) {
+      connection.sending();
+      connection.output().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(ISO_8859_1));
+    }
+  }
+
   /** The next bytes of the request's body; fewer only at its end. */
-  byte[] readUpTo(int bytes) throws IOException {
+  byte[] readUpTo(int bytes) throws IOException, HttpRefusal {
     try {
-      return exchange.getRequestBody().readNBytes(bytes);
-    } catch (IndexOutOfBoundsException overflow) { // the JDK's answer to a chunk of over 2 GiB
-      throw new IOException("invalid chunk length", overflow);
+      return request.body().readNBytes(bytes);
+    } catch (MalformedChunkCodingException | MessageConstraintException broken) {
+      staysOpen = false;
+      throw HttpRefusal.malformed("The chunks of the body are invalid. Send a Content-Length.");
     }
   }
 
-  /**
-   * If the JDK finds a broken chunk only after the answer, it keeps the dead connection's memory.
-   */
-  private void skipChunks() throws IOException {
-    boolean hasMore = header("Transfer-Encoding") != null;
-    while (hasMore) { // the time limit of a request ends this
-      hasMore = readUpTo(WRITE_BYTES).length > 0;
+  /** The head is in the buffer that this returns, and may not have been sent yet. */
+  private SessionOutputBuffer begin(int code) throws IOException {
+    if (status != 0) {
+      throw new IOException("an answer broke off"); // a closed connection tells the client
     }
+    status = code;
+    staysOpen &= !connection.isLastRequest();
+    setHeader("Date", HttpDateGenerator.INSTANCE.getCurrentDate());
+    if (!staysOpen || request.isOld()) {
+      setHeader("Connection", staysOpen ? "keep-alive" : "close");
+    }
+    StringBuilder head = new StringBuilder("HTTP/1.1 ").append(code).append(' ');
+    head.append(EnglishReasonPhraseCatalog.INSTANCE.getReason(code, Locale.ROOT)).append("\r\n");
+    answerHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+
+    connection.sending();
+    SessionOutputBuffer buffer = new SessionOutputBufferImpl(BUFFER_BYTES);
+    buffer.write(head.append("\r\n").toString().getBytes(ISO_8859_1), connection.output());
+    return buffer;
   }
 
-  /** As in the JDK, a length of -1 means no body, and 0 means any length. */
-  private void sendHead(int status, long length) throws IOException {
-    skipChunks();
-    sending.run();
-    exchange.sendResponseHeaders(status, length);
-  }
-
-  void send(int status) throws IOException {
-    sendHead(status, -1);
+  /** An answer without a body. */
+  void send(int code) throws IOException {
+    begin(code).flush(connection.output());
   }
 
   /** Begins an answer with status 200 whose length is not known. */
   StreamedAnswer stream(String type) throws IOException {
     setHeader("Content-Type", type);
-    sendHead(200, isHead() ? -1 : 0);
+    if (isHead()) {
+      send(200);
+      return new StreamedAnswer(OutputStream.nullOutputStream());
+    }
+    if (request.isOld()) {
+      staysOpen = false;
+      return new StreamedAnswer(new IdentityOutputStream(begin(200), connection.output()));
+    }
+    setHeader("Transfer-Encoding", "chunked");
     return new StreamedAnswer(
-        isHead() ? OutputStream.nullOutputStream() : exchange.getResponseBody());
+        new ChunkedOutputStream(begin(200), connection.output(), CHUNK_BYTES));
   }
 
-  void send(int status, JsonNode body) throws IOException {
-    send(status, "application/json", (JSON.writeValueAsString(body) + "\n").getBytes(UTF_8));
+  void send(int code, JsonNode body) throws IOException {
+    send(code, "application/json", (JSON.writeValueAsString(body) + "\n").getBytes(UTF_8));
   }
 
-  void send(int status, String type, byte[] body) throws IOException {
+  void send(int code, String type, byte[] body) throws IOException {
     setHeader("Content-Type", type);
-    if (body.length == 0 || isHead()) {
-      setHeader("Content-Length", Integer.toString(body.length));
-      send(status);
-      return;
+    setHeader("Content-Length", Integer.toString(body.length));
+    SessionOutputBuffer buffer = begin(code);
+    OutputStream out = connection.output();
+    for (int at = 0; at < body.length && !isHead(); at += WRITE_BYTES) {
+      buffer.write(body, at, Math.min(WRITE_BYTES, body.length - at), out);
     }
-    sendHead(status, body.length);
-    try (OutputStream out = exchange.getResponseBody()) {
-      for (int at = 0; at < body.length; at += WRITE_BYTES) {
-        out.write(body, at, Math.min(WRITE_BYTES, body.length - at));
-      }
-    }
+    buffer.flush(out);
   }
 }

@@ -1,41 +1,39 @@
 package io.apexkv.http;
 
-import com.sun.net.httpserver.HttpServer;
-import io.apexkv.client.core.ClientRequest;
 import io.apexkv.server.node.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** The HTTP server of one node. Each request has a virtual thread. */
+/** The HTTP server of one node. Each connection has a virtual thread. */
 public final class HttpFront implements AutoCloseable {
 
-  private static final int MOST_CONNECTIONS = 128;
-  private static final int FILES_SHARE = 16;
+  private static final int MOST_CONNECTIONS = 8192;
 
-  /** Watches last. So they get only this share of the connections, and health checks get in. */
-  private static final int WATCHES_SHARE = 8;
+  /** A connection takes at most a third of this while it waits for a request or a part of it. */
+  private static final int HEAP_BYTES_A_CONNECTION = 36 << 10;
 
-  /** The listener, three selectors, and those by which virtual threads wait. */
+  /**
+   * Of so many files HTTP gets a sixteenth, because the node needs them more. Of others a third.
+   */
+  private static final int FIRST_FILES = 512;
+
+  /** For a request, a watch and a health check. */
+  private static final int LEAST_CONNECTIONS = 3;
+
+  /** The listener, a connection that waits for a place, selectors, and those of virtual threads. */
   private static final int OWN_FILES = 16;
 
   /** For keys, for descriptions, for keyspaces, and for the dashboard. */
   private static final int FILES_A_MEMBER = 4;
 
-  /** Holds the prefix and both bounds of a list with all bytes escaped, and a browser's headers. */
-  private static final int HEADER_BYTES = 48 << 10;
+  private static final Duration FOR_ANSWER = Duration.ofSeconds(15);
 
-  private static final int REQUEST_SECONDS = 10;
-  private static final int ANSWER_SECONDS = 15;
-  private static final int STOP_SECONDS = 1;
-
-  private final HttpServer server;
+  private final HttpListener listener;
   private final OnFirstUse<HttpRoutes> routes;
-  private final AnswerWatchdog watchdog;
 
-  private HttpFront(HttpServer server, OnFirstUse<HttpRoutes> routes, AnswerWatchdog watchdog) {
-    this.watchdog = watchdog;
-    this.server = server;
+  private HttpFront(HttpListener listener, OnFirstUse<HttpRoutes> routes) {
+    this.listener = listener;
     this.routes = routes;
   }
 
@@ -45,7 +43,10 @@ public final class HttpFront implements AutoCloseable {
   }
 
   private static int connections() {
-    return Math.clamp(Node.mostFiles() / FILES_SHARE, 1, MOST_CONNECTIONS);
+    long files = Node.mostFiles();
+    long byFiles = Math.max(files / 16, (files - FIRST_FILES) / 3);
+    long byHeap = Runtime.getRuntime().maxMemory() / HEAP_BYTES_A_CONNECTION;
+    return Math.clamp(Math.min(byFiles, byHeap), LEAST_CONNECTIONS, MOST_CONNECTIONS);
   }
 
   /**
@@ -54,47 +55,29 @@ public final class HttpFront implements AutoCloseable {
    * @throws IOException if the port is not free
    */
   public static HttpFront open(HttpSettings settings, ServedNode node) throws IOException {
-    setBounds();
+    return open(settings, node, connections(), FOR_ANSWER);
+  }
+
+  static HttpFront open(HttpSettings settings, ServedNode node, int connections, Duration forAnswer)
+      throws IOException {
     int port = settings.port().of(node.settings().port());
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(node.settings().bind(), port), MOST_CONNECTIONS);
-    int mostWatches = Math.ceilDiv(connections(), WATCHES_SHARE);
+    InetSocketAddress address = new InetSocketAddress(node.settings().bind(), port);
     OnFirstUse<HttpRoutes> routes =
-        new OnFirstUse<>(() -> new HttpRoutes(settings, node, mostWatches));
-    AnswerWatchdog watchdog =
-        new AnswerWatchdog(Duration.ofSeconds(REQUEST_SECONDS), Duration.ofSeconds(ANSWER_SECONDS));
-    server.createContext(
-        "/", exchange -> routes.get().handle(new HttpCall(exchange, watchdog::sending)));
-    server.setExecutor(watchdog);
-    server.start();
-    return new HttpFront(server, routes, watchdog);
-  }
-
-  /** The JDK's server takes its bounds only from system properties, once for each process. */
-  private static void setBounds() {
-    set("jdk.httpserver.maxConnections", connections());
-    set("sun.net.httpserver.maxReqHeaderSize", HEADER_BYTES);
-    set("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
-    set("sun.net.httpserver.clockTick", 1000);
-    // If a refused body stayed unread, the client would see a reset instead of the reason.
-    set("sun.net.httpserver.drainAmount", 8 * ClientRequest.MAX_VALUE_BYTES);
-    set("sun.net.httpserver.nodelay", true);
-  }
-
-  private static void set(String property, Object value) {
-    System.setProperty(property, value.toString());
+        new OnFirstUse<>(() -> new HttpRoutes(settings, node, connections));
+    return new HttpFront(
+        new HttpListener(address, connections, forAnswer, call -> routes.get().handle(call)),
+        routes);
   }
 
   /** The port on which it listens. */
   public int port() {
-    return server.getAddress().getPort();
+    return listener.port();
   }
 
   /** Gives pending requests a second to end, and closes all connections. */
   @Override
   public void close() {
-    server.stop(STOP_SECONDS);
+    listener.close();
     routes.ifMade(HttpRoutes::close);
-    watchdog.close();
   }
 }

@@ -77,6 +77,14 @@ final class HttpRefusal extends Exception {
             + ", use the default keyspace.");
   }
 
+  /** Not 404, which clients take for an absent key. */
+  static HttpRefusal noSuchKeyspace() {
+    return new HttpRefusal(
+        400,
+        "NO_SUCH_KEYSPACE",
+        "This node knows no such keyspace. GET " + KeyspacesEndpoint.PATH + " lists them.");
+  }
+
   static HttpRefusal conditionFailed() {
     return new HttpRefusal(
         412, "CAS_FAILED", "The key does not meet the condition. GET it to see its current ETag.");
@@ -88,8 +96,14 @@ final class HttpRefusal extends Exception {
     return new HttpRefusal(status, parts[0], parts[parts.length - 1] + ". " + advice);
   }
 
+  /** Whether the same request may succeed later. */
+  boolean isTemporary() {
+    return status == 503;
+  }
+
   void answer(HttpCall call) throws IOException {
-    if (status == 503) {
+    call.setHeader("X-Content-Type-Options", "nosniff"); // also if the BrowserGuard was not reached
+    if (isTemporary()) {
       call.setHeader("Retry-After", "1");
     }
     call.send(status, json());

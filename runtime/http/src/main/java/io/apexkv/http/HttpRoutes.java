@@ -10,10 +10,18 @@ final class HttpRoutes {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpRoutes.class);
 
+  /** Each may hold a small value. */
+  private static final int MOST_REQUESTS = 512;
+
+  private static final int MOST_WATCHES = 16;
+
+  /** For all but health, metrics and watches. */
+  private final Quota requests;
+
   /** With a thousand groups, each has about a megabyte. */
   private final Quota reports = new Quota(4, "reports");
 
-  /** These wait for other nodes, and must not hold up the metrics. */
+  /** These wait for other nodes, and must not hold up the reports. */
   private final Quota polls = new Quota(4, "updates of dashboards");
 
   private final BrowserGuard guard;
@@ -28,7 +36,11 @@ final class HttpRoutes {
   private final OnFirstUse<DashboardFiles> files = new OnFirstUse<>(DashboardFiles::new);
   private final DashboardState dashboard;
 
-  HttpRoutes(HttpSettings settings, ServedNode node, int mostWatches) {
+  HttpRoutes(HttpSettings settings, ServedNode node, int connections) {
+    // Both keep their connections. So they get only a share, and health checks always find room.
+    requests = new Quota(Math.min(MOST_REQUESTS, connections / 2), "requests");
+    int mostWatches = Math.min(MOST_WATCHES, Math.ceilDiv(connections, 8));
+
     guard = new BrowserGuard(settings, node.settings());
     client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));
     keys = new KeyEndpoint(client, node.localAddress());
@@ -36,19 +48,19 @@ final class HttpRoutes {
     watches = new WatchEndpoint(client, mostWatches);
     survey = new ClusterSurvey(node);
     keyspaces = new KeyspacesEndpoint(node, survey);
-    health = new HealthEndpoint(node, survey);
+    health = new HealthEndpoint(node, new Readiness(survey, keyspaces));
     metrics = new OnFirstUse<>(() -> new MetricsPage(node, survey, keyspaces));
     dashboard = new DashboardState(settings, node, survey, keyspaces);
   }
 
-  /** An IOException must reach the JDK's server: only then it frees the connection's place. */
+  /** After an IOException, the connection must be closed. */
   void handle(HttpCall call) throws IOException {
     long beganNanos = System.nanoTime();
     boolean forKey = call.path().startsWith(KeyEndpoint.PREFIX);
     try {
       guard.check(call);
       if (forKey) {
-        keys.answer(call);
+        kept(keys::answer).answer(call);
       } else {
         answerOther(call);
       }
@@ -61,7 +73,7 @@ final class HttpRoutes {
     }
     if (forKey) {
       long tookNanos = System.nanoTime() - beganNanos;
-      metrics.get().keyAnswered(call.method(), call.exchange().getResponseCode(), tookNanos);
+      metrics.get().keyAnswered(call.method(), call.status(), tookNanos);
     }
   }
 
@@ -73,7 +85,7 @@ final class HttpRoutes {
     page.answer(call);
   }
 
-  /** Something that can only be read. */
+  /** What answers the requests for a path. */
   private interface Page {
     void answer(HttpCall call) throws IOException, HttpRefusal;
   }
@@ -83,16 +95,32 @@ final class HttpRoutes {
       return watches::answer;
     }
     return switch (path) {
-      case ListEndpoint.PATH -> lists::answer;
       case "/health/live" -> call -> call.send(200, health.live());
-      case "/health/ready" -> call -> call.send(200, health.ready());
+      case "/health/ready" -> call -> call.send(200, health.ready(call));
+      case "/metrics" -> call -> metrics.get().answer(call);
+      default -> kept(otherPage(path));
+    };
+  }
+
+  private Page otherPage(String path) throws HttpRefusal {
+    return switch (path) {
+      case ListEndpoint.PATH -> lists::answer;
       case "/v1/cluster" -> within(reports, call -> call.send(200, survey.cluster()));
       case KeyspacesEndpoint.PATH -> within(reports, keyspaces::answer);
-      case "/metrics" -> within(reports, call -> metrics.get().answer(call));
       case "/dashboard/state" -> within(polls, call -> call.send(200, dashboard.ofCluster()));
       case DashboardState.NODE_PATH -> call -> call.send(200, dashboard.ofNode());
       default -> files.get().find(path).orElseThrow(HttpRoutes::noSuchPath)::answer;
     };
+  }
+
+  /** Once such a request has begun, no crowd of connections takes its answer away. */
+  private Page kept(Page page) {
+    return within(
+        requests,
+        call -> {
+          call.connection().keep();
+          page.answer(call);
+        });
   }
 
   private static Page within(Quota quota, Page page) {

@@ -18,9 +18,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 /**
- * {@code /v1/kv/{key}}. Each connection may hold a small value. Only a few may hold a large one, so
+ * {@code /v1/kv/{key}}. Each request may hold a small value. Only a few may hold a large one, so
  * slow clients neither fill the heap nor delay small values.
  */
 final class KeyEndpoint {
@@ -31,6 +32,9 @@ final class KeyEndpoint {
   private static final String VALUE_TYPE = "application/octet-stream";
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MOST_BYTES = ClientRequest.MAX_VALUE_BYTES;
+
+  /** No new try of a write begins after so long. */
+  private static final long TRIES_NANOS = Duration.ofSeconds(5).toNanos();
 
   // Writes that wait for memory must not hold up reads.
   private final Quota largeReads = new Quota(4, "reads over 16 KiB");
@@ -67,10 +71,9 @@ final class KeyEndpoint {
     switch (call.method()) {
       case "GET", "HEAD" -> {
         ReadFrom from = readFrom(call);
-        send(
-            call,
-            condition,
-            read(reads, () -> item(key, from), item -> item.value().length, large));
+        Outcome.Item item = read(reads, () -> item(key, from), one -> one.value().length, large);
+        setTag(call, item.version());
+        send(call, condition, item.version(), item.value());
       }
       case "PUT" -> put(call, key, condition, large);
       case "DELETE" -> delete(call, key, condition);
@@ -96,7 +99,7 @@ final class KeyEndpoint {
     QuorumKeys.setHeaders(call, answer);
     if (call.isRead()) {
       byte[] value = answer.value().orElseThrow(() -> HttpRefusal.of(new Outcome.NotFound()));
-      call.send(200, VALUE_TYPE, value);
+      send(call, Precondition.of(call), Precondition.UNTAGGED, value);
     } else {
       call.send(204);
     }
@@ -148,16 +151,15 @@ final class KeyEndpoint {
     }
   }
 
-  private static void send(HttpCall call, Precondition condition, Outcome.Item item)
+  private static void send(HttpCall call, Precondition condition, long version, byte[] value)
       throws IOException, HttpRefusal {
-    setTag(call, item.version());
-    switch (condition) {
-      case Precondition.IfVersion(long version) when version != item.version() ->
-          throw HttpRefusal.conditionFailed();
-      case Precondition.UnlessVersion(long version) when version == item.version() ->
-          call.send(304);
-      case Precondition.IfAbsent() -> call.send(304);
-      default -> call.send(200, VALUE_TYPE, item.value());
+    if (!condition.passesIfMatch(version)) {
+      throw HttpRefusal.conditionFailed();
+    }
+    if (condition.passesIfNoneMatch(version)) {
+      call.send(200, VALUE_TYPE, value);
+    } else {
+      call.send(304);
     }
   }
 
@@ -182,8 +184,7 @@ final class KeyEndpoint {
 
   private static void checkBodyHeaders(HttpCall call) throws HttpRefusal {
     String length = call.header("Content-Length");
-    // The JDK takes the end of the stream for the end of the headers. Without this check, a
-    // request that is cut off there would store an empty value.
+    // Who forgets the value must not store an empty one.
     if (length == null && call.header("Transfer-Encoding") == null) {
       throw new HttpRefusal(
           411,
@@ -212,12 +213,10 @@ final class KeyEndpoint {
   private void put(HttpCall call, byte[] key, Precondition condition, Quota.Claim large)
       throws IOException, HttpRefusal {
     Duration timeToLive = timeToLive(new QueryString(call, "ttl"));
-    Transaction put = comparing(key, condition);
     byte[] value = body(call, large);
-    setTag(
-        call,
-        write(timeToLive == null ? put.put(key, value) : put.put(key, value, timeToLive))
-            .version());
+    UnaryOperator<Transaction> put =
+        it -> timeToLive == null ? it.put(key, value) : it.put(key, value, timeToLive);
+    setTag(call, write(key, condition, put).version());
     call.send(204);
   }
 
@@ -237,37 +236,65 @@ final class KeyEndpoint {
   private void delete(HttpCall call, byte[] key, Precondition condition)
       throws IOException, HttpRefusal {
     var _ = new QueryString(call); // it takes no parameters
-    if (!write(comparing(key, condition).delete(key)).found()) {
+    if (!write(key, condition, it -> it.delete(key)).found()) {
       throw HttpRefusal.of(new Outcome.NotFound());
     }
     call.send(204);
   }
 
-  private static Transaction comparing(byte[] key, Precondition condition) throws HttpRefusal {
-    return switch (condition) {
-      case Precondition.Always() -> new Transaction();
-      case Precondition.IfAbsent() -> new Transaction().ifAbsent(key);
-      case Precondition.IfPresent() -> new Transaction().ifPresent(key);
-      case Precondition.IfVersion(long version) -> new Transaction().ifVersion(key, version);
-      case Precondition.UnlessVersion unless ->
-          throw new HttpRefusal(
-              400,
-              "UNSUPPORTED",
-              "If-None-Match of a write is a version, expected *. To compare versions, use"
-                  + " If-Match.");
-    };
-  }
-
-  /** Runs a transaction that has one operation. */
-  private OperationResult write(Transaction transaction) throws HttpRefusal {
-    Outcome outcome = ask(client.get(), ClientRequest.transact(transaction)).join();
-    if (!(outcome instanceof TransactionResult result)) {
-      throw HttpRefusal.of(outcome);
+  /** Runs one operation, atomically with the condition. */
+  private OperationResult write(
+      byte[] key, Precondition condition, UnaryOperator<Transaction> operation) throws HttpRefusal {
+    Transaction comparison = condition.asComparison(key);
+    if (comparison == null) {
+      return writeAfterReading(key, condition, operation);
     }
+    TransactionResult result = transact(operation.apply(comparison));
     if (!result.succeeded()) {
       throw HttpRefusal.conditionFailed();
     }
     return result.get(0);
+  }
+
+  /** For a condition that no transaction can express: it writes if the key stays as it was read. */
+  private OperationResult writeAfterReading(
+      byte[] key, Precondition condition, UnaryOperator<Transaction> operation) throws HttpRefusal {
+    long beganNanos = System.nanoTime();
+    do {
+      long version = version(key);
+      if (!condition.passesIfMatch(version) || !condition.passesIfNoneMatch(version)) {
+        throw HttpRefusal.conditionFailed();
+      }
+      Transaction unchanged =
+          version == Precondition.ABSENT
+              ? new Transaction().ifAbsent(key)
+              : new Transaction().ifVersion(key, version);
+      TransactionResult result = transact(operation.apply(unchanged));
+      if (result.succeeded()) {
+        return result.get(0);
+      }
+    } while (System.nanoTime() - beganNanos < TRIES_NANOS);
+    throw new HttpRefusal(
+        503, "BUSY", "Others changed the key each time that its version was checked. Try again.");
+  }
+
+  private long version(byte[] key) throws HttpRefusal {
+    try (Quota.Claim read = reads.claim()) {
+      read.take();
+      return switch (ask(client.get(), ClientRequest.getItem(key, ReadFrom.LEADER)).join()) {
+        case Outcome.Item item -> item.version();
+        case Outcome.NotFound absent -> Precondition.ABSENT;
+        case Outcome other -> throw HttpRefusal.of(other);
+      };
+    }
+  }
+
+  private TransactionResult transact(Transaction transaction) throws HttpRefusal {
+    Outcome outcome = ask(client.get(), ClientRequest.transact(transaction)).join();
+    if (!(outcome instanceof TransactionResult result)) {
+      throw HttpRefusal.of(outcome);
+    }
+    return result;
   }
 
   /** The client ends every request within its timeout. */

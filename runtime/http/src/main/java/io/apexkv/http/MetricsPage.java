@@ -11,6 +11,9 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /** {@code /metrics}, in the text format of Prometheus. */
@@ -29,12 +32,27 @@ final class MetricsPage {
           .withoutExemplars()
           .build();
 
-  private final BrieflyKept<byte[]> text;
+  /** With a thousand groups, each has about a megabyte. */
+  private static final int MOST_TEXTS = 8;
+
+  private final BrieflyKept<Text> text;
+
+  /** Who is still reading which text, the oldest text first. Guarded by this. */
+  private final SequencedMap<Text, Set<HttpConnection>> readers = new LinkedHashMap<>();
+
+  /** One scrape. It is equal only to itself. */
+  private static final class Text {
+    final byte[] bytes;
+
+    Text(byte[] bytes) {
+      this.bytes = bytes;
+    }
+  }
 
   MetricsPage(ServedNode node, ClusterSurvey survey, KeyspacesEndpoint keyspaces) {
     MultiCollector collector = () -> NodeScrape.of(node, survey.own(), keyspaces::own);
     OnFirstUse<PrometheusRegistry> registry = new OnFirstUse<>(() -> registry(collector));
-    text = new BrieflyKept<>(() -> scrape(registry.get()));
+    text = new BrieflyKept<>(() -> new Text(scrape(registry.get())));
   }
 
   private PrometheusRegistry registry(MultiCollector collector) {
@@ -53,8 +71,29 @@ final class MetricsPage {
         .observe(tookNanos / 1e9);
   }
 
+  /** Nobody waits for a place here. Instead, the slowest readers lose their connections. */
   void answer(HttpCall call) throws IOException {
-    call.send(200, PrometheusTextFormatWriter.CONTENT_TYPE, text.get());
+    Text newest = text.get();
+    addReader(newest, call.connection());
+    try {
+      call.send(200, PrometheusTextFormatWriter.CONTENT_TYPE, newest.bytes);
+    } finally {
+      removeReader(newest, call.connection());
+    }
+  }
+
+  private synchronized void addReader(Text read, HttpConnection reader) {
+    readers.computeIfAbsent(read, _ -> new HashSet<>()).add(reader);
+    if (readers.size() > MOST_TEXTS) {
+      readers.pollFirstEntry().getValue().forEach(HttpConnection::abort);
+    }
+  }
+
+  private synchronized void removeReader(Text read, HttpConnection reader) {
+    Set<HttpConnection> others = readers.get(read);
+    if (others != null && others.remove(reader) && others.isEmpty()) {
+      readers.remove(read);
+    }
   }
 
   private static byte[] scrape(PrometheusRegistry registry) {

@@ -1,56 +1,111 @@
 package io.apexkv.http;
 
+import io.apexkv.client.core.Transaction;
+import io.apexkv.kernel.base.Nullable;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What If-Match or If-None-Match asks of a key. */
-sealed interface Precondition {
+/**
+ * What If-Match and If-None-Match ask of a key (RFC 9110, section 13). A key has no date of
+ * modification, so the conditions on dates are ignored, as the RFC demands.
+ *
+ * @param match null if the request has no If-Match
+ * @param noneMatch null if it has no If-None-Match
+ */
+record Precondition(@Nullable Tags match, @Nullable Tags noneMatch) {
 
-  Pattern ETAG = Pattern.compile("\"[1-9][0-9]{0,17}\"");
+  /** In the place of a version: the key does not exist. */
+  static final long ABSENT = 0;
 
-  record Always() implements Precondition {}
+  /** In the place of a version: the key exists, but has no ETag. */
+  static final long UNTAGGED = -1;
 
-  record IfAbsent() implements Precondition {}
+  /** One element of a list, which may be empty, with its comma. */
+  private static final Pattern ELEMENT =
+      Pattern.compile("\\G[ \\t]*+(?:(W/)?\"([^\"]*+)\")?[ \\t]*+(?:,|\\z)");
 
-  record IfPresent() implements Precondition {}
+  private static final Pattern VERSION = Pattern.compile("[1-9][0-9]{0,17}");
 
-  record IfVersion(long version) implements Precondition {}
-
-  record UnlessVersion(long version) implements Precondition {}
+  /**
+   * The value of one header.
+   *
+   * @param isAny whether it is {@code *}
+   * @param versions its tags, without those that no key can have
+   */
+  record Tags(boolean isAny, Set<Long> versions) {
+    boolean has(long version) {
+      return isAny ? version != ABSENT : versions.contains(version);
+    }
+  }
 
   /** Refuses what it does not understand: to ignore a condition could destroy a value. */
   static Precondition of(HttpCall call) throws HttpRefusal {
-    String match = call.header("If-Match");
-    String noneMatch = call.header("If-None-Match");
-    if (match != null && noneMatch != null) {
-      throw new HttpRefusal(
-          400, "UNSUPPORTED", "The request has both If-Match and If-None-Match. Send only one.");
-    }
-    if (call.header("If-Unmodified-Since") != null) {
-      throw new HttpRefusal(
-          400, "UNSUPPORTED", "Keys have no time for If-Unmodified-Since. Use If-Match.");
-    }
-    if (match != null) {
-      return match.equals("*") ? new IfPresent() : new IfVersion(parse("If-Match", match));
-    }
-    if (noneMatch == null) {
-      return new Always();
-    }
-    // A proxy that compresses makes a tag weak. That does not count here (RFC 9110, 13.1.2).
-    return noneMatch.equals("*")
-        ? new IfAbsent()
-        : new UnlessVersion(parse("If-None-Match", noneMatch.replaceFirst("^W/", "")));
+    return new Precondition(tags(call, "If-Match", false), tags(call, "If-None-Match", true));
   }
 
-  private static long parse(String header, String value) throws HttpRefusal {
-    if (!ETAG.matcher(value).matches()) {
-      throw new HttpRefusal(
-          400,
-          "UNSUPPORTED",
-          header
-              + " is '"
-              + value
-              + "', expected * or one version in double quotes. Send the ETag of a GET.");
+  /**
+   * @param weakOnesCount a proxy that compresses makes a tag weak
+   */
+  private static @Nullable Tags tags(HttpCall call, String header, boolean weakOnesCount)
+      throws HttpRefusal {
+    String list = call.header(header);
+    if (list == null) {
+      return null;
     }
-    return Long.parseLong(value.substring(1, value.length() - 1));
+    if (list.equals("*")) {
+      return new Tags(true, Set.of());
+    }
+    Set<Long> versions = new HashSet<>();
+    Matcher element = ELEMENT.matcher(list);
+    for (int at = 0; at < list.length(); at = element.end()) {
+      if (!element.find()) {
+        return invalid(call, header, list);
+      }
+      String tag = element.group(2);
+      boolean counts = weakOnesCount || element.group(1) == null;
+      if (tag != null && counts && VERSION.matcher(tag).matches()) {
+        versions.add(Long.parseLong(tag));
+      }
+    }
+    return new Tags(false, versions);
+  }
+
+  /** For a read, what is no list of tags matches nothing. */
+  private static Tags invalid(HttpCall call, String header, String list) throws HttpRefusal {
+    if (call.isRead()) {
+      return new Tags(false, Set.of());
+    }
+    throw new HttpRefusal(
+        400,
+        "UNSUPPORTED",
+        "%s is '%s', expected * or tags in double quotes. Send the ETag of a GET, with its quotes."
+            .formatted(header, list));
+  }
+
+  boolean passesIfMatch(long version) {
+    return match == null || match.has(version);
+  }
+
+  boolean passesIfNoneMatch(long version) {
+    return noneMatch == null || !noneMatch.has(version);
+  }
+
+  /** A new transaction that compares the same; null if none can. */
+  @Nullable
+  Transaction asComparison(byte[] key) {
+    if (noneMatch != null && (noneMatch.isAny() || !noneMatch.versions().isEmpty())) {
+      return match == null && noneMatch.isAny() ? new Transaction().ifAbsent(key) : null;
+    }
+    if (match == null) {
+      return new Transaction();
+    }
+    if (match.isAny()) {
+      return new Transaction().ifPresent(key);
+    }
+    return match.versions().size() == 1
+        ? new Transaction().ifVersion(key, match.versions().iterator().next())
+        : null;
   }
 }

@@ -6,12 +6,13 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** The parameters of a request. ISO 8859-1 leaves every byte of their values as it is. */
@@ -26,37 +27,57 @@ final class QueryString {
    * keyspace=default} is known everywhere.
    */
   QueryString(HttpCall call, String... known) throws HttpRefusal {
-    URI uri = call.exchange().getRequestURI();
-    if (uri.getRawFragment() != null) {
+    if (call.uri().getRawFragment() != null) {
       throw HttpRefusal.malformed("The URL has a #. In a key, write it as %23.");
     }
     if (namesQuorumKeyspace(call) && !List.of(known).contains(KEYSPACE)) {
       throw HttpRefusal.onlyInDefaultKeyspace("watches");
     }
-    for (String parameter : parameters(call)) {
-      String[] parts = parameter.split("=", 2);
-      if (!List.of(known).contains(parts[0]) && !parts[0].equals(KEYSPACE)) {
+    for (Parameter parameter : parameters(call)) {
+      String name = parameter.name();
+      if (!List.of(known).contains(name) && !name.equals(KEYSPACE)) {
         throw HttpRefusal.malformed(
             "The parameter '%s' is unknown here, expected %s. In a key, write ? as %%3F and & as %%26."
-                .formatted(parts[0], known.length == 0 ? "none" : String.join(", ", known)));
+                .formatted(name, known.length == 0 ? "none" : String.join(", ", known)));
       }
-      String value = parts.length == 1 ? "" : URLDecoder.decode(parts[1], ISO_8859_1);
-      if (values.put(parts[0], value) != null) {
-        throw HttpRefusal.malformed("The parameter " + parts[0] + " is repeated. Give it once.");
+      if (values.put(name, parameter.value()) != null) {
+        throw HttpRefusal.malformed("The parameter " + name + " is repeated. Give it once.");
       }
     }
   }
 
-  private static List<String> parameters(HttpCall call) {
-    String query = call.exchange().getRequestURI().getRawQuery();
-    return query == null ? List.of() : List.of(query.split("&", -1));
+  private record Parameter(String name, String value) {
+    static Parameter of(String escaped) {
+      String[] parts = escaped.split("=", 2);
+      return new Parameter(
+          URLDecoder.decode(parts[0], ISO_8859_1),
+          parts.length == 1 ? "" : URLDecoder.decode(parts[1], ISO_8859_1));
+    }
+  }
+
+  /** Libraries that build URLs leave a ? or an & with nothing behind it. */
+  private static List<Parameter> parameters(HttpCall call) {
+    String query = call.uri().getRawQuery();
+    return query == null
+        ? List.of()
+        : Arrays.stream(query.split("&", -1))
+            .filter(part -> !part.isEmpty())
+            .map(Parameter::of)
+            .toList();
+  }
+
+  /** The keyspace that a request names, unless that is the default one. */
+  static Optional<String> quorumKeyspace(HttpCall call) {
+    return parameters(call).stream()
+        .filter(parameter -> parameter.name().equals(KEYSPACE))
+        .map(Parameter::value)
+        .filter(name -> !name.equals(KeyspaceSettings.DEFAULT_NAME))
+        .findFirst();
   }
 
   /** Whether a request names any keyspace but the default one. */
   static boolean namesQuorumKeyspace(HttpCall call) {
-    return parameters(call).stream()
-        .filter(parameter -> parameter.split("=", 2)[0].equals(KEYSPACE))
-        .anyMatch(parameter -> !parameter.equals(KEYSPACE + "=" + KeyspaceSettings.DEFAULT_NAME));
+    return quorumKeyspace(call).isPresent();
   }
 
   /** The name of the quorum keyspace. */

@@ -16,8 +16,7 @@ import java.util.function.Supplier;
 /** What the endpoints for keys and lists do differently with {@code ?keyspace=}. */
 final class QuorumKeys {
 
-  private static final List<String> CONDITIONS =
-      List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
+  private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
   private final Supplier<ApexClient> client;
   private final String ownAddress;
@@ -36,8 +35,8 @@ final class QuorumKeys {
       }
     }
     for (String header : CONDITIONS) {
-      if (call.header(header) != null) {
-        throw HttpRefusal.onlyInDefaultKeyspace("the condition " + header);
+      if (!call.isRead() && call.header(header) != null) {
+        throw HttpRefusal.onlyInDefaultKeyspace("a write with " + header);
       }
     }
     if (key.length > KeyspaceFrames.MAX_KEY_BYTES) {
@@ -64,10 +63,7 @@ final class QuorumKeys {
       case Stamped stamped -> stamped;
       case Page page -> page;
       case Outcome.Failed(String message) when ErrorWord.of(message) == ErrorWord.REFUSED ->
-          throw new HttpRefusal( // not 404, which clients take for an absent key
-              400,
-              "NO_SUCH_KEYSPACE",
-              "This node knows no such keyspace. GET " + KeyspacesEndpoint.PATH + " lists them.");
+          throw HttpRefusal.noSuchKeyspace();
       case Outcome.Failed(String message) ->
           throw HttpRefusal.told(503, message, "Nothing was changed.");
       case Outcome.Unknown(String message) ->

@@ -7,6 +7,7 @@ import io.apexkv.client.core.Scan;
 import io.apexkv.client.core.WatchEvent;
 import io.apexkv.client.core.WatchPosition;
 import io.apexkv.client.core.WatchRequest;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import tools.jackson.core.JsonGenerator;
 final class WatchEndpoint {
 
   static final String PATH = "/v1/watch";
+
+  private static final String TYPE = "text/event-stream";
 
   /** Only a write finds out that a reader has left. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
@@ -37,11 +40,31 @@ final class WatchEndpoint {
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
+    try {
+      serve(call);
+    } catch (HttpRefusal refusal) {
+      if (!refusal.isTemporary() || lastId(call) == null || !call.accepts(TYPE)) {
+        throw refusal;
+      }
+      // An event source gives up after any status but 200. After an empty stream it tries again.
+      StreamedAnswer answer = call.stream(TYPE);
+      answer.text("retry: 1000\n: " + refusal.json() + "\n\n");
+      answer.end();
+    }
+  }
+
+  private static @Nullable String lastId(HttpCall call) {
+    String id = call.header("Last-Event-ID");
+    return id == null || id.isEmpty() ? null : id;
+  }
+
+  private void serve(HttpCall call) throws IOException, HttpRefusal {
     try (Quota.Claim claim = watches.claim()) {
       claim.takeAtOnce();
+      call.connection().keep();
       try (Watch watch = open(call)) {
         call.setHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
-        StreamedAnswer answer = call.stream("text/event-stream");
+        StreamedAnswer answer = call.stream(TYPE);
         if (!call.isHead()) {
           follow(watch, call, answer);
         }
@@ -70,7 +93,7 @@ final class WatchEndpoint {
     request = query.flag("previous") ? request.withPrevious() : request;
 
     // A browser connects again with its first URL, so the header must come first.
-    String lastId = call.header("Last-Event-ID");
+    String lastId = lastId(call);
     String start = lastId != null ? lastId : query.matching("after", ".+", "a version or an id");
     return start == null ? request : after(request, start);
   }
@@ -93,7 +116,7 @@ final class WatchEndpoint {
 
   /** Returns when the watch has ended, and throws when the reader has left. */
   private static void follow(Watch watch, HttpCall call, StreamedAnswer answer) throws IOException {
-    answer.text("event: watching\nid: " + watch.position() + "\ndata: {}\n\n");
+    answer.text(withoutChange("watching", watch));
     try {
       while (true) {
         Optional<WatchEvent> event = watch.next(Duration.ZERO);
@@ -101,19 +124,25 @@ final class WatchEndpoint {
           answer.flush();
           event = watch.next(KEEP_ALIVE);
         }
-        call.sending().run();
-        // Also without an event: the position of a quiet watch must stay within the history.
-        answer.text("id: " + watch.position() + "\n");
+        call.connection().sending();
         if (event.isPresent()) {
           WatchEvent change = event.get();
-          answer.text("data: ");
+          answer.text("id: " + watch.position() + "\ndata: ");
           answer.object(json -> write(json, change));
+          answer.text("\n");
+        } else {
+          // The position of a quiet watch must stay within the history.
+          answer.text(withoutChange("progress", watch));
         }
-        answer.text("\n");
       }
     } catch (ApexException ended) {
       answer.text("event: failure\ndata: " + HttpRefusal.of(ended).json() + "\n\n");
     }
+  }
+
+  /** It has data, because some libraries drop an event without data, and its id with it. */
+  private static String withoutChange(String name, Watch watch) {
+    return "event: " + name + "\nid: " + watch.position() + "\ndata: {}\n\n";
   }
 
   private static void write(JsonGenerator json, WatchEvent change) {

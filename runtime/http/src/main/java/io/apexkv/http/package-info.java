@@ -5,13 +5,14 @@
  * has the same guarantees as any other client.
  *
  * <pre>
- *   HttpFront         listens, and sets the bounds of the JDK's server
- *   AnswerWatchdog    closes the connection of a client that does not read
+ *   HttpFront         sets the bounds
+ *   HttpListener      accepts connections, and closes the oldest one if there is no room
+ *   HttpConnection    runs the requests of one: RequestReader reads each, HttpCall answers it
  *   HttpRoutes        asks BrowserGuard, finds the endpoint, turns an HttpRefusal into JSON
  *     KeyEndpoint       /v1/kv/{key}, with QuorumKeys for ?keyspace=
  *     ListEndpoint      /v1/kv?prefix=, with FirstKeys to merge the groups
  *     WatchEndpoint     /v1/watch
- *     HealthEndpoint    /health/live, /health/ready
+ *     HealthEndpoint    /health/live; /health/ready, with Readiness and GroupReadiness
  *     ClusterSurvey     /v1/cluster
  *     KeyspacesEndpoint /v1/keyspaces; it asks by NodeConnection, as the command line does
  *     MetricsPage       /metrics

@@ -53,13 +53,13 @@ final class EventReader implements AutoCloseable {
     return Objects.requireNonNull(lines.readLine(), "the stream has ended");
   }
 
-  /** The data of the next event. */
+  /** The data of the next change or failure. */
   JsonNode next() throws IOException {
-    String data = null;
-    while (data == null) {
-      data = block().get("data");
+    Map<String, String> event = block();
+    while ("progress".equals(event.get("event"))) {
+      event = block();
     }
-    return HttpCall.JSON.readTree(data);
+    return HttpCall.JSON.readTree(Objects.requireNonNull(event.get("data")));
   }
 
   @Override

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.concurrent.FutureTask;
@@ -54,7 +56,61 @@ class HttpAbuseTest {
         + value;
   }
 
-  /** There are more cuts than places for connections, so none of them may keep its place. */
+  private HttpFront frontFor(int connections) throws IOException {
+    return HttpFront.open(NodeWithHttp.SETTINGS, node.served(), connections, Duration.ofMinutes(2));
+  }
+
+  @Test
+  void aPoolOfThousandsKeepsItsConnections() throws IOException {
+    String get = NodeWithHttp.head("GET /v1/kv/first") + "\r\n";
+    try (Crowd pool = new Crowd(node.front())) {
+      for (int i = 0; i < 2000; i++) {
+        Crowd.readUntil(pool.add(NodeWithHttp.head("HEAD /health/live") + "\r\n"), "\r\n\r\n");
+      }
+      assertEquals(200, node.ask("GET /health/live").status());
+      for (Socket each : pool.sockets) {
+        Crowd.send(each, get);
+      }
+      for (Socket each : pool.sockets) { // on a slow machine some get BUSY
+        assertTrue(Crowd.readUntil(each, "\r\n\r\n").matches("(?s)HTTP/1.1 (200|503) .*"));
+      }
+    }
+  }
+
+  /** Each crowd has more connections than there are places. */
+  @Test
+  void noCrowdKeepsHealthAndMetricsOutOrEndsAWatch() throws IOException {
+    node.put("large", "v".repeat(1 << 20));
+    try (HttpFront front = frontFor(16);
+        EventReader watch = new EventReader(front.port(), "/v1/watch/crowded", Map.of())) {
+      for (String sent :
+          List.of(
+              "",
+              NodeWithHttp.head("GET /v1/kv/first") + "\r\n",
+              "GET / HT",
+              NodeWithHttp.head("GET /", "Cookie: " + "c".repeat(9000)),
+              NodeWithHttp.head("GET /v1/watch/other") + "\r\n",
+              (NodeWithHttp.head("GET /metrics") + "\r\n").repeat(200),
+              (NodeWithHttp.head("GET /v1/kv/large") + "\r\n").repeat(9),
+              put("half", "vv").replace("vv", "v"))) {
+        try (Crowd crowd = new Crowd(front)) {
+          for (int i = 0; i < 20; i++) {
+            crowd.add(sent);
+          }
+          for (String path : List.of("/health/live", "/metrics", "/health/ready")) {
+            String probe = NodeWithHttp.head("GET " + path) + "\r\n";
+            RawAnswer answer = RawAnswer.to(front.port(), probe);
+            assertTrue(
+                answer.status() == 200 || answer.body().contains("NOT_READY"), // a slow machine
+                path + " beside " + sent.lines().findFirst() + ": " + answer);
+          }
+        }
+      }
+      node.put("crowded", "still here");
+      assertEquals("still here", watch.next().get("value").asString());
+    }
+  }
+
   @Test
   void aPutThatIsCutOffAnywhereStoresNothing() throws IOException {
     String whole = put("cut", "v".repeat(150));
@@ -104,19 +160,21 @@ class HttpAbuseTest {
     }
   }
 
-  /** More clients leave than there are places for connections. */
   @Test
   void aClientThatLeavesBeforeItsAnswerKeepsNoPlace() throws IOException {
-    for (String request :
-        List.of("GET /v1/kv", "HEAD /v1/kv", "DELETE /v1/kv/none", "GET /v1/kv/first")) {
-      for (int i = 0; i < 140; i++) {
-        try (Socket socket = connect()) {
-          socket.setSoLinger(true, 0);
-          socket
-              .getOutputStream()
-              .write((NodeWithHttp.head(request) + "\r\n").getBytes(ISO_8859_1));
+    try (HttpFront front = frontFor(16)) {
+      for (String request :
+          List.of("GET /v1/kv", "HEAD /v1/kv", "DELETE /v1/kv/none", "GET /v1/kv/first")) {
+        for (int i = 0; i < 20; i++) {
+          try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), front.port())) {
+            socket.setSoLinger(true, 0);
+            socket
+                .getOutputStream()
+                .write((NodeWithHttp.head(request) + "\r\n").getBytes(ISO_8859_1));
+          }
+          int status = RawAnswer.to(front.port(), NodeWithHttp.head(request) + "\r\n").status();
+          assertTrue(status == 200 || status == 404, status + " for " + request);
         }
-        assertNotEquals(0, node.ask(request).status(), request);
       }
     }
   }

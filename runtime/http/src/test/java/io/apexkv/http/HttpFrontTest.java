@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.ClusterId;
@@ -18,8 +17,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +87,96 @@ class HttpFrontTest {
     assertEquals("3", node.ask("GET /v1/kv/cas", "If-None-Match: " + tag).body());
   }
 
+  /** Each row has the headers, where V is the key's version, and the status of GET and of PUT. */
+  @Test
+  void conditionsAreThoseOfRfc9110() throws IOException {
+    String table =
+        """
+        If-Match: "999999", "V"|200|204
+        If-Match: "a,b" , ,"V"+If-Match: "999999"|200|204
+        If-Match: "999998", "999999"|412|412
+        If-Match: W/"V"|412|412
+        If-Match: "0V"|412|412
+        If-Match: "0"|412|412
+        If-Match: "of-a-proxy"|412|412
+        If-Match:|412|412
+        If-None-Match: "999999", W/"V"|304|412
+        If-None-Match: "999999"|200|204
+        If-None-Match: "V-gzip"|200|204
+        If-None-Match: V|200|400
+        If-Match: "V"+If-None-Match: "V"|304|412
+        If-Match: "999999"+If-None-Match: "V"|412|412
+        If-Match: *+If-None-Match: *|304|412
+        If-Match: *+If-None-Match: "999999"|200|204
+        If-Unmodified-Since: Sat, 29 Oct 1994 19:43:31 GMT|200|204
+        """;
+    for (String row : table.lines().toList()) {
+      String tag = node.put("rfc", "old").header("ETag");
+      String[] cells = row.replace("V", tag.replace("\"", "")).split("\\|", -1);
+      String[] headers = cells[0].split("\\+", -1);
+      assertEquals(cells[1], "" + node.ask("GET /v1/kv/rfc", headers).status(), row);
+      assertEquals(cells[2], "" + node.put("rfc", "new", headers).status(), row);
+      assertEquals(cells[2].equals("204") ? "new" : "old", node.ask("GET /v1/kv/rfc").body(), row);
+    }
+    node.ask("GET /v1/kv/unborn", "If-Match: \"1\"").assertRefused(404, "NOT_FOUND");
+    assertEquals(204, node.put("unborn", "v", "If-None-Match: \"1\"").status());
+  }
+
+  @Test
+  void ofManyWritersWithOneListOfTagsOneWins() throws Exception {
+    for (int round = 0; round < 5; round++) {
+      String list = "If-Match: \"999999\", " + node.put("raced", "old").header("ETag");
+      Callable<Integer> put = () -> node.put("raced", "new", list).status();
+      try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var ends = threads.invokeAll(Collections.nCopies(4, put)).stream();
+        assertEquals(List.of(204, 412, 412, 412), ends.map(Future::resultNow).sorted().toList());
+      }
+    }
+  }
+
+  @Test
+  void emptyAndEscapedPartsOfAQueryAreValid() throws IOException {
+    for (String query : List.of("?", "?&", "?stale&", "?&%73tale", "?keyspace=%64efault")) {
+      assertEquals(200, node.ask("GET /v1/kv/first" + query).status(), query);
+    }
+  }
+
+  @Test
+  void invalidHttpGetsItsReasonAndChangesNothing() throws IOException {
+    String put = "PUT /v1/kv/invalid HTTP/1.1\r\n";
+    String chunked = "Transfer-Encoding: chunked\r\n";
+    for (String request :
+        List.of(
+            "GET /v1/kv/{a} HTTP/1.1\r\n\r\n",
+            "GET /v1/kv/100% HTTP/1.1\r\n\r\n",
+            "GET mailto:a HTTP/1.1\r\n\r\n",
+            put + "Content-Length: 1\r\nContent-Length: 2\r\n\r\nvv",
+            put + "Content-Length: -1\r\n\r\nv",
+            put + "Content-Length : 1\r\n\r\nv",
+            put + "Content-Length: 1\r\n" + chunked + "\r\n0\r\n\r\n",
+            put + "Transfer-Encoding: gzip\r\n\r\nv",
+            put + chunked + "\r\n1\r\nv\r\n\r\n\r\n")) {
+      node.raw(request).assertRefused(400, "MALFORMED");
+    }
+    node.ask("GET /v1/kv/invalid").assertRefused(404, "NOT_FOUND");
+    assertEquals(204, node.raw(put + chunked + "\r\n1;a=b\r\nv\r\n0\r\nSum: 1\r\n\r\n").status());
+    assertEquals(0, node.raw("DELETE /v1/kv/invalid HTTP/1.1\r\nHost: localhost\r\n").status());
+    assertEquals("v", node.ask("GET /v1/kv/invalid").body());
+  }
+
+  @Test
+  void aClientMayAskBeforeItSendsABodyAndAnOldOneMayStayConnected() throws IOException {
+    try (Crowd one = new Crowd(node.front())) {
+      Socket socket =
+          one.add("PUT /v1/kv/asked HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n");
+      assertEquals("HTTP/1.1 100 Continue\r\n\r\n", Crowd.readUntil(socket, "\r\n\r\n"));
+      Crowd.send(socket, "<>GET /v1/kv/asked HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n");
+      assertTrue(Crowd.readUntil(socket, "<>").contains("Connection: keep-alive"));
+      Crowd.send(socket, "GET /v1/kv/asked HTTP/1.0\r\n\r\n");
+      assertTrue(Crowd.readUntil(socket, "until it is closed").endsWith("<>"));
+    }
+  }
+
   @Test
   void aPutTellsTheVersionThatADeleteCanAskFor() throws IOException {
     node.put("tagged", "1", "If-Match: *").assertRefused(412, "CAS_FAILED");
@@ -112,18 +206,13 @@ class HttpFrontTest {
     for (String header :
         List.of(
             "If-Match: 3",
-            "If-Match:",
-            "If-Match: W/\"3\"",
-            "If-Match: \"0\"",
-            "If-Match: \"3\"\r\nIf-Match: \"4\"",
-            "If-Match: \"3\"\r\nIf-None-Match: *",
-            "If-None-Match: \"3\"",
-            "If-Unmodified-Since: today",
+            "If-Match: \"3\" \"4\"",
+            "If-None-Match: \"3",
             "Content-Range: bytes 0-2/9",
             "Content-Encoding: gzip")) {
       node.put("kept", "new", header).assertRefused(400, "UNSUPPORTED");
     }
-    node.ask("DELETE /v1/kv/kept", "If-None-Match: \"3\"").assertRefused(400, "UNSUPPORTED");
+    node.ask("DELETE /v1/kv/kept", "If-None-Match: 3").assertRefused(400, "UNSUPPORTED");
     for (String seconds : List.of("", "0", "0.0001", "-1", "5s", "3155760001")) {
       node.put("kept?ttl=" + seconds, "new").assertRefused(400, "MALFORMED");
     }
@@ -155,7 +244,9 @@ class HttpFrontTest {
     assertEquals(204, node.raw(chunked + "100000\r\n" + end).status());
     node.raw(chunked + "100001\r\nv" + end).assertRefused(413, "TOO_LARGE");
     assertEquals(0, node.raw(chunked + "FFFFFFFF\r\nv").status());
-    assertEquals(0, node.ask("GET /health/live", "Cookie: " + "c".repeat(49 << 10)).status());
+    assertEquals(200, node.ask("GET /health/live", "Cookie: " + "c".repeat(47 << 10)).status());
+    node.ask("GET /health/live", "Cookie: " + "c".repeat(49 << 10)).assertRefused(431, "TOO_LARGE");
+    node.ask("GET /health/live", "A: b\r\n".repeat(200) + "A: b").assertRefused(431, "TOO_LARGE");
   }
 
   @Test
@@ -241,15 +332,10 @@ class HttpFrontTest {
   }
 
   private static RawAnswer answerFor(Outcome outcome) throws IOException {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        "/", exchange -> HttpRefusal.of(outcome).answer(new HttpCall(exchange, () -> {})));
-    server.start();
-    try {
-      return RawAnswer.to(server.getAddress().getPort(), "GET / HTTP/1.0\r\n\r\n");
-    } finally {
-      server.stop(0);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (HttpListener listener =
+        new HttpListener(address, 1, Duration.ofMinutes(1), HttpRefusal.of(outcome)::answer)) {
+      return RawAnswer.to(listener.port(), "GET / HTTP/1.0\r\n\r\n");
     }
   }
 
@@ -260,7 +346,9 @@ class HttpFrontTest {
         new ServedNode(
             node.served().settings(), RunningNode.CLUSTER, new NodeMeters(clock::get), List::of);
     clock.set(TimeUnit.SECONDS.toNanos(10));
-    assertThrows(HttpRefusal.class, new HealthEndpoint(stuck, new ClusterSurvey(stuck))::live);
+    ClusterSurvey survey = new ClusterSurvey(stuck);
+    Readiness readiness = new Readiness(survey, new KeyspacesEndpoint(stuck, survey));
+    assertThrows(HttpRefusal.class, new HealthEndpoint(stuck, readiness)::live);
   }
 
   @Test

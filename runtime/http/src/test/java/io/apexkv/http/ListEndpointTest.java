@@ -166,7 +166,7 @@ class ListEndpointTest {
             "reverse=no",
             "pre=a",
             "to=a&to=b",
-            "keys&")) {
+            "keys&=a")) {
       node.ask("GET /v1/kv?" + query).assertRefused(400, "MALFORMED");
     }
     node.ask("GET /v1/kv?prefix=" + "k".repeat(4097)).assertRefused(414, "TOO_LARGE");

@@ -143,8 +143,24 @@ class QuorumKeysTest {
   }
 
   @Test
+  void aReadHasNoTagThatAConditionCouldMatch() throws IOException {
+    String get = "GET /v1/kv/k?keyspace=all";
+    assertEquals("v", node.ask(get, "If-None-Match: \"1\"", "If-Match: *").body());
+    assertEquals(304, node.ask(get, "If-None-Match: *").status());
+    node.ask(get, "If-Match: \"1\"").assertRefused(412, "CAS_FAILED");
+  }
+
+  @Test
+  @Timeout(60)
+  void aMinorityIsReadyForAQuorumKeyspace() throws Exception {
+    await(() -> node.ask("GET /health/ready?keyspace=carts&by=balancer").status() == 200);
+    node.ask("GET /health/ready?keyspace=default").assertRefused(503, "NOT_READY");
+    node.ask("GET /health/ready?keyspace=typo").assertRefused(400, "NO_SUCH_KEYSPACE");
+  }
+
+  @Test
   void whatOnlyTheDefaultKeyspaceHasIsRefused() throws IOException {
-    for (String condition : List.of("If-Match: *", "If-None-Match: *", "If-Unmodified-Since: x")) {
+    for (String condition : List.of("If-Match: *", "If-None-Match: *")) {
       node.put("a?keyspace=carts", "v", condition).assertRefused(400, "UNSUPPORTED");
     }
     node.put("a?keyspace=carts&ttl=5", "v").assertRefused(400, "UNSUPPORTED");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
@@ -15,14 +14,12 @@ import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.WatchRequest;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,13 +150,18 @@ class WatchEndpointTest {
       }
       assertTrue(crowd.size() <= 16, crowd.size() + " watches");
       node.ask("GET /v1/watch/a").assertRefused(503, "BUSY");
+      RawAnswer again =
+          node.ask("GET /v1/watch/a", "Accept: text/event-stream", "Last-Event-ID: " + firstId);
+      assertEquals(200, again.status(), "any other status ends an event source");
+      assertTrue(again.body().contains("retry: 1000\n: {\"error\":\"BUSY\""), again.body());
       assertEquals(200, node.ask("GET /health/live").status());
       for (Socket socket : crowd) {
         socket.setSoLinger(true, 0);
         socket.close();
       }
 
-      assertEquals(Set.of("id"), stays.block().keySet(), "a keep-alive");
+      Map<String, String> progress = stays.block();
+      assertEquals(Map.of("event", "progress", "id", stays.lastId, "data", "{}"), progress);
       assertNotEquals(firstId, stays.lastId);
       while (node.ask("HEAD /v1/watch/a").status() != 200) {
         Thread.sleep(100);
@@ -191,17 +193,12 @@ class WatchEndpointTest {
     }
   }
 
-  /** On a server without a watchdog, so that a busy machine does not close the reader first. */
+  /** On a patient server, so that a busy machine does not close the reader first. */
   @Test
   void aReaderThatFallsOutOfTheHistoryIsToldSoAndMissesNothingBefore() throws IOException {
-    HttpRoutes routes = new HttpRoutes(NodeWithHttp.SETTINGS, node.served(), 1);
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", exchange -> routes.handle(new HttpCall(exchange, () -> {})));
-    server.setExecutor(Thread::startVirtualThread);
-    server.start();
-    try (EventReader slow =
-        new EventReader(server.getAddress().getPort(), "/v1/watch/a", Map.of())) {
+    try (HttpFront front =
+            HttpFront.open(NodeWithHttp.SETTINGS, node.served(), 8, Duration.ofMinutes(2));
+        EventReader slow = new EventReader(front.port(), "/v1/watch/a", Map.of())) {
       for (int i = 0; i < 48; i++) { // with its previous value, each takes 2 MiB of the history
         client.put("a", i + "\0".repeat(1_000_000));
       }
@@ -213,9 +210,6 @@ class WatchEndpointTest {
       assertEquals("HISTORY_GONE", event.get("error").asString());
       node.ask("GET /v1/watch/a", "Last-Event-ID: " + slow.lastId)
           .assertRefused(410, "HISTORY_GONE");
-    } finally {
-      server.stop(0);
-      routes.close();
     }
   }
 

@@ -91,10 +91,6 @@ class HttpAbuseTest {
     try (SpawnedNode node = SpawnedNode.startWithFiles(2048, temporary, arguments());
         KeyValueClient client = KeyValueClient.await(port)) {
       client.put("large", "v".repeat(MIB));
-      // An answer would leave the JDK with a dead connection that no limit counts.
-      String broken = GET_LARGE.strip() + "\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nXX";
-      assertEquals("", status(send(httpPort, broken)));
-      closeSockets();
       for (int i = 0; i < CROWD; i++) {
         Socket reader = send(httpPort, GET_LARGE);
         assertEquals("200", status(reader));
@@ -141,11 +137,9 @@ class HttpAbuseTest {
     try (SpawnedNode node = SpawnedNode.startWithFiles(files, temporary, arguments());
         KeyValueClient client = KeyValueClient.await(port)) {
       client.put("k", "v");
-      int served = 0;
-      for (int i = 0; i < 60; i++) {
-        served += status(send(httpPort, GET_LARGE)).isEmpty() ? 0 : 1;
+      for (int i = 0; i < files; i++) { // far more than its share; each new one gets in
+        assertEquals("404", status(send(httpPort, GET_LARGE)));
       }
-      assertEquals(files / 16, served);
       for (int i = 0; i < files; i++) {
         send(port, "");
       }

@@ -1,0 +1,114 @@
+package io.apexkv.http;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+
+/** One client's connection: its requests, one after the other. */
+final class HttpConnection {
+
+  /** Longer than the pools of common clients and load balancers keep an idle connection. */
+  private static final Duration IDLE = Duration.ofMinutes(2);
+
+  private static final long NO_DEADLINE = Long.MIN_VALUE;
+
+  private final HttpListener listener;
+  private final Socket socket;
+  private final Thread thread = Thread.ofVirtual().name("http").unstarted(this::run);
+
+  private volatile boolean isIdle = true;
+  private volatile long answerDeadlineNanos = NO_DEADLINE;
+
+  HttpConnection(HttpListener listener, Socket socket) {
+    this.listener = listener;
+    this.socket = socket;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try (socket) {
+      socket.setTcpNoDelay(true);
+      RequestReader reader = new RequestReader(socket);
+      Duration patience = RequestReader.FOR_REQUEST;
+      while (!listener.isStopping() && reader.awaitRequest(patience)) {
+        isIdle = false;
+        listener.used(this);
+        boolean goesOn = answer(reader);
+        isIdle = true;
+        answerDeadlineNanos = NO_DEADLINE;
+        listener.used(this);
+        if (!goesOn || !reader.skipBody()) {
+          socket.shutdownOutput();
+          reader.skipAll();
+          return;
+        }
+        patience = IDLE;
+      }
+    } catch (IOException gone) {
+      // The client has left or was too slow, or another one needed the place.
+    } finally {
+      listener.closed(this);
+    }
+  }
+
+  /** Returns whether another request may follow. */
+  private boolean answer(RequestReader reader) throws IOException {
+    try (Quota.Claim large = listener.largeHeads.claim()) {
+      HttpCall call = new HttpCall(this, reader.read(large));
+      call.inviteBody();
+      listener.handler.handle(call);
+      return call.leavesConnectionOpen();
+    } catch (RequestReader.Invalid invalid) {
+      invalid.refusal.answer(new HttpCall(this, HttpRequest.UNREADABLE));
+      return false;
+    }
+  }
+
+  OutputStream output() throws IOException {
+    return socket.getOutputStream();
+  }
+
+  boolean isLastRequest() {
+    return listener.isStopping();
+  }
+
+  /** Until its request has ended, this connection is not closed to make room for another. */
+  void keep() throws IOException {
+    if (!listener.keep(this)) {
+      throw new SocketException("closed to make room");
+    }
+  }
+
+  /** Begins the time that the client has to take an answer, or one event of it. */
+  void sending() {
+    answerDeadlineNanos = System.nanoTime() + listener.forAnswer.toNanos();
+  }
+
+  void abortIfLate() {
+    long deadlineNanos = answerDeadlineNanos;
+    if (deadlineNanos != NO_DEADLINE && System.nanoTime() - deadlineNanos > 0) {
+      abort();
+    }
+  }
+
+  void abortIfIdle() {
+    if (isIdle) {
+      abort();
+    }
+  }
+
+  /** Closes the connection, from any thread. */
+  void abort() {
+    try {
+      socket.close();
+    } catch (IOException failed) {
+      // The interrupt closes it too.
+    }
+    thread.interrupt();
+  }
+}
