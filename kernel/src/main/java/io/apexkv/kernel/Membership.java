@@ -140,6 +140,9 @@ final class Membership implements MapService.Owner {
           nowNanos + (isSettled ? timing.electionTimeoutNanos() : timing.heartbeatNanos());
       tick(nowNanos, maps);
     }
+    if (wal.notes().isMapCommitDurable()) {
+      maps.kept(wal.notes().mapCommitIndex());
+    }
     if (hosting.isPending() && wal.idle()) {
       hosting.stage(map);
     }

@@ -24,19 +24,24 @@ public final class KeyspaceCodec {
       clocks.number(clock.server()).number(clock.aheadMillis());
     }
     KeyspaceReport.Counts counts = report.counts();
-    return new FieldWriter()
-        .number(report.wallMillis())
-        .number(report.lastStamp())
-        .row(holdings)
-        .row(
-            new FieldWriter()
-                .number(counts.reads())
-                .number(counts.writes())
-                .number(counts.sloppy())
-                .number(counts.repairs())
-                .number(counts.failed()))
-        .row(clocks)
-        .toBuffer();
+    FieldWriter out =
+        new FieldWriter()
+            .number(report.wallMillis())
+            .number(report.lastStamp())
+            .row(holdings)
+            .row(
+                new FieldWriter()
+                    .number(counts.reads())
+                    .number(counts.writes())
+                    .number(counts.sloppy())
+                    .number(counts.repairs())
+                    .number(counts.failed()))
+            .row(clocks);
+    KeyspaceReport.Lead lead = report.lead();
+    if (!lead.equals(KeyspaceReport.Lead.NONE) || report.keptMapVersion() != 0) {
+      out.number(lead.millis()).number(lead.stampAhead()).number(report.keptMapVersion());
+    }
+    return out.toBuffer();
   }
 
   /** Returns null if the bytes are malformed. */
@@ -80,6 +85,17 @@ public final class KeyspaceCodec {
               .number(horizons.forgotten()));
     }
     return out;
+  }
+
+  static boolean isExtended(KeyspaceTable table) {
+    return table.clocksMeetMillis() != 0 || !table.droppedNames().isEmpty();
+  }
+
+  /** What a table has from level 2 on. It stands at the end of the map, where releases skip it. */
+  static FieldWriter extensionOf(KeyspaceTable table) {
+    FieldWriter names = new FieldWriter();
+    table.droppedNames().forEach(names::text);
+    return new FieldWriter().number(table.clocksMeetMillis()).row(names);
   }
 
   static FieldWriter fieldsOf(KeyspaceSettings settings) {
@@ -135,6 +151,16 @@ public final class KeyspaceCodec {
     return new KeyspaceTable(highest, rows);
   }
 
+  static KeyspaceTable extended(KeyspaceTable table, FieldReader in) {
+    long clocksMeetMillis = count(in);
+    List<String> names = new ArrayList<>();
+    for (FieldReader row = in.row(); row.hasMore(); ) {
+      require(names.size() < KeyspaceTable.MAX_NAMES);
+      names.add(row.text());
+    }
+    return new KeyspaceTable(table.highest(), table.rows(), names, clocksMeetMillis);
+  }
+
   static KeyspaceSettings settings(FieldReader in) {
     int any = Integer.MAX_VALUE;
     return new KeyspaceSettings(
@@ -187,7 +213,11 @@ public final class KeyspaceCodec {
       require(clocks.size() < ClusterMap.MAX_PEERS);
       clocks.add(new KeyspaceReport.Clock(table.intUpTo(MAX_SERVER_ID), table.bits()));
     }
-    return new KeyspaceReport(wallMillis, lastStamp, holdings, counts, clocks);
+    if (!in.hasMore()) {
+      return new KeyspaceReport(wallMillis, lastStamp, holdings, counts, clocks);
+    }
+    KeyspaceReport.Lead lead = new KeyspaceReport.Lead(count(in), count(in));
+    return new KeyspaceReport(wallMillis, lastStamp, holdings, counts, clocks, lead, count(in));
   }
 
   private static Holding holding(FieldReader in) {

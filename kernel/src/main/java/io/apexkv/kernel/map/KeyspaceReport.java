@@ -11,9 +11,17 @@ import java.util.List;
  * @param holdings ascending by keyspace; none while it loads its copies, or has no memory for them
  * @param counts of the requests that it has coordinated since it started
  * @param clocks of the other servers that it hears; servers do not tell each other these
+ * @param lead how its stamps stand to its clock
+ * @param keptMapVersion it has this map also after a crash; 0 unless the map has dropped names
  */
 public record KeyspaceReport(
-    long wallMillis, long lastStamp, List<Holding> holdings, Counts counts, List<Clock> clocks) {
+    long wallMillis,
+    long lastStamp,
+    List<Holding> holdings,
+    Counts counts,
+    List<Clock> clocks,
+    Lead lead,
+    long keptMapVersion) {
   /**
    * Requests of clients.
    *
@@ -34,6 +42,29 @@ public record KeyspaceReport(
    *     the time that a message takes
    */
   public record Clock(int server, long aheadMillis) {}
+
+  /**
+   * What is left of clocks that were ahead.
+   *
+   * @param millis by which its new stamps are ahead of its clock: see {@link
+   *     KeyspaceTable#stampMillis}
+   * @param stampAhead the time of a stamp that it has stored, and that is more than a minute ahead
+   *     of its new ones. Writes fail because of it. 0 if there is none
+   */
+  public record Lead(long millis, long stampAhead) {
+    public static final Lead NONE = new Lead(0, 0);
+  }
+
+  /** Of a server whose stamps follow its clock, and whose map has no dropped names. */
+  public KeyspaceReport(
+      long wallMillis, long lastStamp, List<Holding> holdings, Counts counts, List<Clock> clocks) {
+    this(wallMillis, lastStamp, holdings, counts, clocks, Lead.NONE, 0);
+  }
+
+  /** The time that a new stamp has on that server, in milliseconds. */
+  public long stampMillis() {
+    return wallMillis + lead.millis();
+  }
 
   public KeyspaceReport {
     holdings = List.copyOf(holdings);

@@ -1,21 +1,44 @@
 package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.map.MapRules.Verdict;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The part of the {@link MapRules} that is about quorum keyspaces. */
 final class KeyspaceRules {
   private KeyspaceRules() {}
 
-  static Verdict create(ClusterMap map, KeyspaceSettings settings) {
+  static Verdict create(ClusterMap map, KeyspaceSettings settings, Liveness.Seen seen) {
     KeyspaceTable table = map.keyspaces();
     Keyspace same = table.named(settings.name());
     if (same != null && same.settings().equals(settings)) {
       return new Verdict(map, "");
     }
     String problem = settings.problem().isEmpty() ? problemOf(map, settings) : settings.problem();
+    problem = problem.isEmpty() ? problemOfName(map, settings.name(), seen) : problem;
     return problem.isEmpty()
         ? new Verdict(map.with(table.with(Keyspace.unplaced(table.highest() + 1, settings))), "")
         : new Verdict(map, problem);
+  }
+
+  /** If all servers answer, the new keyspace only waits until they have heard of the drop. */
+  private static String problemOfName(ClusterMap map, String name, Liveness.Seen seen) {
+    KeyspaceTable table = map.keyspaces();
+    if (table.rows().size() + table.droppedNames().size() >= KeyspaceTable.MAX_NAMES) {
+      return "too many keyspaces were dropped while a server was away; start or replace it";
+    }
+    for (ServerRow server : map.servers()) {
+      if (table.droppedNames().contains(name)
+          && server.state() != ServerRow.State.LOST
+          && !seen.of(server.id()).answers()) {
+        return "server "
+            + server.id()
+            + " does not answer, and may still take writes for the dropped keyspace '"
+            + name
+            + "', which would be lost; start or replace that server, or choose another name";
+      }
+    }
+    return "";
   }
 
   private static String problemOf(ClusterMap map, KeyspaceSettings settings) {
@@ -59,7 +82,15 @@ final class KeyspaceRules {
     if (id == 0 || id > table.highest()) {
       return new Verdict(map, "the cluster has no keyspace " + id + "; see 'apex keyspace list'");
     }
-    return new Verdict(table.isDropped(id) ? map : map.with(table.without(id)), "");
+    Keyspace dropped = table.find(id);
+    if (dropped == null) {
+      return new Verdict(map, "");
+    }
+    List<String> names = new ArrayList<>(table.droppedNames());
+    if (map.level() >= KeyspaceTable.EXTENDED_LEVEL && !names.contains(dropped.name())) {
+      names.add(dropped.name());
+    }
+    return new Verdict(map.with(table.without(id).withDroppedNames(names)), "");
   }
 
   /** Why a server can't leave if so many other members stay; empty if it can. */

@@ -10,18 +10,58 @@ import java.util.List;
  *
  * @param highest the highest id that any keyspace ever had
  * @param rows ascending by id
+ * @param droppedNames under which a server may still serve a dropped keyspace, because it has not
+ *     heard of the drop. A new keyspace with such a name gets no copies yet
+ * @param clocksMeetMillis until this Unix time, stamps are ahead of the wall clocks: see {@link
+ *     #stampMillis}
  */
-public record KeyspaceTable(int highest, List<Keyspace> rows) {
+public record KeyspaceTable(
+    int highest, List<Keyspace> rows, List<String> droppedNames, long clocksMeetMillis) {
+
+  /** The level of the cluster from which a table has dropped names, and a time when clocks meet. */
+  public static final int EXTENDED_LEVEL = 2;
+
   /** Of a cluster that never had one. */
   public static final KeyspaceTable NONE = new KeyspaceTable(0, List.of());
 
   /** Most keyspaces at a time. */
   public static final int MAX_ROWS = 32;
 
+  /** Most keyspaces and dropped names together. */
+  static final int MAX_NAMES = 2 * MAX_ROWS;
+
   static final int MAX_ID = 0xFFFF;
 
   public KeyspaceTable {
     rows = List.copyOf(rows);
+    droppedNames = List.copyOf(droppedNames);
+  }
+
+  /** A table without dropped names, whose stamps follow the wall clocks. */
+  public KeyspaceTable(int highest, List<Keyspace> rows) {
+    this(highest, rows, List.of(), 0);
+  }
+
+  /**
+   * The time of a stamp that is made at a time of the wall clock. After clocks were set back it is
+   * ahead of them, and goes at half their pace until they meet. So it still orders writes by time.
+   */
+  public long stampMillis(long wallMillis) {
+    return wallMillis < clocksMeetMillis ? (wallMillis + clocksMeetMillis) / 2 : wallMillis;
+  }
+
+  /** The same, whose {@link #stampMillis} has this value at that time of the wall clock. */
+  public KeyspaceTable withStampMillis(long stampMillis, long wallMillis) {
+    return new KeyspaceTable(highest, rows, droppedNames, 2 * stampMillis - wallMillis);
+  }
+
+  public KeyspaceTable withDroppedNames(List<String> names) {
+    return new KeyspaceTable(highest, rows, names, clocksMeetMillis);
+  }
+
+  /** Whether the servers have nothing to tell each other. */
+  public boolean isIdle() {
+    return rows.isEmpty() && droppedNames.isEmpty();
   }
 
   /** The keyspace with an id, or null. */
@@ -64,12 +104,13 @@ public record KeyspaceTable(int highest, List<Keyspace> rows) {
     List<Keyspace> changed = new ArrayList<>(without(keyspace.id()).rows);
     changed.add(keyspace);
     changed.sort(Comparator.comparingInt(Keyspace::id));
-    return new KeyspaceTable(Math.max(highest, keyspace.id()), changed);
+    return new KeyspaceTable(
+        Math.max(highest, keyspace.id()), changed, droppedNames, clocksMeetMillis);
   }
 
   public KeyspaceTable without(int id) {
     List<Keyspace> left = new ArrayList<>(rows);
     left.removeIf(row -> row.id() == id);
-    return new KeyspaceTable(highest, left);
+    return new KeyspaceTable(highest, left, droppedNames, left.isEmpty() ? 0 : clocksMeetMillis);
   }
 }

@@ -146,10 +146,12 @@ public final class MapCodec {
             .row(servers)
             .row(assignments);
     Identity identity = map.identity();
-    if (identity.lineage() != 0) {
-      return out.number(map.level())
+    boolean isExtended = KeyspaceCodec.isExtended(map.keyspaces());
+    if (identity.lineage() != 0 || isExtended) {
+      out.number(map.level())
           .row(KeyspaceCodec.fieldsOf(map.keyspaces()))
           .row(new FieldWriter().number(identity.lineage()).number(identity.incarnation()));
+      return isExtended ? out.row(KeyspaceCodec.extensionOf(map.keyspaces())) : out;
     }
     return map.keyspaces().highest() == 0
         ? out.lastNumber(map.level())
@@ -258,6 +260,7 @@ public final class MapCodec {
     int level = in.optionalInt();
     KeyspaceTable keyspaces = in.hasMore() ? KeyspaceCodec.table(in.row()) : KeyspaceTable.NONE;
     Identity identity = in.hasMore() ? identity(in.row()) : Identity.NONE;
+    keyspaces = in.hasMore() ? KeyspaceCodec.extended(keyspaces, in.row()) : keyspaces;
     return new ClusterMap(
         highestServer, highestReplica, policy, level, servers, assignments, keyspaces, identity);
   }

@@ -48,7 +48,7 @@ public final class MapRules {
       case MapChange.GiveUp giveUp -> giveUp(map, giveUp, seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy());
-      case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings());
+      case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings(), seen);
       case MapChange.DropKeyspace drop -> KeyspaceRules.drop(map, drop.id());
     };
   }

@@ -2,8 +2,11 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
 
-/** The errors with which calls end. A write has failed only if it was never sent. */
+/**
+ * The errors with which calls end. A write has failed only if it was never sent, or always refused.
+ */
 final class CallErrors {
   static final String WRONG_CLOCK =
       "NO_QUORUM: this node's clock differs from the others by more than a minute, so it stamps no"
@@ -13,7 +16,13 @@ final class CallErrors {
 
   private CallErrors() {}
 
-  static String unplaced(Keyspace keyspace) {
+  static String unplaced(Keyspace keyspace, KeyspaceTable table) {
+    if (table.droppedNames().contains(keyspace.name())) {
+      return "BUSY: keyspace '"
+          + keyspace.name()
+          + "' waits until all servers know that the earlier one of this name was dropped; see"
+          + " 'apex server list'";
+    }
     return "BUSY: keyspace '" + keyspace.name() + "' is new, and has no copies yet; try again";
   }
 
@@ -54,12 +63,17 @@ final class CallErrors {
     if (call.isRead() && call.refuser != 0 && call.refusal == CopyAnswer.NO_ROOM) {
       return "BUSY: too many values are on their way; read again";
     }
+    if (call.isSent && !mayBeStored(call) && !call.isRead() && call.refusal == CopyAnswer.NO_ROOM) {
+      return "LOG_FULL: "
+          + sentence
+          + ". Nothing was written; delete keys, or give the servers more room";
+    }
     return mayBeStored(call)
         ? "UNKNOWN: " + sentence + ". The write may still take effect"
         : "NO_QUORUM: " + sentence + ". Try again, or ask another node";
   }
 
   private static boolean mayBeStored(QuorumCall call) {
-    return call.isSent && !call.isRead();
+    return call.unrefused > 0 && !call.isRead();
   }
 }

@@ -61,7 +61,7 @@ final class CallPlan {
     return call.kind == RegisterOp.Kind.WRITE
         && !call.isSent
         && (1 + neighbours.nearClocks() < lists.keyspace.settings().write()
-            || Stamp.isAhead(call.time, context.wallMillis));
+            || Stamp.isAhead(call.time, context.stampMillis()));
   }
 
   private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {

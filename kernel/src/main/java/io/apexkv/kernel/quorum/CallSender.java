@@ -81,7 +81,7 @@ final class CallSender {
     ByteBuffer buffer = context.out.buffer().putLong(row, call.id);
     int op = row + Copies.ASK_HEAD_BYTES;
     call.putOp(kept, buffer, op, lists.keyspace.epoch(), role == call.standIns);
-    call.isSent = true;
+    call.sent();
     role.unsent &= ~server;
     return true;
   }

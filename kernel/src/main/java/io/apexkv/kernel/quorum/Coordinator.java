@@ -93,6 +93,8 @@ final class Coordinator implements Copies.AnswerSink {
     call.time = RegisterOp.time(op, 0);
     call.origin = RegisterOp.origin(op, 0);
     call.isSent = false;
+    call.unrefused = 0;
+    call.isNumbered = context.out.isNumbering;
     call.refuser = 0;
     call.beganNanos = context.nowNanos;
     if (lane == 0) {
@@ -106,14 +108,14 @@ final class Coordinator implements Copies.AnswerSink {
   // Answers.
 
   /** Takes ASK_ANSWER; false if it is malformed. */
-  boolean accept(int peer, ByteBuffer buffer, int body, int end) {
+  boolean accept(int peer, boolean isNumbered, ByteBuffer buffer, int body, int end) {
     for (int row = body; row < end; ) {
       int op = row + Copies.ANSWER_HEAD_BYTES;
       if (!context.isWhole(buffer, op, end)
           || (buffer.get(op - 1) & 0xFF) >= CopyAnswer.ALL.length) {
         return false;
       }
-      answered(peer, buffer.getLong(row), CopyAnswer.ALL[buffer.get(op - 1)], buffer, op);
+      take(peer, isNumbered, buffer.getLong(row), CopyAnswer.ALL[buffer.get(op - 1)], buffer, op);
       row = op + RegisterOp.bytes(buffer, op);
     }
     return true;
@@ -121,6 +123,12 @@ final class Coordinator implements Copies.AnswerSink {
 
   @Override
   public void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op) {
+    take(server, true, id, answer, buffer, op);
+  }
+
+  /** An answer, which may be the repetition of an earlier one unless {@code comesOnce}. */
+  private void take(
+      int server, boolean comesOnce, long id, CopyAnswer answer, ByteBuffer buffer, int op) {
     QuorumCall call = calls.get(id);
     PreferenceLists lists = call == null ? null : call.lists;
     if (call == null || lists == null) {
@@ -132,6 +140,7 @@ final class Coordinator implements Copies.AnswerSink {
     CopyAnswer result = isRead ? read(call, lists, from, answer, buffer, op) : answer;
     if (result.isRefusal()) {
       role.refused |= from;
+      call.unrefused -= comesOnce && call.isNumbered ? 1 : 0;
       call.rejecting |= answer.isRejection() && role == call.copies ? from : 0;
       if (!isFutile(call)) {
         call.refusal = result;
@@ -288,13 +297,18 @@ final class Coordinator implements Copies.AnswerSink {
 
   /**
    * Whether so many copies have rejected a write, for an election timeout, that the rest is too
-   * few.
+   * few. If nobody has taken it, it waits a while for the last refusals: then it has surely failed.
    */
   private boolean isRejected(QuorumCall call, PreferenceLists lists) {
     long rejecting = call.rejecting & ~call.copies.answered;
+    boolean mayBeRefused =
+        call.isNumbered
+            && call.unrefused > 0
+            && (call.copies.answered | call.standIns.answered) == 0;
+    long waitNanos = context.timeoutNanos + (mayBeRefused ? context.overdueNanos : 0);
     return rejecting != 0
         && !call.isRead()
-        && context.nowNanos - call.runsSinceNanos >= context.timeoutNanos
+        && context.nowNanos - call.runsSinceNanos >= waitNanos
         && !lists.isMet(
             call.partition, ~rejecting, call.standIns.asked, lists.keyspace.settings().write());
   }
@@ -338,7 +352,7 @@ final class Coordinator implements Copies.AnswerSink {
     if ((role.unsent & lists.self) != 0) {
       role.unsent &= ~lists.self;
       call.putOp(kept, context.scratch, 0, lists.keyspace.epoch(), role == call.standIns);
-      call.isSent = true;
+      call.sent();
       local.ask(context.config.node(), call.id, context.scratch, 0);
     }
   }

@@ -111,7 +111,7 @@ final class Copies {
    */
   private @Nullable CopyAnswer write(int server, long id, ByteBuffer buffer, int op) {
     if (RegisterOp.kind(buffer, op).isNew()
-        && Stamp.isAhead(RegisterOp.time(buffer, op), context.wallMillis)) {
+        && Stamp.isAhead(RegisterOp.time(buffer, op), context.stampMillis())) {
       return CopyAnswer.AHEAD;
     }
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);

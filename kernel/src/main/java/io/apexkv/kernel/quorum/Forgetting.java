@@ -49,7 +49,7 @@ final class Forgetting {
       if (report == null || holding == null || holding.epoch() != keyspace.epoch()) {
         return now;
       }
-      slowestMillis = Math.min(slowestMillis, report.wallMillis());
+      slowestMillis = Math.min(slowestMillis, report.stampMillis());
       lastStamp = Math.max(lastStamp, report.lastStamp());
       drained = Math.min(drained, holding.steps().drained());
       caughtUp = Math.min(caughtUp, holding.steps().caughtUp());

@@ -3,6 +3,7 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,24 @@ final class Inventory {
         lastIndex = Math.max(lastIndex, context.log.append(context.scratch, 0));
       }
     }
+  }
+
+  /** The highest {@link Shelf#newestTime} of the keyspaces that this server serves. */
+  long newestTime() {
+    long newest = 0;
+    for (int i = context.keyspaces.first(); i >= 0; i = context.keyspaces.next(i)) {
+      Shelf shelf = context.registers.shelf((int) context.keyspaces.keyAt(i));
+      newest = shelf == null ? newest : Math.max(newest, shelf.newestTime());
+    }
+    return newest;
+  }
+
+  /** How this server's stamps stand to its clock. */
+  KeyspaceReport.Lead lead() {
+    long newest = newestTime();
+    long stampMillis = context.stampMillis();
+    return new KeyspaceReport.Lead(
+        stampMillis - context.wallMillis, Stamp.isAhead(newest, stampMillis) ? newest : 0);
   }
 
   /** What this server has of each keyspace that it serves. */

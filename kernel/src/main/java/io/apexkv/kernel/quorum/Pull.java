@@ -162,7 +162,7 @@ final class Pull {
       return;
     }
     wantedEnd += bytes;
-    long ageMillis = context.wallMillis - Stamp.millis(RegisterOp.time(buffer, op));
+    long ageMillis = context.stampMillis() - Stamp.millis(RegisterOp.time(buffer, op));
     if (ageMillis > context.overdueNanos / 1_000_000) {
       stale |= 1L << StoredKey.partition(buffer, RegisterOp.key(op));
       taken++;

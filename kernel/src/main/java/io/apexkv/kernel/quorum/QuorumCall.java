@@ -49,8 +49,14 @@ final class QuorumCall {
   /** Of a read: whether its result may be a hint. */
   boolean sawHint;
 
-  /** Whether any server may have stored the write. */
+  /** Whether any server was asked. */
   boolean isSent;
+
+  /** Its sendings that were not refused. While there is none, a write is stored nowhere. */
+  int unrefused;
+
+  /** Whether its frames have {@link FrameNumbers}. Otherwise no refusal proves anything. */
+  boolean isNumbered;
 
   /** The copies that have {@linkplain CopyAnswer#isRejection rejected} the write. */
   long rejecting;
@@ -80,6 +86,12 @@ final class QuorumCall {
 
   boolean isRead() {
     return kind == RegisterOp.Kind.READ || kind == RegisterOp.Kind.REPAIR;
+  }
+
+  /** One more server gets the operation, or one gets it again. */
+  void sent() {
+    isSent = true;
+    unrefused++;
   }
 
   /** R or W. */

@@ -67,9 +67,14 @@ final class QuorumContext {
     lastId = bootCounter << 40;
   }
 
+  /** The clock that stamps go by. It is the wall clock, unless clocks were set back. */
+  long stampMillis() {
+    return map.keyspaces().stampMillis(wallMillis);
+  }
+
   /** This server has seen a stamp with this time. */
   void see(long time) {
-    clock.see(time, wallMillis);
+    clock.see(time, stampMillis());
   }
 
   /** A number for a question to other servers, which no earlier one had. */

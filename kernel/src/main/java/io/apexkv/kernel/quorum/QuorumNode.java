@@ -42,7 +42,10 @@ public final class QuorumNode {
   private final Inventory inventory;
   private final CopyMoves moves = new CopyMoves();
 
+  private final DroppedNames droppedNames = new DroppedNames();
+
   private long mapVersion;
+  private long keptMapVersion;
   private long tickAtNanos;
   private long reportAtNanos;
 
@@ -141,7 +144,7 @@ public final class QuorumNode {
       int cookie) {
     boolean isRead = request.code() == ClientCommand.GET;
     if (!context.keyspaces.containsKey(keyspace.id())) {
-      return CallErrors.unplaced(keyspace);
+      return CallErrors.unplaced(keyspace, context.map.keyspaces());
     }
     if (!isRead && neighbours.isOwnClockWrong()) {
       return CallErrors.WRONG_CLOCK;
@@ -159,7 +162,7 @@ public final class QuorumNode {
           frame, request.valueOffset(), op, RegisterOp.headBytes(op, 0), request.valueLength());
     }
     if (!isRead) {
-      long time = context.clock.next(context.wallMillis);
+      long time = context.clock.next(context.stampMillis());
       RegisterOp.putStamp(op, 0, time, context.clock.origin(request.code() == ClientCommand.DEL));
     }
     long hash = context.registers.hash(op, 0);
@@ -179,17 +182,24 @@ public final class QuorumNode {
       Keyspace keyspace, ScanRange range, PageListener listener, int cookie) {
     return context.keyspaces.containsKey(keyspace.id())
         ? scans.begin(keyspace.id(), range, listener, cookie)
-        : CallErrors.unplaced(keyspace);
+        : CallErrors.unplaced(keyspace, context.map.keyspaces());
   }
 
   /** The answer to GET_KEYSPACES. */
   public KeyspaceReport report() {
-    return report(inventory.holdings(true), neighbours.clocks());
+    return report(inventory.holdings(true), neighbours.clocks(), true);
   }
 
-  private KeyspaceReport report(List<Holding> holdings, List<KeyspaceReport.Clock> clocks) {
+  private KeyspaceReport report(
+      List<Holding> holdings, List<KeyspaceReport.Clock> clocks, boolean withLead) {
     return new KeyspaceReport(
-        context.wallMillis, context.clock.last(), holdings, coordinator.counts(), clocks);
+        context.wallMillis,
+        context.clock.last(),
+        holdings,
+        coordinator.counts(),
+        clocks,
+        withLead ? inventory.lead() : KeyspaceReport.Lead.NONE,
+        context.map.keyspaces().droppedNames().isEmpty() ? 0 : keptMapVersion);
   }
 
   // Other servers.
@@ -198,9 +208,13 @@ public final class QuorumNode {
   public boolean accept(int peer, ByteBuffer buffer, int offset, int length) {
     int body = offset + PeerFrame.HEADER_BYTES;
     int end = offset + length;
+    FrameNumbers numbers = context.out.numbers;
+    long number = PeerFrame.term(buffer, offset);
     return switch (PeerFrame.kind(buffer, offset)) {
-      case PeerFrame.ASK -> coordinator.local().accept(peer, buffer, body, end);
-      case PeerFrame.ASK_ANSWER -> coordinator.accept(peer, buffer, body, end);
+      case PeerFrame.ASK ->
+          !numbers.isNew(peer, number) || coordinator.local().accept(peer, buffer, body, end);
+      case PeerFrame.ASK_ANSWER ->
+          !numbers.isNew(peer, number) || coordinator.accept(peer, number > 0, buffer, body, end);
       case PeerFrame.COMPARE -> comparison.accept(peer, buffer, body, end);
       case PeerFrame.COMPARE_ANSWER -> antiEntropy.accept(peer, buffer, body, end);
       case PeerFrame.LIST -> scans.acceptQuestion(peer, buffer.slice(body, end - body));
@@ -214,6 +228,7 @@ public final class QuorumNode {
 
   public void peerDown(int peer) {
     neighbours.peerDown(peer);
+    context.out.numbers.peerDown(peer);
     tickAtNanos = context.nowNanos;
   }
 
@@ -222,8 +237,14 @@ public final class QuorumNode {
   /** The map with the next step of each keyspace's move, and of its forgetting. */
   public ClusterMap plan(ClusterMap map, Liveness.Seen seen) {
     moves.time(context.nowNanos);
-    KeyspaceTable table = map.keyspaces();
+    KeyspaceTable table = StampLead.next(map, neighbours::reportOf);
+    if (!table.droppedNames().isEmpty() && droppedNames.areFree(map, neighbours::reportOf)) {
+      table = table.withDroppedNames(List.of());
+    }
     for (Keyspace keyspace : map.keyspaces().rows()) {
+      if (table.droppedNames().contains(keyspace.name())) {
+        continue; // it has no copies yet
+      }
       Keyspace moved = moves.next(map, keyspace, seen, neighbours::reportOf);
       table = table.with(moved.with(Forgetting.next(map, moved, neighbours::reportOf)));
     }
@@ -244,8 +265,13 @@ public final class QuorumNode {
 
   // The flush.
 
-  /** Acts on all that has happened. Entries were applied, and the log is not staged yet. */
-  public void flush(ClusterMap map, long version) {
+  /**
+   * Acts on all that has happened. Entries were applied, and the log is not staged yet.
+   *
+   * @param keptVersion of the map that this server has also after a crash
+   */
+  public void flush(ClusterMap map, long version, long keptVersion) {
+    keptMapVersion = keptVersion;
     if (version != mapVersion) {
       mapVersion = version;
       follow(map);
@@ -268,6 +294,8 @@ public final class QuorumNode {
 
   private void follow(ClusterMap map) {
     context.map = map;
+    context.out.isNumbering = map.level() >= FrameNumbers.LEVEL;
+    droppedNames.follow(map.keyspaces(), mapVersion);
     for (long id : context.keyspaces.keysAscending()) {
       if (map.keyspaces().find((int) id) == null) {
         context.keyspaces.remove(id);
@@ -286,14 +314,16 @@ public final class QuorumNode {
   }
 
   private void tick() {
-    boolean isIdle = context.map.keyspaces().rows().isEmpty();
+    boolean isIdle = context.map.keyspaces().isIdle();
     tickAtNanos =
         context.nowNanos
             + (isIdle ? context.timeoutNanos : context.config.timing().heartbeatNanos());
     inventory.note(mapVersion);
+    context.see(inventory.newestTime()); // it may have been too far ahead when it was stored
     if (context.nowNanos >= reportAtNanos && !isIdle) {
       reportAtNanos = context.nowNanos + context.timeoutNanos / REPORTS_IN_TIMEOUT;
-      neighbours.tell(report(inventory.holdings(false), List.of()));
+      boolean withLead = context.map.level() >= KeyspaceTable.EXTENDED_LEVEL;
+      neighbours.tell(report(inventory.holdings(false), List.of(), withLead));
     }
     findReachable();
     coordinator.touchAll();

@@ -17,6 +17,11 @@ final class RowWriter {
   private final int appendBytes;
   private final Outbox outbox;
 
+  final FrameNumbers numbers = new FrameNumbers();
+
+  /** See {@link FrameNumbers#LEVEL}. */
+  boolean isNumbering;
+
   private int peer;
   private int kind;
   private int roomBytes;
@@ -50,7 +55,8 @@ final class RowWriter {
       return NO_ROOM;
     }
     if (usedBytes == 0) {
-      body = outbox.begin(peer, kind, 0, node, peer, 0, roomBytes);
+      boolean hasNumber = isNumbering && (kind == PeerFrame.ASK || kind == PeerFrame.ASK_ANSWER);
+      body = outbox.begin(peer, kind, 0, node, peer, hasNumber ? numbers.next(peer) : 0, roomBytes);
       if (body < 0) {
         return NO_ROOM;
       }

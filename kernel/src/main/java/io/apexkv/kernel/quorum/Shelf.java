@@ -32,6 +32,9 @@ final class Shelf {
   private long tombstones;
   private long hints;
 
+  /** The highest time of any stamp that was counted in. */
+  private long newest;
+
   /** No tombstone is older. Its key may have been written again since. */
   private long oldestTombstone = Long.MAX_VALUE;
 
@@ -44,6 +47,7 @@ final class Shelf {
    * @param sign 1 or -1
    */
   void count(int sign, ByteBuffer buffer, int key, int keyLength, long time, int origin) {
+    newest = Math.max(newest, time);
     int partition = StoredKey.partition(buffer, key);
     if (StoredKey.area(buffer, key) == StoredKey.HINT) {
       hinted[partition] += sign;
@@ -106,6 +110,11 @@ final class Shelf {
       partitions |= counts[partition] > 0 ? 1L << partition : 0;
     }
     return partitions;
+  }
+
+  /** The time that a new write must exceed, to win against all that is here or was sealed. */
+  long newestTime() {
+    return Math.max(newest, note.horizons().sealed());
   }
 
   long keys() {

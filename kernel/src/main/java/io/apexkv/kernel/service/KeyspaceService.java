@@ -123,13 +123,15 @@ public final class KeyspaceService {
   }
 
   void flush() {
-    if (local == null && !maps.map().keyspaces().rows().isEmpty()) {
+    if (local == null && !maps.map().keyspaces().isIdle()) {
       maps.beginGroup(Config.LOCAL_GROUP);
     }
     if (local != null && maps.isReplaying()) {
-      local.node().flush(ClusterMap.UNKNOWN, 0); // an old map has keyspaces that were dropped since
+      local
+          .node()
+          .flush(ClusterMap.UNKNOWN, 0, 0); // an old map has keyspaces that were dropped since
     } else if (local != null) {
-      local.node().flush(maps.map(), maps.version());
+      local.node().flush(maps.map(), maps.version(), maps.keptVersion());
     }
   }
 

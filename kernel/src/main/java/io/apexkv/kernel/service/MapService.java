@@ -71,6 +71,9 @@ public final class MapService {
 
   private long committedAtBoot;
 
+  /** The version of a map that this node has also after a crash, without any other server. */
+  private long keptVersion;
+
   /** The last map is of a later program. A successor of an earlier one would use ids again. */
   private boolean isUnreadable;
 
@@ -102,6 +105,15 @@ public final class MapService {
   /** The index of the entry that wrote it; 0 if no entry did. */
   public long version() {
     return version;
+  }
+
+  long keptVersion() {
+    return keptVersion;
+  }
+
+  /** The superblock on disk says that the map of this version is committed. */
+  public void kept(long keptNow) {
+    keptVersion = keptNow;
   }
 
   /** Whether that map is new enough to know this server. */
@@ -231,7 +243,9 @@ public final class MapService {
     boolean needsOpinions =
         change instanceof MapChange.Leave
             || change instanceof MapChange.Replace
-            || change instanceof MapChange.GiveUp;
+            || change instanceof MapChange.GiveUp
+            || (change instanceof MapChange.CreateKeyspace
+                && !map.keyspaces().droppedNames().isEmpty());
     if (leader.raft().view().isStalled()) {
       context.answers.error(
           request,

@@ -11,6 +11,9 @@ public final class SuperblockNotes {
   /** The version of the superblock with which the log ends; 0 while it goes on. */
   private long closingVersion;
 
+  /** The version of the superblock with the last {@link #mapCommitIndex}. */
+  private long mapCommitVersion;
+
   SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
@@ -48,8 +51,13 @@ public final class SuperblockNotes {
   /** Saves that, so that this node has the map after a boot, even if group 0 has no leader. */
   public void mapCommitted(long index) {
     if (index > mapCommitIndex()) {
-      store.write(store.current().withMapCommitIndex(index));
+      mapCommitVersion = store.write(store.current().withMapCommitIndex(index));
     }
+  }
+
+  /** Whether {@link #mapCommitIndex} is on disk. */
+  public boolean isMapCommitDurable() {
+    return store.durableVersion() >= mapCommitVersion;
   }
 
   /** The cluster has reached level 2: older programs must not read this directory any more. */

@@ -7,10 +7,13 @@ import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.ring.CopyMoves;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -85,7 +88,23 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
                             millis > 0
                                 ? "ahead, so its writes can beat later ones; set it"
                                 : "behind, so its writes can lose to earlier ones; set it")));
+    stampsAhead()
+        .ifPresent(
+            millis ->
+                remarks.add(
+                    ("quorum keyspaces refuse writes, because stored stamps are %s ahead of the"
+                         + " clocks. Set the clocks if they are behind. Else writes go on when most"
+                         + " %ss answer and the cluster is at level 2")
+                        .formatted(Amounts.span(Duration.ofMillis(millis)), noun)));
     return remarks;
+  }
+
+  /** The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. */
+  public OptionalLong stampsAhead() {
+    return reports.values().stream()
+        .filter(report -> report.lead().stampAhead() != 0)
+        .mapToLong(report -> Stamp.millis(report.lead().stampAhead()) - report.stampMillis())
+        .max();
   }
 
   /** Adds {@code keyspaces} and {@code skewedClocks}, if there are quorum keyspaces. */

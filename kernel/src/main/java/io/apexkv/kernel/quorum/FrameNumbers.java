@@ -1,0 +1,53 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.LongLongMap;
+
+/**
+ * Numbers the frames ASK and ASK_ANSWER, so that none counts twice. Then each sending of a write
+ * has at most one answer. So a write with as many refusals as sendings is stored nowhere.
+ */
+final class FrameNumbers {
+
+  /** Frames have numbers from this level of the cluster on. Before, they have 0. */
+  static final int LEVEL = 2;
+
+  /** By peer: the last number that it was sent. */
+  private final LongLongMap sent = new LongLongMap(0);
+
+  /** By peer: the highest number that came. */
+  private final LongLongMap highest = new LongLongMap(0);
+
+  /** By peer: bit n says that the number n below the highest has come. */
+  private final LongLongMap window = new LongLongMap(0);
+
+  long next(int peer) {
+    long number = sent.get(peer) + 1;
+    sent.put(peer, number);
+    return number;
+  }
+
+  /** Whether a frame counts. One that too many have overtaken is taken for lost. */
+  boolean isNew(int peer, long number) {
+    if (number <= 0) {
+      return true;
+    }
+    long behind = highest.get(peer) - number;
+    long seen = window.get(peer);
+    if (behind < 0) {
+      highest.put(peer, number);
+      window.put(peer, (-behind < Long.SIZE ? seen << -behind : 0) | 1);
+      return true;
+    }
+    if (behind >= Long.SIZE || (seen & 1L << behind) != 0) {
+      return false;
+    }
+    window.put(peer, seen | 1L << behind);
+    return true;
+  }
+
+  /** No frame outlives its connection, and a peer that restarts counts from 1. */
+  void peerDown(int peer) {
+    highest.remove(peer);
+    window.remove(peer);
+  }
+}
