@@ -71,11 +71,10 @@ public final class CopyMoves {
     List<ServerRow> servers = new ArrayList<>(map.servers());
     servers.removeIf(server -> !mayHold(keyspace, server, seen.of(server.id())));
     boolean areEnough = servers.size() >= keyspace.settings().copies();
-    if (!keyspace.isPlaced() && areEnough) {
-      List<List<Integer>> first = wanted(map, keyspace, servers);
-      return keyspace.placed(first, first);
+    if (!keyspace.isPlaced()) {
+      return placeFirst(map, keyspace, servers);
     }
-    if (!keyspace.isPlaced() || nowNanos < pausedUntilNanos.get(keyspace.id())) {
+    if (nowNanos < pausedUntilNanos.get(keyspace.id())) {
       return keyspace;
     }
     boolean isPaused = Rebalancer.isPaused(map, seen);
@@ -87,6 +86,25 @@ public final class CopyMoves {
     List<List<Integer>> wanted =
         areEnough && !isPaused ? wanted(map, keyspace, servers) : keyspace.copies();
     return wanted.equals(keyspace.next()) ? keyspace : keyspace.placed(keyspace.copies(), wanted);
+  }
+
+  /** If too few servers are alive, dead members get copies too: a quorum may do without them. */
+  private Keyspace placeFirst(ClusterMap map, Keyspace keyspace, List<ServerRow> alive) {
+    int missing = keyspace.settings().copies() - alive.size();
+    List<ServerRow> servers = new ArrayList<>();
+    for (ServerRow server : map.servers()) {
+      if (alive.contains(server)) {
+        servers.add(server);
+      } else if (server.isMember() && missing > 0) {
+        servers.add(server);
+        missing--;
+      }
+    }
+    if (missing > 0) {
+      return keyspace;
+    }
+    List<List<Integer>> first = wanted(map, keyspace, servers);
+    return keyspace.placed(first, first);
   }
 
   private List<List<Integer>> wanted(ClusterMap map, Keyspace keyspace, List<ServerRow> servers) {

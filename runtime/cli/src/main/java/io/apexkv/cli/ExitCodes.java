@@ -12,6 +12,15 @@ public final class ExitCodes {
   /** The command ran, but failed, or a check failed. */
   public static final int FAILED = 1;
 
+  /** A node has lost its superblock. */
+  public static final int NOT_FORMATTED = 3;
+
+  /** A node's data on disk is damaged. */
+  public static final int DAMAGE = 4;
+
+  /** A node's data does not fit into its memory. */
+  public static final int OUT_OF_MEMORY = 6;
+
   /** Of a node: its server has left the cluster, or was replaced. It must not be started again. */
   public static final int REMOVED = 7;
 

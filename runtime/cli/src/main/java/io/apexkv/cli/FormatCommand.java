@@ -7,6 +7,7 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.sim.cli.shell.ShellLine;
@@ -117,13 +118,23 @@ public final class FormatCommand implements Callable<Integer> {
                 + made.cluster()
                 + ", "
                 + Amounts.count(made.groups(), "group"));
+    MemoryFileSystem.of(directory)
+        .map(type -> "warning: " + directory + " is on " + type + ": " + MemoryFileSystem.WARNING)
+        .ifPresent(spec.commandLine().getErr()::println);
     if (!join.isEmpty()) {
-      spec.commandLine()
-          .getOut()
-          .println(
-              "to start it: " + ShellLine.apex("node", "--data-dir", ShellLine.file(directory)));
+      startLines(directory).forEach(spec.commandLine().getOut()::println);
     }
     return ExitCodes.OK;
+  }
+
+  /** No node tells whether it has a key, or where. */
+  static List<String> startLines(Path directory) {
+    return List.of(
+        "to start it: "
+            + ShellLine.apex(
+                "node", "--data-dir", ShellLine.file(directory), "--cluster-key", "KEY_FILE"),
+        "KEY_FILE is a copy of the other servers' key, such as .apex/cluster-key.",
+        "If they have none, leave the option out.");
   }
 
   private Superblock found() {

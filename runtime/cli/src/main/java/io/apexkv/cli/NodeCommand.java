@@ -1,7 +1,9 @@
 package io.apexkv.cli;
 
 import io.apexkv.cli.bootstrap.Bootstrap;
+import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;
+import io.apexkv.cli.local.LastHalt;
 import io.apexkv.cli.local.PidFile;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.client.core.Address;
@@ -16,6 +18,7 @@ import io.apexkv.server.node.MutantInFront;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -83,10 +86,10 @@ final class NodeCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
 
   static final int WRONG_IDENTITY = 2;
-  static final int NOT_FORMATTED = 3;
-  static final int DAMAGE = 4;
+  static final int NOT_FORMATTED = ExitCodes.NOT_FORMATTED;
+  static final int DAMAGE = ExitCodes.DAMAGE;
   static final int DISK_FAILURE = 5;
-  static final int OUT_OF_MEMORY = 6;
+  static final int OUT_OF_MEMORY = ExitCodes.OUT_OF_MEMORY;
 
   /** EX_TEMPFAIL of sysexits.h: a supervisor should start the node again. */
   static final int NO_PORT = 75;
@@ -187,6 +190,9 @@ final class NodeCommand implements Callable<Integer> {
   private int print(NodeConfig config) {
     options.requireValid();
     config.table().forEach(spec.commandLine().getOut()::println);
+    MachineMemory.here()
+        .warning(options.memoryBytes())
+        .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
     return ExitCodes.OK;
   }
 
@@ -209,6 +215,7 @@ final class NodeCommand implements Callable<Integer> {
     startLogs();
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
+    MachineMemory.here().warning(settings.memoryBytes()).ifPresent(LOG::warn);
     Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
@@ -229,7 +236,11 @@ final class NodeCommand implements Callable<Integer> {
       new PidFile(pidFile).writeThisProcess();
     } catch (IOException refused) {
       throw new UserMistake(
-          "--pid-file is '" + pidFile + "', which can't be written: " + refused + ".",
+          "--pid-file is '"
+              + pidFile
+              + "', which can't be written: "
+              + FileProblem.of(refused)
+              + ".",
           "Give a file in a directory that exists, and where you may write.");
     }
   }
@@ -239,7 +250,11 @@ final class NodeCommand implements Callable<Integer> {
       Logs.start(options.logLevel(), logFile, options.logFileBytes());
     } catch (IOException refused) {
       throw new UserMistake(
-          "--log-file is '" + logFile + "', which can't be written: " + refused + ".",
+          "--log-file is '"
+              + logFile
+              + "', which can't be written: "
+              + FileProblem.of(refused)
+              + ".",
           "Give a file in a directory that exists, and where you may write.");
     }
   }
@@ -262,8 +277,7 @@ final class NodeCommand implements Callable<Integer> {
               "a bug in ApexKV; the log has the stack trace: " + broken.cause();
         };
     if (!why.isEmpty()) {
-      String line = "apex: node " + node + " halted (exit code " + code + "): " + why;
-      spec.commandLine().getErr().println(line);
+      spec.commandLine().getErr().println(LastHalt.line(node, code, why));
     }
   }
 

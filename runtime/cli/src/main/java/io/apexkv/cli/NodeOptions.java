@@ -42,7 +42,7 @@ public final class NodeOptions {
       converter = ByteSize.class,
       description =
           "Memory of a node for data and the newest log entries, like 512m. Default:"
-              + " ${DEFAULT-VALUE}.")
+              + " ${DEFAULT-VALUE}, or less if the machine or container is small.")
   private long memoryBytes;
 
   @Option(

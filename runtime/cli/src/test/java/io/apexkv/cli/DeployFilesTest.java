@@ -24,6 +24,11 @@ class DeployFilesTest {
   }
 
   @Test
+  void theUnitHasNoSpecifierThatSystemd249Lacks() throws IOException {
+    assertEquals(Set.of("%i"), Set.copyOf(found("deploy/apexkv@.service", "(%.)")));
+  }
+
+  @Test
   void kubernetesKeepsAClientOnTheNodeThatHasItsCursors() throws IOException {
     assertEquals(
         List.of("apexkv"),

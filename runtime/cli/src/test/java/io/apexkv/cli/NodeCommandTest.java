@@ -189,4 +189,10 @@ class NodeCommandTest {
         new PrintStream(err, true, StandardCharsets.UTF_8),
         false);
   }
+
+  @Test
+  void theLineToStartAJoinedServerNamesTheKey() {
+    String line = FormatCommand.startLines(Path.of("data")).getFirst();
+    assertTrue(line.endsWith("node --data-dir data --cluster-key KEY_FILE"), line);
+  }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -23,6 +24,7 @@ class NodeConfigTest {
 
   @TempDir Path directory;
   private final CommandLine node = new CommandLine(new NodeCommand());
+  private MachineMemory machine = new MachineMemory(4L << 30);
 
   private String file(String text) throws IOException {
     return Files.writeString(directory.resolve("a.yaml"), text).toString();
@@ -30,7 +32,7 @@ class NodeConfigTest {
 
   private List<String> table(Map<String, String> environment, String... arguments) {
     node.parseArgs(arguments);
-    return NodeConfig.complete(node, environment).table().stream()
+    return NodeConfig.complete(node, environment, machine).table().stream()
         .map(line -> line.replace(directory + "/", "").replaceAll(" {2,}", " | "))
         .toList();
   }
@@ -100,6 +102,25 @@ class NodeConfigTest {
   }
 
   @Test
+  void theMemoryFitsASmallContainerOrGetsAWarning() {
+    machine = new MachineMemory(1L << 30);
+    assertTrue(table(Map.of()).contains("memory | the size of this machine | 640m"));
+    assertEquals("" + (640 << 20), value("--memory"));
+    assertTrue(machine.warning(640 << 20).isEmpty());
+    assertTrue(machine.warning(641 << 20).orElseThrow().endsWith("Give at most --memory 640m."));
+    String file = "../../deploy/apexkv.yaml";
+    ApexRun run =
+        ApexRun.of(List.of("node", "--config", file, "--memory=99999g", "--print-config"));
+    assertTrue(run.err().startsWith("warning: --memory is "), run::toString);
+  }
+
+  @Test
+  void aGivenMemoryWinsOverTheSizeOfTheMachine() {
+    machine = new MachineMemory(1L << 30);
+    assertTrue(table(Map.of("APEX_NODE_MEMORY", "2g")).contains("memory | APEX_NODE_MEMORY | 2g"));
+  }
+
+  @Test
   void aWrongVariableIsNamed() {
     assertEquals(
         "the variable APEX_NODE_DATADIR is not an option of a node. Did you mean"
@@ -129,6 +150,7 @@ class NodeConfigTest {
     refused("port: 1\r\n\r\nbind: a\007", "line 3: it has the character U+0007");
     refused("\ndata-dir: \u201cmy data\u201d", "line 2: it has the character U+201C");
     refused("port:\u00a07001", "line 1: it has the character U+00A0 (NO-BREAK SPACE)");
+    refused("id: 1\nport:\u00a07001\nbind: x", "Line 2 has a no-break space");
     refused("\nport: many", "--port comes from a.yaml, line 2.");
     refused("\n\nlog-level: loud", "--log-level comes from a.yaml, line 3.");
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
       "",
       "While clients write to three nodes, it kills the leader with kill -9, pauses the next one,"
           + " and kills all nodes at once. Then it reads back every acknowledged write, and checks"
-          + " the history.",
+          + " the history. On a busy machine it takes longer.",
       "On a terminal it draws a moving picture; otherwise it prints a line for each event. It uses"
           + " its own directory and ports, and leaves no process behind."
     },
@@ -78,6 +78,14 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static void summary(DemoRun.Result result, RunDirectory directory, Screen screen) {
     screen.say("");
+    if (!result.leftOut().isEmpty()) {
+      String why =
+          result.fall() == null
+              ? "The nodes were too slow for all steps in " + DemoRun.MOST_SECONDS + " s."
+              : "The demo ended early.";
+      screen.say(screen.paint(Style.WARNING, why) + " It left out:");
+      result.leftOut().forEach(step -> screen.say("  " + step));
+    }
     screen.say(
         String.format(Locale.ROOT, "%,d writes were acknowledged, ", result.acknowledged())
             + (result.passed()

@@ -30,6 +30,10 @@ final class DemoRun {
           new PlannedFault(ChaosFault.KILL_ALL, 22_000, 300));
 
   static final int SECONDS = 30;
+
+  /** On a busy machine the faults come later, and the demo waits for them up to this time. */
+  static final int MOST_SECONDS = 150;
+
   private static final int NODES = 3;
   private static final int CLIENTS = 16;
   private static final int CLIENTS_A_CONNECTION = 4;
@@ -37,6 +41,9 @@ final class DemoRun {
 
   /** What a demo may take of the disk. */
   static final long DISK_BYTES = ChaosPlan.diskBytes(NODES);
+
+  /** How long the demo goes on at least after the last fault. */
+  private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration HEALTH_LIMIT = Duration.ofMinutes(1);
@@ -59,11 +66,13 @@ final class DemoRun {
    * @param acknowledged writes
    * @param readBack those that could be read afterwards
    * @param lost those that were read, and were not there
+   * @param leftOut the steps for which there was no time, in words
    */
   record Result(
       int acknowledged,
       int readBack,
       int lost,
+      List<String> leftOut,
       List<FailoverMeter.Failover> failovers,
       HistoryCheck check,
       TrialCluster.@Nullable Fall fall) {
@@ -134,12 +143,15 @@ final class DemoRun {
     }
     TrialCluster.Fall fall = cluster.fallen();
     HistoryCheck check = HistoryCheck.of(directory.history(), CHECK_LIMIT);
-    return new Result(acknowledged.size(), read.get(), lost.get(), meter.failovers(), check, fall);
+    List<String> leftOut =
+        SCHEDULE.stream().skip(meter.faults().size()).map(one -> one.kind().words()).toList();
+    return new Result(
+        acknowledged.size(), read.get(), lost.get(), leftOut, meter.failovers(), check, fall);
   }
 
   /** Clients and nemesis at the same time; answers the keys whose writes were acknowledged. */
   private List<ByteString> write(Stage stage) throws IOException, InterruptedException {
-    Deadline deadline = new Deadline(stage.beganNanos() + TimeUnit.SECONDS.toNanos(SECONDS));
+    Deadline deadline = new Deadline(stage.beganNanos() + TimeUnit.SECONDS.toNanos(MOST_SECONDS));
     List<NewKeysScript> scripts = new ArrayList<>();
     try (TaskGroup tasks = new TaskGroup()) {
       Invoker connection = stage.connection();
@@ -158,16 +170,24 @@ final class DemoRun {
                 meter,
                 deadline::isOver));
       }
-      tasks.start(
+      Nemesis nemesis =
           new Nemesis(
               stage.cluster(),
               meter,
               stage.recorder(),
               SCHEDULE,
               stage.beganNanos(),
-              deadline::isOver));
+              deadline::isOver);
+      nemesis.beThorough();
+      tasks.start(nemesis);
+      long troubledNanos = stage.beganNanos();
       while (!deadline.isOver()) {
-        if (tasks.hasFailed() || stage.cluster().fallen() != null) {
+        troubledNanos = nemesis.isDone() ? troubledNanos : System.nanoTime();
+        boolean isWhole =
+            nemesis.isDone()
+                && meter.lastWriteNanos() - troubledNanos > AFTERMATH.toNanos()
+                && stage.elapsedNanos() >= TimeUnit.SECONDS.toNanos(SECONDS);
+        if (isWhole || tasks.hasFailed() || stage.cluster().fallen() != null) {
           deadline.endNow();
         }
         String footer =
@@ -214,14 +234,14 @@ final class DemoRun {
   private void frame(Stage stage, long elapsedNanos, String footer) throws InterruptedException {
     TrialSnapshot now = stage.cluster().look();
     stage.story().look(now, meter);
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(elapsedNanos);
     String headline =
         String.format(
             Locale.ROOT,
-            "ApexKV: %s on this machine, %s writing; %d of %d s",
+            "ApexKV: %s on this machine, %s writing; %s",
             Amounts.count(NODES, "node"),
             Amounts.count(CLIENTS, "client"),
-            Math.min(SECONDS, TimeUnit.NANOSECONDS.toSeconds(elapsedNanos)),
-            SECONDS);
+            seconds + (seconds <= SECONDS ? " of " + SECONDS + " s" : " s; the nodes are slow"));
     show.frame(
         new Picture.Scene(
             stage.beganNanos(),

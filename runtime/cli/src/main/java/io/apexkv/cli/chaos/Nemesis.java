@@ -45,6 +45,11 @@ final class Nemesis implements Callable<Void> {
   private final AtomicInteger otherKills = new AtomicInteger();
   private final AtomicInteger pauses = new AtomicInteger();
 
+  /** Whether it waits for all nodes as long as it takes, and leaves out no fault for being late. */
+  private boolean isThorough;
+
+  private volatile boolean isDone;
+
   /** Faults so far that floors count on. */
   private int needed;
 
@@ -64,6 +69,16 @@ final class Nemesis implements Callable<Void> {
     this.schedule = List.copyOf(schedule);
     this.beganNanos = beganNanos;
     this.over = over;
+  }
+
+  /** Makes it carry out every fault, however late. Call this before it starts. */
+  void beThorough() {
+    isThorough = true;
+  }
+
+  /** Whether the last fault is over. */
+  boolean isDone() {
+    return isDone;
   }
 
   int leaderKills() {
@@ -86,12 +101,13 @@ final class Nemesis implements Callable<Void> {
       if (ready == null) {
         return null;
       }
-      boolean late = millis() > fault.atMillis() + Schedule.SLOT_MILLIS;
+      boolean late = !isThorough && millis() > fault.atMillis() + Schedule.SLOT_MILLIS;
       if (!late || fault.kind().isNeeded()) {
         needed += fault.kind().isNeeded() ? 1 : 0;
         carryOut(fault, ready);
       }
     }
+    isDone = true;
     return null;
   }
 
@@ -101,7 +117,8 @@ final class Nemesis implements Callable<Void> {
     while (!isOver()) {
       TrialSnapshot now = cluster.look();
       // With two nodes of three away, nobody could write for as long as an absence lasts.
-      boolean patient = fault.kind() == ChaosFault.ABSENCE || millis() < patienceEndMillis(fault);
+      boolean patient =
+          isThorough || fault.kind() == ChaosFault.ABSENCE || millis() < patienceEndMillis(fault);
       if (isServing(now) && millis() >= fault.atMillis() && (now.whole() || !patient)) {
         return now;
       }

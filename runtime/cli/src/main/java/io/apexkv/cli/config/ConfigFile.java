@@ -12,12 +12,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -101,7 +104,11 @@ final class ConfigFile {
       return new Yaml().compose(new StringReader(text));
     } catch (MarkedYAMLException invalid) {
       throw new UserMistake(
-          place(invalid.getProblemMark().getLine()) + ": " + invalid.getProblem() + ".",
+          place(invalid.getProblemMark().getLine())
+              + ": "
+              + invalid.getProblem()
+              + "."
+              + noBreakSpace(text, invalid),
           "The file must be YAML. " + EXAMPLE);
     } catch (ReaderException control) {
       String before = text.substring(0, text.indexOf(control.getCodePoint()) + 1);
@@ -113,6 +120,18 @@ final class ConfigFile {
     } catch (IOException failed) {
       throw unreadable(FileProblem.of(failed));
     }
+  }
+
+  /** A sentence if a line of the error has one, since it looks like a space. */
+  private static String noBreakSpace(String text, MarkedYAMLException invalid) {
+    List<String> lines = text.lines().toList();
+    return Stream.of(invalid.getContextMark(), invalid.getProblemMark())
+        .filter(Objects::nonNull)
+        .map(Mark::getLine)
+        .filter(line -> line < lines.size() && lines.get(line).contains("\u00A0"))
+        .findFirst()
+        .map(line -> " Line " + (line + 1) + " has a no-break space; write a plain one.")
+        .orElse("");
   }
 
   private UserMistake unreadable(String why) {

@@ -22,6 +22,7 @@ public final class NodeConfig implements IDefaultValueProvider {
 
   private static final Set<String> ACTIONS = Set.of("help", "version", "print-config");
   private static final String COMMAND_LINE = "command line";
+  private static final String MACHINE = "the size of this machine";
   private static final String CONFIG = "config";
 
   private final List<OptionSpec> options;
@@ -37,6 +38,12 @@ public final class NodeConfig implements IDefaultValueProvider {
    * @throws UserMistake if environment or file has an unknown name or a value of the wrong type
    */
   public static NodeConfig complete(CommandLine command, Map<String, String> environment) {
+    return complete(command, environment, MachineMemory.here());
+  }
+
+  /** The same on a given machine. */
+  public static NodeConfig complete(
+      CommandLine command, Map<String, String> environment, MachineMemory machine) {
     NodeConfig config =
         new NodeConfig(
             command.getCommandSpec().options().stream()
@@ -44,6 +51,9 @@ public final class NodeConfig implements IDefaultValueProvider {
                 .toList());
     ParseResult parsed = command.getParseResult();
     config.collect(parsed, environment);
+    machine
+        .smallerDefault()
+        .ifPresent(size -> config.values.putIfAbsent("memory", new SourcedValue(size, MACHINE)));
     List<String> all = parsed.originalArgs();
     List<String> own = all.subList(all.indexOf(command.getCommandName()) + 1, all.size());
     try {

@@ -7,6 +7,8 @@
  *   <li><b>source</b>: where a value stands. The first of these counts: the command line, the
  *       environment ({@link io.apexkv.cli.config.NodeVariables}), the node's entry in the file, the
  *       top of the file ({@link io.apexkv.cli.config.ConfigFile}).
+ *   <li>{@link io.apexkv.cli.config.MachineMemory}: the default of {@code --memory} on a small
+ *       machine, and the warning of too much.
  * </ul>
  */
 package io.apexkv.cli.config;

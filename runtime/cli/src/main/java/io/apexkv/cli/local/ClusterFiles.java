@@ -117,6 +117,16 @@ public record ClusterFiles(Path root) {
     return Files.exists(node(node).resolve("out"));
   }
 
+  /** The same for a data directory, which need not be that of a local node. */
+  public static boolean isOfNodeThatIsOut(Path data) {
+    Path whole = data.toAbsolutePath().normalize();
+    Path node = whole.getParent();
+    return node != null
+        && whole.endsWith("data")
+        && String.valueOf(node.getFileName()).matches("node-\\d+")
+        && Files.exists(node.resolve("out"));
+  }
+
   /** Notes that for later commands, which may find no node to ask. */
   void noteOut(int node) {
     try {

@@ -17,15 +17,18 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * What is known of a cluster's nodes at one moment.
  *
  * @param nodes every node, ascending by its number
  * @param map the newest map of those that serve; null if the cluster was never changed
+ * @param halts of the local nodes that are down because they have halted
  */
-public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
+public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<LastHalt> halts) {
 
   /** How long a node may take to answer before it counts as silent. */
   static final Duration PATIENCE = Duration.ofMillis(800);
@@ -33,8 +36,16 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
   /** The same for who asks again and again until the answer is good. */
   static final Duration IMPATIENCE = Duration.ofMillis(250);
 
+  private static final Duration KEYSPACE_PATIENCE = Duration.ofSeconds(2);
+
   public ClusterView {
     nodes = List.copyOf(nodes);
+    halts = List.copyOf(halts);
+  }
+
+  /** The view of a cluster in which no node is known to have halted. */
+  public ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
+    this(nodes, map, List.of());
   }
 
   /** The view of a cluster that was never changed. */
@@ -61,7 +72,12 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
     }
     ClusterView view = withMap(cluster.id(), nodes, patience);
     cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
-    return view;
+    List<LastHalt> halts =
+        view.nodes.stream()
+            .filter(node -> node.condition() == NodeView.Condition.DOWN)
+            .flatMap(node -> LastHalt.of(files, node.node()).stream())
+            .toList();
+    return new ClusterView(view.nodes, view.map, halts);
   }
 
   /** Asks for the map. Then it leaves out nodes that are gone, and asks those that are missing. */
@@ -171,6 +187,22 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map) {
     List<NodeView> serving = nodes.stream().filter(NodeView::isServing).toList();
     return new KeyspaceSurvey(
         keyspaces(), keyspaces().isEmpty() ? Map.of() : NodeProbe.keyspaces(serving, PATIENCE));
+  }
+
+  /** The same, but a keyspace that is new or loads gets a moment, if all else is well. */
+  public KeyspaceSurvey surveyKeyspacesPatiently() {
+    long untilNanos = System.nanoTime() + KEYSPACE_PATIENCE.toNanos();
+    KeyspaceSurvey survey = surveyKeyspaces();
+    while (!survey.isWell() && health().isHealthy() && System.nanoTime() - untilNanos < 0) {
+      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
+      survey = surveyKeyspaces();
+    }
+    return survey;
+  }
+
+  /** Why a node that is down has halted, if it has. */
+  Optional<LastHalt> haltOf(int node) {
+    return halts.stream().filter(halt -> halt.node() == node).findAny();
   }
 
   /** The id of the cluster that a node belongs to. */

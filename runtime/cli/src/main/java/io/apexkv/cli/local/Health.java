@@ -174,6 +174,15 @@ public record Health(
     return new GroupStatus(group, Role.FOLLOWER, 0, 0, 0, 0, 0, false, false, false);
   }
 
+  /** The same with the quorum keyspaces, which can only make it worse. */
+  public Health with(KeyspaceSurvey survey) {
+    if (!isAvailable() || survey.isWell()) {
+      return this;
+    }
+    Level worse = survey.withoutQuorum().isEmpty() ? Level.DEGRADED : Level.UNAVAILABLE;
+    return new Health(worse, members, serving, whole, shortage, refusing, leaderless);
+  }
+
   /** Whether nothing is wrong. */
   public boolean isHealthy() {
     return level == Level.HEALTHY && shortage == null;

@@ -10,6 +10,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.quorum.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,26 +100,61 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     if (keyspace.isMoving()) {
       parts.add("moving");
     }
-    List<Integer> idle =
-        reports.keySet().stream().filter(server -> holding(server) == null).sorted().toList();
+    List<Integer> idle = absent(reports.keySet());
     if (!idle.isEmpty()) {
       parts.add(
           "not served by " + Amounts.numbered("server", idle) + " (loading, or out of memory)");
     }
-    long full = holdings().filter(holding -> holding.steps().lacksMemory()).count();
+    long full = serversWithoutMemory();
     if (full > 0) {
       parts.add("no memory for their copies on " + Amounts.count(full, "server"));
     }
-    long stuck = keyspace.copies().stream().filter(this::lacksQuorum).count();
-    if (stuck > 0 && !keyspace.settings().isSloppy()) {
+    long stuck = partitionsWithoutQuorum();
+    if (stuck > 0) {
       parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");
     }
     return String.join(", ", parts);
   }
 
-  private boolean lacksQuorum(List<Integer> servers) {
-    return servers.stream().filter(server -> holding(server) != null).count()
-        < Math.max(keyspace.settings().read(), keyspace.settings().write());
+  private long serversWithoutMemory() {
+    return holdings().filter(holding -> holding.steps().lacksMemory()).count();
+  }
+
+  /** Those of some servers that did not answer, or do not serve it; ascending. */
+  public List<Integer> absent(Collection<Integer> servers) {
+    return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
+  }
+
+  /** Whether all servers that answered serve it and have room, and each key has a quorum. */
+  boolean isWell() {
+    return absent(reports.keySet()).isEmpty()
+        && serversWithoutMemory() == 0
+        && partitionsWithoutQuorum() == 0;
+  }
+
+  /** How many {@link #lacksQuorum(int) lack a quorum}. */
+  public long partitionsWithoutQuorum() {
+    return IntStream.range(0, Keyspace.PARTITIONS).filter(this::lacksQuorum).count();
+  }
+
+  /** Whether too few servers answer for the reads of a partition, or for its writes. */
+  public boolean lacksQuorum(int partition) {
+    return answering(partition) < Math.max(keyspace.settings().read(), keyspace.settings().write());
+  }
+
+  /** The servers that count for a partition's quorums. In a move, the fewer of old and new. */
+  public int answering(int partition) {
+    if (!keyspace.isPlaced()) {
+      return 0;
+    }
+    return keyspace.settings().isSloppy()
+        ? answering(reports.keySet())
+        : Math.min(
+            answering(keyspace.copies().get(partition)), answering(keyspace.next().get(partition)));
+  }
+
+  private int answering(Collection<Integer> servers) {
+    return servers.size() - absent(servers).size();
   }
 
   /** {@code 1 copy}, {@code 3 copies}. */
@@ -142,6 +178,7 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
         .add("keys", keys())
         .add("hints", hints())
         .add("differingCopies", differing())
+        .add("partitionsWithoutQuorum", partitionsWithoutQuorum())
         .add("oldestTombstoneMillis", oldestTombstone().orElse(Duration.ZERO).toMillis());
   }
 }

@@ -38,6 +38,19 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
     return keyspaces.stream().map(one -> new KeyspaceState(one, reports)).toList();
   }
 
+  /** Whether all servers that answered serve each keyspace, and each key has a quorum. */
+  public boolean isWell() {
+    return states().stream().allMatch(KeyspaceState::isWell);
+  }
+
+  /** The names of the keyspaces in which some keys can't be read, or can't be written. */
+  public List<String> withoutQuorum() {
+    return states().stream()
+        .filter(state -> state.partitionsWithoutQuorum() > 0)
+        .map(state -> state.keyspace().name())
+        .toList();
+  }
+
   /** The partitions that a server holds, of all keyspaces. */
   public long copiesOn(int server) {
     return keyspaces.stream().mapToLong(one -> Long.bitCount(one.partitionsHeldBy(server))).sum();

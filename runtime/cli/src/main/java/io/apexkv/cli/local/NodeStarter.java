@@ -78,6 +78,7 @@ final class NodeStarter {
       throw notWritten(node, refused, "was not started");
     }
     LocalKey.makeIfMissing(files);
+    LastHalt.supersede(files, node);
     Path stderr = files.stderr(node);
     if (LogTail.size(stderr) > LONGEST_STDERR_BYTES) {
       Files.move(stderr, stderr.resolveSibling("stderr.1"), StandardCopyOption.REPLACE_EXISTING);

@@ -2,6 +2,7 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
@@ -9,7 +10,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 
 /** Checks that the nodes of a local cluster could start, before any settings are saved. */
@@ -44,11 +44,7 @@ final class Rehearsal {
    * @throws UserMistake if the machine has less memory
    */
   static void requireMemory(LocalCluster cluster) {
-    if (!(ManagementFactory.getOperatingSystemMXBean()
-        instanceof com.sun.management.OperatingSystemMXBean system)) {
-      return;
-    }
-    long machine = system.getTotalMemorySize();
+    long machine = MachineMemory.here().bytes();
     long node = NodeOptions.of(cluster.nodeOptions()).memoryBytes();
     if (node > machine / cluster.nodes()) {
       throw new UserMistake(

@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Healthy: every node serves, and every group has a leader that all follow.",
-      "1:Not healthy: a node does not take part, a group has no leader, or disk, log or memory is"
-          + " full. Or too few nodes answer to tell.",
+      "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
+          + " or disk, log or memory is full. Or too few nodes answer to tell.",
       ExitCodes.WRONG_USE_TEXT
     },
     footerHeading = HelpText.EXAMPLES,
@@ -68,13 +68,14 @@ public final class StatusCommand implements Callable<Integer> {
     Screen screen = Screen.of(spec);
     List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
     ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
+    KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
     if (json) {
-      screen.say(StatusJson.of(view));
+      screen.say(StatusJson.of(view, survey));
     } else {
       int columns = TerminalWidth.of(screen);
-      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print();
+      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey);
     }
-    return view.health().isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
+    return view.health().with(survey).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private ClusterView local() throws IOException {

@@ -14,11 +14,16 @@ public final class StatusJson {
 
   /** The line. */
   public static String of(ClusterView view) {
-    return JsonLine.object(json -> write(view, json));
+    return of(view, view.surveyKeyspaces());
   }
 
-  private static void write(ClusterView view, JsonGenerator json) {
-    Health health = view.health();
+  /** The same with what the nodes have said of the quorum keyspaces. */
+  public static String of(ClusterView view, KeyspaceSurvey survey) {
+    return JsonLine.object(json -> write(view, survey, json));
+  }
+
+  private static void write(ClusterView view, KeyspaceSurvey survey, JsonGenerator json) {
+    Health health = view.health().with(survey);
     json.writeStringProperty("health", word(health));
     json.writeNumberProperty("members", health.members());
     json.writeNumberProperty("serving", health.serving());
@@ -34,10 +39,12 @@ public final class StatusJson {
     for (NodeView node : view.nodes()) {
       json.writeStartObject();
       write(node, json);
+      view.haltOf(node.node())
+          .ifPresent(halt -> json.writeNumberProperty("exitCode", halt.exitCode()));
       json.writeEndObject();
     }
     json.writeEndArray();
-    view.surveyKeyspaces().addTo(new Facts()).write(json);
+    survey.addTo(new Facts()).write(json);
   }
 
   private static String word(Health health) {

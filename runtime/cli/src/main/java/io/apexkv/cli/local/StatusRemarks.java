@@ -8,6 +8,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.server.disk.MemoryFileSystem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,18 +37,18 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
   }
 
   /** The verdict first, then what there is to know or do of each node. */
-  List<String> all() {
+  List<String> all(KeyspaceSurvey survey) {
     List<String> remarks = new ArrayList<>();
-    remarks.add(verdict(view.health()));
+    remarks.add(verdict(view.health().with(survey), survey.withoutQuorum()));
     remarks.addAll(durability(view, screen));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
-    remarks.addAll(keyspaces(view.surveyKeyspaces()));
+    remarks.addAll(keyspaces(survey));
     view.serving().stream()
         .filter(told -> told.snapshotBytes() > 0)
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
         .ifPresent(told -> remarks.add(diskUse(told)));
-    if (view.nodes().stream().anyMatch(node -> node.condition() == Condition.DOWN) && local) {
-      remarks.add("to start what is down: ./apex up" + toPaste);
+    if (local) {
+      remarks.addAll(starts());
     }
     List<Integer> fullDisks = nodes(view, Shortage::isDiskFull);
     if (!fullDisks.isEmpty()) {
@@ -68,6 +69,22 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
       }
     }
     return remarks;
+  }
+
+  /** How to start the nodes that are down. {@code up} would also start those that have halted. */
+  private List<String> starts() {
+    List<Integer> down =
+        view.nodes().stream()
+            .filter(node -> node.condition() == Condition.DOWN)
+            .map(NodeView::node)
+            .filter(node -> view.haltOf(node).isEmpty())
+            .toList();
+    if (view.halts().isEmpty() && !down.isEmpty()) {
+      return List.of("to start what is down: ./apex up" + toPaste);
+    }
+    return down.stream()
+        .map(node -> "to start node " + node + ": ./apex restart " + node + toPaste)
+        .toList();
   }
 
   private static List<String> keyspaces(KeyspaceSurvey survey) {
@@ -101,6 +118,15 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
               + " on "
               + Amounts.numbered("node", unsafe)
               + ": crashes can lose acknowledged writes");
+    }
+    List<Integer> inMemory = nodes(view, told -> MemoryFileSystem.isIn(Shortage.diskMode(told)));
+    if (!inMemory.isEmpty()) {
+      remarks.add(
+          screen.paint(Style.WARNING, "tmpfs")
+              + " holds the data of "
+              + Amounts.numbered("node", inMemory)
+              + ": "
+              + MemoryFileSystem.WARNING);
     }
     List<Integer> inDoubt =
         nodes(view, told -> told.groups().stream().anyMatch(GroupStatus::inDoubt));
@@ -177,7 +203,7 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
     return remarks;
   }
 
-  private String verdict(Health health) {
+  private String verdict(Health health, List<String> withoutQuorum) {
     String serving =
         health.serving() + " of " + Amounts.count(health.members(), "node") + " serving";
     String refusal = health.refusal(view.groups());
@@ -211,7 +237,10 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
               + serving
               + (health.leaderless().isEmpty()
                   ? ""
-                  : "; no leader with a majority" + where(health.leaderless()));
+                  : "; no leader with a majority" + where(health.leaderless()))
+              + (withoutQuorum.isEmpty()
+                  ? ""
+                  : "; no quorum in keyspace " + String.join(", ", withoutQuorum));
     };
   }
 
@@ -224,7 +253,8 @@ record StatusRemarks(ClusterView view, boolean local, String toPaste, Screen scr
   /** What a node's user can do about its condition; empty if nothing is wrong. */
   private String trouble(NodeView node) {
     return switch (node.condition()) {
-      case SERVING, DOWN -> "";
+      case SERVING -> "";
+      case DOWN -> view.haltOf(node.node()).map(halt -> halt.remark(toPaste)).orElse("");
       case RECOVERING -> "is reading its log, or waits for the map; then it takes part";
       case LOST ->
           "was declared lost; it disappears when other nodes have its replicas. If there are too"

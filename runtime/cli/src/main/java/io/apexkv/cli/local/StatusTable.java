@@ -57,6 +57,11 @@ public final class StatusTable {
 
   /** Writes the tables, and remarks about the cluster. */
   public void print() {
+    print(view.surveyKeyspaces());
+  }
+
+  /** The same with what the nodes have said of the quorum keyspaces. */
+  public void print(KeyspaceSurvey survey) {
     nodes().lines(screen.colour(), columns).forEach(screen::say);
     List<Long> listed = listedGroups();
     if (!listed.isEmpty()) {
@@ -68,7 +73,7 @@ public final class StatusTable {
       }
     }
     screen.say("");
-    for (String remark : new StatusRemarks(view, local, toPaste, screen).all()) {
+    for (String remark : new StatusRemarks(view, local, toPaste, screen).all(survey)) {
       Paragraph.lines(remark, columns).forEach(screen::say);
     }
   }

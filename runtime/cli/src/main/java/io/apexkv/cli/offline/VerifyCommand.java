@@ -3,6 +3,7 @@ package io.apexkv.cli.offline;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.Version;
+import io.apexkv.cli.local.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
@@ -18,6 +19,7 @@ import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.migration.Migration;
+import io.apexkv.server.node.LeftNote;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
 import io.apexkv.server.offline.StoppedFiles;
@@ -74,7 +76,7 @@ public final class VerifyCommand implements Callable<Integer> {
     } else {
       print(check, screen);
     }
-    boolean isFine = check.damages().isEmpty() && check.refusal() == null;
+    boolean isFine = check.damages().isEmpty() && refusal(check) == null;
     return isFine ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -120,7 +122,7 @@ public final class VerifyCommand implements Callable<Integer> {
   private String verdict(DirectoryCheck check, Screen screen) {
     Superblock superblock = check.superblock();
     String node = superblock == null ? "The node" : "Node " + superblock.node();
-    if (check.refusal() != null) {
+    if (refusal(check) != null) {
       return screen.paint(Style.BAD, node + " would not start: ") + refusal(check);
     }
     if (!check.damages().isEmpty()) {
@@ -144,6 +146,10 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private @Nullable String refusal(DirectoryCheck check) {
+    if (LeftNote.isIn(directory) || ClusterFiles.isOfNodeThatIsOut(directory)) {
+      return "it has left the cluster, or was replaced, and the others refuse it. To use this"
+          + " machine again, join with a new directory: 'apex format --join'.";
+    }
     return oldLog == null ? check.refusal() : check.refusal() + " " + oldLog;
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.cli.repl;
 
 import io.apexkv.cli.local.ClusterView;
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.local.MetricsTable;
 import io.apexkv.cli.local.StatusJson;
 import io.apexkv.cli.local.StatusTable;
@@ -216,12 +217,13 @@ final class Interpreter {
     if (view == null) {
       return silence();
     }
+    KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
     if (form == Form.JSON) {
-      screen.say(StatusJson.of(view));
+      screen.say(StatusJson.of(view, survey));
     } else {
-      new StatusTable(view, target.address() == null, screen).print();
+      new StatusTable(view, target.address() == null, screen).print(survey);
     }
-    return view.health().isHealthy() ? Result.FINE : Result.NO;
+    return view.health().with(survey).isHealthy() ? Result.FINE : Result.NO;
   }
 
   private Result silence() {

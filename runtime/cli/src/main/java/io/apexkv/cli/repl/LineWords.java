@@ -71,7 +71,8 @@ final class LineWords implements CommandWords {
     if (at < line.length) {
       bare(); // it may begin a comment
       throw new BadLine(
-          "there is more after the closing quote: a value that begins with a quote ends with it.");
+          "there is more after the closing quote: a value that begins with a quote ends with it."
+              + " To keep its quotes, put the whole value in the other kind.");
     }
     return value;
   }

@@ -2,34 +2,42 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.Printable;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code apex explain}: a few sentences about a key, a group or a server. */
 @Command(
     name = "explain",
-    customSynopsis = "apex explain [OPTIONS] [KEY | key KEY | group N | server N]",
+    customSynopsis = "apex explain [OPTIONS] [KEY | key KEY | group N | server N | keyspace NAME]",
     description = {
       "Says why a group has no leader, why its last election happened, or where a key lives.",
-      "Without an argument it explains the groups that have no leader."
+      "Without an argument it explains the groups that have no leader, and the keyspaces that miss"
+          + " copies."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {
       "  ./apex explain",
       "  ./apex explain greeting",
       "  ./apex explain group 1",
-      "  ./apex explain server 2"
+      "  ./apex explain server 2",
+      "  ./apex explain --keyspace carts alice"
     })
 public final class ExplainCommand extends MapCommand {
 
@@ -38,14 +46,25 @@ public final class ExplainCommand extends MapCommand {
   @Parameters(
       arity = "0..2",
       paramLabel = "WHAT",
-      description = "A key; or the word key, group or server, and then which one.")
+      description = "A key; or the word key, group, server or keyspace, and then which one.")
   private List<String> words = List.of();
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      defaultValue = KeyspaceSettings.DEFAULT_NAME,
+      description = "The keyspace of the key. Default: ${DEFAULT-VALUE}.")
+  private String keyspace;
 
   @Override
   void checkOptions() {
-    if (words.size() == 2 && !List.of("key", "group", "server").contains(words.getFirst())) {
+    if (words.size() == 2 && !words.getFirst().equals("key") && !isDefault(keyspace)) {
+      throw new UserMistake("--keyspace is only for a key.", "Leave it out.");
+    }
+    if (words.size() == 2
+        && !List.of("key", "group", "server", "keyspace").contains(words.getFirst())) {
       throw new UserMistake(
-          "found '" + words.getFirst() + "', expected key, group or server.",
+          "found '" + words.getFirst() + "', expected key, group, server or keyspace.",
           "Put a key with blanks in quotes.");
     }
   }
@@ -56,7 +75,21 @@ public final class ExplainCommand extends MapCommand {
       case "key" -> explainKey(census, words.getLast());
       case "group" -> explainGroup(census, number(0, census.map().partitions().size()), "");
       case "server" -> explainServer(census, number(1, census.map().highestServer()));
-      default -> explainAll(census);
+      case "keyspace" -> explainKeyspace(census, words.getLast());
+      default -> explainKeyspace(census, keyspace);
+    }
+  }
+
+  private static boolean isDefault(String keyspace) {
+    return keyspace.equals(KeyspaceSettings.DEFAULT_NAME);
+  }
+
+  private void explainKeyspace(Census census, String name) {
+    if (isDefault(name)) {
+      explainAll(census);
+    } else {
+      KeyspaceState state = census.keyspace(name);
+      tell(state.facts(), new KeyspaceStory(state).sentences());
     }
   }
 
@@ -81,7 +114,16 @@ public final class ExplainCommand extends MapCommand {
   }
 
   private void explainKey(Census census, String key) {
-    ByteBuffer bytes = StandardCharsets.UTF_8.encode(key);
+    ByteBuffer bytes = ByteBuffer.wrap(ByteText.bytes(key));
+    String isIn = "The key '" + Printable.of(key) + "' is in partition ";
+    if (!isDefault(keyspace)) {
+      KeyspaceStory story = new KeyspaceStory(census.keyspace(keyspace));
+      int partition = Keyspace.partitionOf(bytes, 0, bytes.limit());
+      List<String> sentences = new ArrayList<>(story.sentences(partition));
+      sentences.addFirst(isIn + partition + " of keyspace " + keyspace + ", by its hash.");
+      tell(story.facts(partition), sentences);
+      return;
+    }
     int partitions = census.map().partitions().size();
     long group = Placement.dealt(partitions).groupOf(bytes, 0, bytes.limit());
     String why =
@@ -91,7 +133,11 @@ public final class ExplainCommand extends MapCommand {
                 + partitions
                 + ", by its hash"
                 + (key.contains("{") ? ", or by that of its part in braces." : ".");
-    explainGroup(census, group, "The key '" + key + "' is in partition " + group + why);
+    String others =
+        census.map().keyspaces().rows().isEmpty()
+            ? ""
+            : " That is in the default keyspace; for another, give --keyspace.";
+    explainGroup(census, group, isIn + group + why + others);
   }
 
   private void explainGroup(Census census, long group, String introduction) {
@@ -138,8 +184,16 @@ public final class ExplainCommand extends MapCommand {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());
     }
+    KeyspaceSurvey survey = census.keyspaces();
+    survey.states().forEach(state -> sentences.addAll(new KeyspaceStory(state).troubles()));
+    if (!survey.keyspaces().isEmpty() && survey.withoutQuorum().isEmpty()) {
+      sentences.add("Every keyspace has its quorums.");
+    }
+    sentences.addAll(new Outlook(census).clocks());
     tell(
-        new Facts().add("leaderless", leaderless.stream().map(Testimony::group).toList()),
+        new Facts()
+            .add("leaderless", leaderless.stream().map(Testimony::group).toList())
+            .add("keyspacesWithoutQuorum", survey.withoutQuorum()),
         sentences);
   }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     },
     sortOptions = false,
     exitCodeList = {
-      "0:The keyspace serves.",
+      "0:All servers that answer serve the keyspace.",
       MapCommand.NOT_CHANGED_TEXT,
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
@@ -116,16 +116,18 @@ final class KeyspaceCreateCommand extends MapCommand {
             new MapChange.CreateKeyspace(settings),
             map -> map.keyspaces().named(name) != null);
     Census census = await(changed, now -> awaited(now).isEmpty(), this::progress, WAIT_SECONDS);
+    boolean hasQuorums = census.keyspace(name).partitionsWithoutQuorum() == 0;
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Keyspace %s %s: %s, R = %d, W = %d%s."
             .formatted(
                 name,
-                isNew ? "is ready" : "exists already",
+                !isNew ? "exists already" : hasQuorums ? "is ready" : "is created",
                 KeyspaceState.copies(copies),
                 settings.read(),
                 settings.write(),
                 isSloppy ? ", sloppy" : ""));
+    sentences.addAll(new KeyspaceStory(census.keyspace(name)).troubles());
     sentences.add("With skewed clocks, the first of two successive writes may win.");
     sentences.add("To use it: " + pasted("cli --keyspace " + name));
     say(census.keyspace(name).facts(), sentences);

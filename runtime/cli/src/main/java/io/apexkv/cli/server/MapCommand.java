@@ -71,7 +71,14 @@ abstract class MapCommand implements Callable<Integer> {
     Reachable nodes =
         servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
     run(Census.take(nodes.addresses()));
+    if (servers.isEmpty() && removesServer()) {
+      nodes.view(); // notes in the local cluster's files who is out
+    }
     return exitCode;
+  }
+
+  boolean removesServer() {
+    return false;
   }
 
   /** Refuses what is wrong whatever the cluster is like. */

@@ -12,6 +12,7 @@ import io.apexkv.kernel.ring.Rebalancer;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Says what a cluster is doing about its map, and what it waits for. */
 final class Outlook {
@@ -34,8 +35,35 @@ final class Outlook {
   private boolean isBusy() {
     return census.isPlanned()
         && (!map.isSettled()
+            || isAnyGoing()
             || !Rebalancer.next(map, census).equals(map)
             || !KeyspaceSurvey.isAtRest(map, census));
+  }
+
+  /** Whether a server that leaves or is lost still has something that must move. */
+  private boolean isAnyGoing() {
+    return map.servers().stream().anyMatch(row -> !row.isMember() && holdsAny(row.id()));
+  }
+
+  private boolean holdsAny(int server) {
+    return map.hasPartitionOn(server) || map.keyspaces().hasCopyOn(server);
+  }
+
+  /** Whether the cluster can't have all its copies with the members that answer or have some. */
+  private boolean needsNewcomer() {
+    long others =
+        map.servers().stream()
+            .filter(row -> row.isMember() && (census.of(row.id()).answers() || holdsAny(row.id())))
+            .count();
+    return others < map.policy().copies()
+        || map.keyspaces().rows().stream().anyMatch(one -> others < one.settings().copies());
+  }
+
+  /** The server that joined last, if it has nothing and does not answer: it may be starting. */
+  Optional<ServerRow> silentNewcomer() {
+    return Optional.ofNullable(map.server(map.highestServer()))
+        .filter(row -> row.token() != 0 && row.isMember())
+        .filter(row -> !census.of(row.id()).answers() && !holdsAny(row.id()));
   }
 
   /** The moves and the obstacles; at least one sentence. */
@@ -144,8 +172,11 @@ final class Outlook {
     if (census.of(id) == Liveness.FULL) {
       return "is short of memory or disk space, so it gets no more replicas.";
     }
-    if (census.of(id).answers() || !(map.hasPartitionOn(id) || map.keyspaces().hasCopyOn(id))) {
+    if (census.of(id).answers()) {
       return "";
+    }
+    if (!holdsAny(id)) {
+      return needsNewcomer() ? "does not answer yet. Start it: replicas wait to move there." : "";
     }
     String after = Millis.text(map.policy().deadAfterMillis());
     return "does not answer. "

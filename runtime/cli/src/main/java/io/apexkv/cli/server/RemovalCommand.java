@@ -33,6 +33,11 @@ abstract class RemovalCommand extends MapCommand {
     checkTimeout(timeoutSeconds);
   }
 
+  @Override
+  final boolean removesServer() {
+    return true;
+  }
+
   /** Waits until the server is gone, or is lost and needs a successor. Then says how things are. */
   final void follow(Census changed) {
     Census census =

@@ -2,11 +2,15 @@ package io.apexkv.cli.server;
 
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.local.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.ring.Shares;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,7 +40,8 @@ public final class RingCommand extends MapCommand {
   @Option(
       names = "--wait",
       description =
-          "First waits until nothing is left to move, and all servers with replicas answer.")
+          "First waits until nothing is left to move, and all servers answer that have replicas or"
+              + " are needed for some.")
   private boolean waits;
 
   @Option(
@@ -62,11 +67,7 @@ public final class RingCommand extends MapCommand {
           "there is no partition " + why + "; expected 1 to " + partitions + ".",
           "Give a number in that range.");
     }
-    Census census =
-        waits
-            ? await(
-                first, now -> new Outlook(now).isAtRest(), RingCommand::progress, timeoutSeconds)
-            : first;
+    Census census = waits ? awaitRest(first) : first;
     RingTable ring = new RingTable(census);
     if (why != null) {
       PartitionStory story = new PartitionStory(census.map().assignment(why), census);
@@ -79,14 +80,36 @@ public final class RingCommand extends MapCommand {
       if (ring.hasPicture()) {
         show(ring.picture(screen().colour()));
       }
-      say(ring.facts(), ring.sentences());
+      List<String> sentences = new ArrayList<>(ring.sentences());
+      Outlook outlook = new Outlook(census);
+      outlook
+          .silentNewcomer()
+          .filter(_ -> outlook.isAtRest())
+          .ifPresent(
+              row -> sentences.add("Server " + row.id() + " gets its share when it answers."));
+      say(ring.facts(), sentences);
     }
+  }
+
+  /** A server that has just joined gets some time to start, even if the cluster can do without. */
+  private Census awaitRest(Census first) {
+    long startSeconds = Math.min(timeoutSeconds / 2, Reachable.START_TIME.toSeconds());
+    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(startSeconds);
+    Predicate<Outlook> isDone =
+        now ->
+            now.isAtRest()
+                && (now.silentNewcomer().isEmpty() || System.nanoTime() - untilNanos >= 0);
+    return await(
+        first, now -> isDone.test(new Outlook(now)), RingCommand::progress, timeoutSeconds);
   }
 
   private static String progress(Census census) {
     List<String> obstacles = new Outlook(census).obstacles();
     if (!obstacles.isEmpty()) {
       return obstacles.getFirst();
+    }
+    if (new Outlook(census).silentNewcomer().isPresent()) {
+      return "waiting for server " + census.map().highestServer() + " to start";
     }
     Shares shares = Shares.of(census.map(), census);
     long missing = 0;

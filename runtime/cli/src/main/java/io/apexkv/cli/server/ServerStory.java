@@ -1,5 +1,7 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.ServerRow;
@@ -34,6 +36,16 @@ record ServerStory(int server, Census census) {
             + (census.voice(server) == null
                 ? "does not answer this command."
                 : "leads " + census.leads(server) + "."));
+    KeyspaceSurvey survey = census.keyspaces();
+    if (!survey.keyspaces().isEmpty()) {
+      sentences.add(
+          "It has "
+              + KeyspaceState.copies(survey.copiesOn(server))
+              + " of partitions of quorum keyspaces"
+              + (census.voice(server) == null
+                  ? "."
+                  : ", and " + Amounts.count(survey.hintsOn(server), "hint") + "."));
+    }
     List<Integer> hear = others(true);
     List<Integer> miss = others(false);
     if (!hear.isEmpty()) {

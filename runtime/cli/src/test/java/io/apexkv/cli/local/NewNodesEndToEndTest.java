@@ -15,6 +15,7 @@ import io.apexkv.client.core.QuorumStamp;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.LeftNote;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ class NewNodesEndToEndTest {
 
     cluster.change(new MapChange.Leave(1));
     cluster.await("remove the founder", map -> map.isGone(1));
+    cluster.await("see the founder end", _ -> LeftNote.isIn(files().data(1)));
     apex("down");
     ApexRun verify = ApexRun.of(List.of("verify", files().data(2).toString()));
     assertEquals(0, verify.exitCode(), verify::toString);

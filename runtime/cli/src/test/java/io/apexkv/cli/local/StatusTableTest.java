@@ -289,6 +289,15 @@ class StatusTableTest {
   }
 
   @Test
+  void dataOnTmpfsGetsAWarning() {
+    ClusterDescription told =
+        ExampleDescriptions.of(
+            1, List.of(ExampleDescriptions.group(1, Role.LEADER, 1, 4)), "O_DIRECT on tmpfs", 9);
+    String text = String.join("\n", print(new ClusterView(List.of(view(1, told))), WIDE));
+    assertTrue(text.contains("tmpfs holds the data of node 1: a reboot loses"), text);
+  }
+
+  @Test
   void aForeignNodeIsNotTakenForOurs() {
     ClusterDescription other = ExampleDescriptions.of(1, List.of());
     NodeView view = new NodeView(1, "127.0.0.1:7001", null, new NodeProbe.Answer.Foreign(other));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.local.Health;
 import io.apexkv.cli.local.KeyspaceState;
 import io.apexkv.cli.local.KeyspaceSurvey;
 import io.apexkv.kernel.Member;
@@ -76,6 +77,48 @@ class KeyspaceOutputTest {
     assertEquals("1 hint, 64 copies may differ, oldest tombstone 2m5s", state(true).summary());
     assertTrue(state(false).summary().endsWith("no quorum answers for 64 of 64 partitions"));
     assertEquals(10, state(true).keys());
+  }
+
+  @Test
+  void aKeyspaceWithoutQuorumMakesTheClusterUnavailable() {
+    Health raft = new Health(Health.Level.HEALTHY, 4, 4, true, null, List.of(), List.of());
+    KeyspaceSurvey survey = new KeyspaceSurvey(List.of(state(false).keyspace()), reports);
+    assertTrue(raft.with(survey).isHealthy());
+    KeyspaceReport loading =
+        new KeyspaceReport(NOW_MILLIS, 0, List.of(), KeyspaceReport.Counts.NONE, List.of());
+    reports.put(2, loading);
+    assertEquals(Health.Level.DEGRADED, raft.with(survey).level());
+    reports.put(3, loading);
+    assertEquals(Health.Level.UNAVAILABLE, raft.with(survey).level());
+    assertEquals(0, state(true).partitionsWithoutQuorum(), "server 4 stands in");
+  }
+
+  @Test
+  void aKeyIsExplainedByItsCopies() {
+    assertEquals(List.of(), new KeyspaceStory(state(false)).troubles());
+    reports.remove(2);
+    reports.remove(3);
+    KeyspaceStory story = new KeyspaceStory(state(false));
+    assertEquals(
+        List.of(
+            "Its copies are on servers 1, 2 and 3.",
+            "No copy answers on servers 2 and 3.",
+            "A read needs 2 and a write 2, so the key has no quorum."),
+        story.sentences(5));
+    assertTrue(story.troubles().getFirst().endsWith("64 of its 64 partitions have no quorum."));
+  }
+
+  @Test
+  void aNewKeyspaceGetsCopiesOnDeadServersOnlyIfItNeedsThem() {
+    Keyspace unplaced = Keyspace.unplaced(1, state(false).keyspace().settings());
+    for (int alive = 2; alive <= 3; alive++) {
+      int last = alive;
+      Liveness.Seen seen = server -> server <= last ? Liveness.READY : Liveness.DEAD;
+      Keyspace placed = new CopyMoves().next(map, unplaced, seen, _ -> null);
+      assertEquals(Keyspace.PARTITIONS, Long.bitCount(placed.partitionsOn(3)));
+      assertEquals(0, placed.partitionsOn(4));
+      assertEquals(placed, new CopyMoves().next(map, placed, seen, _ -> null));
+    }
   }
 
   @Test

@@ -145,6 +145,8 @@ class MapOutputTest {
     assertTrue(map.isSettled());
     assertFalse(new Outlook(census(1, 2, 3, 4)).isAtRest());
     assertTrue(new Outlook(census(1, 2, 3)).isAtRest(), "server 4 was never started");
+    assertTrue(new Outlook(census(1, 2, 3)).silentNewcomer().isPresent());
+    assertTrue(new Outlook(census(1, 2, 3, 4)).silentNewcomer().isEmpty());
   }
 
   @Test
@@ -208,7 +210,11 @@ class MapOutputTest {
     assertFalse(new Outlook(census(1, 3)).isAtRest());
     assertTrue(new Outlook(census(1)).obstacles().toString().contains("Most voters of partitions"));
     change(new MapChange.Join("h:2", "", 150, 4));
-    assertEquals(List.of(), new Outlook(census(1, 3)).obstacles());
+    assertEquals(
+        List.of("Server 4 does not answer yet. Start it: replicas wait to move there."),
+        new Outlook(census(1, 3)).obstacles());
+    assertEquals(List.of(), new Outlook(census(1, 3, 4)).obstacles());
+    assertFalse(new Outlook(census(1, 3, 4)).isAtRest());
   }
 
   @Test

@@ -15,8 +15,14 @@ import java.util.Set;
 public enum DiskMode {
   /** Every durable write goes around the page cache and is on the device when it returns. */
   DIRECT("O_DIRECT and O_DSYNC"),
-  /** The file system refuses O_DIRECT: every durable write is followed by an fdatasync. */
+  /**
+   * Every durable write is followed by {@link FileChannel#force}. On Linux this is for a file
+   * system that refuses O_DIRECT. Elsewhere it is the only mode: on macOS, O_DSYNC leaves the bytes
+   * in the drive's cache, but {@code force} flushes that too.
+   */
   BUFFERED("buffered writes and fdatasync (the file system refuses O_DIRECT)");
+
+  private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
 
   private final String words;
 
@@ -26,7 +32,12 @@ public enum DiskMode {
 
   /** The mode in words for a person. */
   public String words() {
-    return words;
+    return this == DIRECT || IS_LINUX ? words : "buffered writes and a flush of the drive";
+  }
+
+  /** Whether the file system has refused the better mode that this system has. */
+  public boolean isFallback() {
+    return this == BUFFERED && IS_LINUX;
   }
 
   /** Opens channels. */
@@ -50,10 +61,15 @@ public enum DiskMode {
 
   /** The same with an opener: a test plays a file system without O_DIRECT. */
   static DiskMode of(Path directory, Opener opener) throws IOException {
+    return of(directory, opener, IS_LINUX);
+  }
+
+  static DiskMode of(Path directory, Opener opener, boolean isLinux) throws IOException {
     Path probe = directory.resolve("probe");
+    DiskMode best = isLinux ? DIRECT : BUFFERED;
     try {
-      writeBlock(probe, opener, DIRECT);
-      return DIRECT;
+      writeBlock(probe, opener, best);
+      return best;
     } catch (IOException | UnsupportedOperationException refused) {
       writeBlock(probe, opener, BUFFERED);
       return BUFFERED;

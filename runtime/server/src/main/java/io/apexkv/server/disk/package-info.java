@@ -15,6 +15,7 @@
  *   <li>{@link io.apexkv.server.disk.DirectMemory}: the aligned chunks that the kernel and the disk
  *       share.
  *   <li>{@link io.apexkv.server.disk.DirectoryLock}: one process a directory.
+ *   <li>{@link io.apexkv.server.disk.MemoryFileSystem}: finds tmpfs, where nothing is durable.
  * </ul>
  */
 package io.apexkv.server.disk;

@@ -3,6 +3,7 @@ package io.apexkv.server.node;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Kernel;
 import io.apexkv.kernel.Member;
@@ -18,8 +19,8 @@ import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.disk.DiskCounters;
-import io.apexkv.server.disk.DiskMode;
 import io.apexkv.server.disk.FileDisk;
+import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.loop.Ending;
 import io.apexkv.server.loop.EventLoop;
@@ -224,7 +225,7 @@ public final class Node {
         settings,
         superblock.cluster(),
         superblock.groups(),
-        directory.mode().words(),
+        MemoryFileSystem.describe(directory.mode(), directory.path()),
         superblock.has(Superblock.JOINED));
   }
 
@@ -325,11 +326,14 @@ public final class Node {
   /** Runs the node on this thread until it is stopped or halts. */
   public Ending run() {
     MDC.put("node", Integer.toString(settings.node())); // in every line that this thread logs
-    if (directory.mode() == DiskMode.BUFFERED) {
+    if (directory.mode().isFallback()) {
       LOG.atWarn()
           .addKeyValue("directory", directory.path().toString())
           .log("the file system refuses O_DIRECT; using {}", directory.mode().words());
     }
+    MemoryFileSystem.of(directory.path())
+        .ifPresent(
+            type -> LOG.warn("the data directory is on {}: {}", type, MemoryFileSystem.WARNING));
     LOG.atInfo()
         .addKeyValue("cluster", directory.superblock().cluster().toString())
         .addKeyValue("port", settings.port())
@@ -352,6 +356,7 @@ public final class Node {
     }
     Ending ending = loop.run();
     endRecording(!(ending instanceof Ending.Broken));
+    noteIfLeft(ending);
     giveUpDirectory();
     logEnding(ending);
     return ending;
@@ -380,6 +385,16 @@ public final class Node {
   /** Counts what made this node's bytes durable. */
   public DiskCounters diskCounters() {
     return counters;
+  }
+
+  private void noteIfLeft(Ending ending) {
+    if (ending instanceof Ending.Halted halted && halted.reason() == HaltReason.REMOVED) {
+      try {
+        LeftNote.write(directory.path());
+      } catch (IOException failed) {
+        LOG.warn("the directory gets no note that its server has left: {}", failed.toString());
+      }
+    }
   }
 
   /** Lets others in, unless what still happens on a disk that hangs would happen to their log. */

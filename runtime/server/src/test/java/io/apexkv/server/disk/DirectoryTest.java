@@ -1,10 +1,12 @@
 package io.apexkv.server.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.kernel.FileId;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,5 +96,30 @@ class DirectoryTest {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(directory)) {
       assertEquals(false, left.iterator().hasNext(), "the probe is gone");
     }
+  }
+
+  @Test
+  void offLinuxEachDurableWriteIsForced() throws IOException {
+    DiskMode mode = DiskMode.of(directory, DiskMode.Opener.SYSTEM, false);
+    Path path = Files.write(directory.resolve("file"), new byte[4096]);
+    DiskMode.Opener withoutDsync =
+        (file, options) -> {
+          assertFalse(options.contains(StandardOpenOption.DSYNC));
+          return FileChannel.open(file, options);
+        };
+    DiskCounters counters = new DiskCounters();
+    try (OpenFile file = new OpenFile(path, mode, withoutDsync, counters)) {
+      file.write(DirectMemory.allocate(4096), 0, true);
+    }
+    assertEquals(1, counters.syncs());
+  }
+
+  @Test
+  void aDirectoryInMemoryIsNoticed() throws IOException {
+    Path shared = Path.of("/dev/shm");
+    assumeTrue(Files.isDirectory(shared) && Files.getFileStore(shared).type().equals("tmpfs"));
+    assertTrue(MemoryFileSystem.isIn(MemoryFileSystem.describe(DiskMode.DIRECT, shared)));
+    assertFalse(
+        MemoryFileSystem.isIn(MemoryFileSystem.describe(DiskMode.DIRECT, Path.of("/proc"))));
   }
 }

@@ -1,0 +1,67 @@
+package io.apexkv.cli.local;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What commands say of nodes that must not simply be started. No node of this cluster runs. */
+class LastHaltTest {
+
+  @TempDir Path root;
+
+  private ClusterFiles files() {
+    return new ClusterFiles(root);
+  }
+
+  @BeforeEach
+  void makeCluster() throws IOException {
+    NewCluster.format(files(), new ClusterPlan(2, PortList.from(1, 2), 1, Map.of()).make());
+  }
+
+  private String status() {
+    return ApexRun.on(root, "status").out().replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aDamagedNodeIsNotToBeStartedAgain() throws IOException {
+    assertTrue(status().contains("to start what is down: ./apex up"));
+    String line = LastHalt.line(2, ExitCodes.DAMAGE, "log file 1 is damaged.");
+    Files.write(files().stderr(2), List.of(line, "a last word of Java"));
+
+    String said = status();
+    assertTrue(said.contains("node 2 halted with exit code 4: log file 1 is damaged. Leave"), said);
+    assertTrue(said.contains("./apex server replace 2"), said);
+    assertTrue(said.contains("to start node 1: ./apex restart 1"), said);
+    assertFalse(said.contains("to start what is down"), said);
+    assertTrue(ApexRun.on(root, "status", "--json").out().contains("\"down\",\"exitCode\":4"));
+
+    LastHalt.supersede(files(), 2);
+    assertFalse(status().contains("halted"));
+  }
+
+  @Test
+  void aServerThatIsOutWouldNotStart() throws IOException {
+    assertEquals(ExitCodes.OK, verify(1).exitCode());
+    files().noteOut(1);
+    Files.createFile(files().data(2).resolve("left"));
+    for (ApexRun run : List.of(verify(1), verify(2))) {
+      assertEquals(ExitCodes.FAILED, run.exitCode());
+      assertTrue(run.out().contains("would not start: it has left the cluster"), run::toString);
+    }
+  }
+
+  private ApexRun verify(int node) {
+    return ApexRun.of(List.of("verify", files().data(node).toString()));
+  }
+}
