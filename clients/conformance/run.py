@@ -90,7 +90,7 @@ async def converse(dialogue, cluster, process):
         if not fault.get("has-struck"):
             raise Differs("the fault '%s' on %s never struck, so it was not tested" % (fault["do"], fault["on"]))
     asked = set(+cluster.stranger.counts) - {"DESCRIBE", "descriptions"} if cluster.stranger else None
-    if asked:
+    if asked and not dialogue.get("moves"):
         raise Differs("another cluster was asked %s" % asked)
 
 

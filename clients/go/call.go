@@ -15,6 +15,7 @@ type call struct {
 	decode   func(*answer) bool // takes a definite answer; false if it does not fit the command
 	isWrite  bool
 	readFrom ReadFrom
+	eras     []*era // of the tokens and lease ids that it carries
 
 	// Where it goes: to the group of a key, to one group, to one address, to the node for a key of a quorum keyspace,
 	// or else to any node.
@@ -69,9 +70,16 @@ func (c *cluster) do(ctx context.Context, k *call) error {
 func (c *cluster) pursue(ctx context.Context, k *call) error {
 	defer c.settle(k)
 	k.turn, k.trouble = random(1<<16), "no node has answered"
+	refusal := c.refusal.Load()
 	for {
 		if c.life.Err() != nil {
 			return k.giveUp(closed("client"))
+		}
+		if k.isOutdated() {
+			return k.giveUp(&FailedError{"FENCED: the lock or lease is of a cluster that has been replaced", ErrFenced})
+		}
+		if last := c.refusal.Load(); last != refusal {
+			return last
 		}
 		if ctx.Err() != nil {
 			return k.giveUp(interrupted(ctx, k.trouble))
@@ -133,7 +141,7 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 	if k.group != nil && k.group.cluster != n.cluster { // the ids of its sessions belong to other clients there
 		return c.startOver(k, "SESSION_EXPIRED: "+n.address+" is of another cluster now")
 	}
-	if ctx.Err() != nil || c.life.Err() != nil {
+	if ctx.Err() != nil || c.life.Err() != nil || k.isOutdated() {
 		return retryNow, nil // to send it now would only make its outcome unknown
 	}
 	a, sent := c.send(ctx, k, n)
@@ -149,6 +157,15 @@ func (c *cluster) try(ctx context.Context, k *call) (step, error) {
 		return finish, &UnknownOutcomeError{Message: "UNKNOWN: no answer came (" + k.trouble + ")"}
 	}
 	return retryLater, nil
+}
+
+func (k *call) isOutdated() bool {
+	for _, e := range k.eras {
+		if e.life.Err() != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // mayBeRepeated: a write in a quorum keyspace has no session. Sent again, it would get a new stamp.

@@ -19,6 +19,7 @@ type Client struct {
 type fence struct {
 	lock  string
 	token uint64
+	era   *era
 }
 
 type settings struct {
@@ -103,7 +104,11 @@ func (c *Client) Reading(from ReadFrom) *Client {
 // Fenced returns this client with a fencing token on all its writes and transactions. They fail with ErrFenced unless the
 // token holds the lock when they are applied. The lock and their keys must be in one group.
 func (c *Client) Fenced(lock string, token uint64) *Client {
-	return &Client{c.cluster, c.readFrom, append([]fence{{lock, token}}, c.fences...)}
+	return c.fenced(fence{lock, token, c.cluster.era()})
+}
+
+func (c *Client) fenced(f fence) *Client {
+	return &Client{c.cluster, c.readFrom, append([]fence{f}, c.fences...)}
 }
 
 // Ping returns when some node has answered.

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 const (
 	refreshPause = 5 * time.Second        // between two questions for new servers
-	strangerRest = time.Minute            // of an address where a node of another cluster answered
 	farewellTime = 250 * time.Millisecond // how long Close waits for the ends of sessions
 )
 
@@ -23,12 +23,16 @@ type cluster struct {
 	end        context.CancelFunc
 	describing gate
 	pending    *pending
+	refusal    atomic.Pointer[FailedError] // a new one each time that the seeds of a new client disagree
 
 	mu             sync.Mutex // guards what follows, and all nodes, groups and sessions
 	nodes          []*node    // the seeds come first
 	seeds          int
 	seedTurn       int
 	id             clusterID
+	known          identity
+	roll           *rollCall // nil while none is under way
+	settledAt      time.Time
 	members        map[uint32]*node // nil until a node has described the cluster
 	newestMember   uint32           // a server that joins gets a higher number
 	tellsAddresses bool             // the last node that described the members calls itself by the address that was used
@@ -47,6 +51,7 @@ type node struct {
 	restsUntil  time.Time
 	probeAt     time.Time
 	connection  *connection
+	name        hostName
 }
 
 // A group is one Raft group of one cluster.
@@ -61,6 +66,7 @@ type group struct {
 func newCluster(seeds []string, s settings) *cluster {
 	c := &cluster{settings: s, describing: newGate(), pending: newPending(), lagChecks: map[uint64]*lagCheck{}}
 	c.life, c.end = context.WithCancel(context.Background())
+	c.id.era = newEra(c.life)
 	for _, address := range seeds {
 		c.nodeAt(address, true).isSeed = true
 	}
@@ -99,9 +105,12 @@ func (c *cluster) describe(ctx context.Context, address string) (Description, er
 func (c *cluster) described(from *node, d *Description) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if d.Cluster == c.id {
+	if !c.known.excludes(d.identity()) {
+		c.known.learn(d.identity())
 		c.learnMembers(d, from)
 		c.learnGroups(d)
+	} else if from.isConnected() {
+		from.connection.fail(errors.New("its cluster was refounded"))
 	}
 }
 
@@ -123,6 +132,7 @@ func (c *cluster) placed(ctx context.Context) (placement, clusterID, error) {
 	if p, id := known(); p != nil {
 		return p, id, nil
 	}
+	refusal := c.refusal.Load()
 	if !c.describing.enter(ctx) {
 		return nil, clusterID{}, interrupted(ctx, "no node has described the cluster")
 	}
@@ -130,6 +140,9 @@ func (c *cluster) placed(ctx context.Context) (placement, clusterID, error) {
 	for {
 		if p, id := known(); p != nil {
 			return p, id, nil
+		}
+		if last := c.refusal.Load(); last != refusal {
+			return nil, clusterID{}, last
 		}
 		if _, err := c.describe(ctx, ""); err != nil {
 			return nil, clusterID{}, err
@@ -156,7 +169,7 @@ func (c *cluster) groupOf(id clusterID, number uint64) *group {
 
 // serve is the life of a connection: it connects, asks who is there, and lets the node rest after the end.
 func (c *cluster) serve(to *node, n *connection) {
-	go n.run()
+	go n.run(&to.name)
 	var d Description
 	if a, _ := n.ask(c.life, cmdDescribe, flagDirect, nil, c.attemptTimeout); a == nil {
 		n.fail(ErrClosed) // unless it has failed already
@@ -169,36 +182,13 @@ func (c *cluster) serve(to *node, n *connection) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.noteFailure(to)
-}
-
-func (c *cluster) greeted(from *node, n *connection, d *Description) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if n.life.Err() != nil {
-		return
-	}
-	if c.members != nil && d.Cluster != c.id && !from.isSeed {
-		n.fail(errors.New("a node of another cluster answers there"))
-		c.noteFailure(from)
-		from.isTrusted, from.hasAnswered, from.restsUntil = false, false, time.Now().Add(strangerRest)
-		return
-	}
-	if c.members == nil || d.Cluster != c.id {
-		c.beginAnew(from, d.Cluster)
-	}
-	from.isTrusted, from.hasAnswered, from.failures = true, true, 0
-	if d.newestMember() >= c.newestMember { // else the node may be behind; the next refresh tells
-		c.learnMembers(d, from)
-	}
-	c.learnGroups(d)
-	n.cluster = d.Cluster
-	close(n.ready)
+	c.ended(n)
 }
 
 // The methods from here to close need the mutex.
 
 // beginAnew forgets the cluster that was known, because a seed answers for another one.
-func (c *cluster) beginAnew(seed *node, id clusterID) {
+func (c *cluster) beginAnew(seed *node, id [16]byte) {
 	if c.members != nil {
 		for _, other := range c.nodes {
 			if other != seed && other.connection != nil {
@@ -206,8 +196,13 @@ func (c *cluster) beginAnew(seed *node, id clusterID) {
 			}
 		}
 		c.nodes = c.nodes[:c.seeds]
+		if !seed.isSeed { // a member of a cluster that was refounded
+			c.nodes = append(c.nodes, seed)
+		}
+		c.id.era.end()
+		c.id.era = newEra(c.life)
 	}
-	c.id, c.newestMember, c.groups = id, 0, map[uint64]*group{}
+	c.id.bytes, c.newestMember, c.groups = id, 0, map[uint64]*group{}
 }
 
 // learnGroups takes over the groups that a node has described; leaders only where none is known.

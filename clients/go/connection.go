@@ -43,8 +43,8 @@ func newConnection(address string) *connection {
 }
 
 // run connects, and sends and receives until the connection fails.
-func (n *connection) run() {
-	socket, err := new(net.Dialer).DialContext(n.life, "tcp", n.address)
+func (n *connection) run(name *hostName) {
+	socket, err := name.dial(n.life, new(net.Dialer), n.address)
 	if err != nil {
 		n.fail(err)
 		return

@@ -29,6 +29,8 @@ type Description struct {
 	Placement      []uint64 // the group of each partition
 	Members        []Member
 	Groups         []GroupStatus
+
+	incarnation uint64
 }
 
 // A Member is one node of a cluster.
@@ -92,6 +94,9 @@ func (d *Description) readNode(row *reader) {
 	if len(row.data) > 0 { // the row of an older server ends here
 		d.SnapshotBytes = row.u64()
 	}
+	if len(row.data) >= 8 {
+		d.incarnation = row.u64()
+	}
 }
 
 func (d *Description) readGroup(row *reader) {
@@ -104,7 +109,10 @@ func (d *Description) readGroup(row *reader) {
 }
 
 // A clusterID tells a cluster from all others, also from an earlier one at the same addresses.
-type clusterID [16]byte
+type clusterID struct {
+	bytes [16]byte
+	era   *era
+}
 
 // digest is how a WatchPosition names the cluster, the same in all clients. It is never 0.
 func (id clusterID) digest() uint32 {
@@ -113,7 +121,7 @@ func (id clusterID) digest() uint32 {
 		z = (z ^ z>>27) * 0x94D049BB133111EB
 		return z ^ z>>31
 	}
-	return uint32(mix(mix(binary.BigEndian.Uint64(id[:]))^binary.BigEndian.Uint64(id[8:]))) | 1
+	return uint32(mix(mix(binary.BigEndian.Uint64(id.bytes[:]))^binary.BigEndian.Uint64(id.bytes[8:]))) | 1
 }
 
 // A placement has the group of each partition.

@@ -13,6 +13,7 @@ type Lease struct {
 	client   *Client
 	name     string
 	id       uint64
+	era      *era
 	renewals *renewals
 }
 
@@ -28,7 +29,7 @@ func (c *Client) Lease(ctx context.Context, name string, timeToLive time.Duratio
 	if err != nil {
 		return nil, err
 	}
-	l := &Lease{client: c, name: name, id: granted.Version}
+	l := &Lease{client: c, name: name, id: granted.Version, era: c.cluster.era()}
 	l.renewals = c.keep(sentAt, timeToLive, l.Transaction().Renew(name, timeToLive), l.Transaction().Revoke(name))
 	if isClosed(l.Lost()) {
 		l.renewals.stop()
@@ -51,7 +52,11 @@ func (l *Lease) Put(ctx context.Context, key, value string) error {
 }
 
 // Transaction begins a transaction that runs only while this lease lives, and may use PutLeased.
-func (l *Lease) Transaction() *Transaction { return NewTransaction().InLease(l.name, l.id) }
+func (l *Lease) Transaction() *Transaction {
+	t := NewTransaction().InLease(l.name, l.id)
+	t.era = l.era
+	return t
+}
 
 // Lost is closed when the lease has ended without Close, or may have because no renewal was confirmed in time. It is also
 // closed with the client. The lease is then not renewed any more.

@@ -28,7 +28,7 @@ func (l *Lock) Name() string { return l.name }
 func (l *Lock) Token() uint64 { return l.token }
 
 // Fenced returns a client whose writes are applied only while this lock is held.
-func (l *Lock) Fenced() *Client { return l.client.Fenced(l.name, l.token) }
+func (l *Lock) Fenced() *Client { return l.client.fenced(fence{l.name, l.token, l.renewals.era}) }
 
 // Lost is closed when the lock is gone without Close, or may be because no renewal was confirmed in time. It is also
 // closed with the client. The lock is then not renewed any more.

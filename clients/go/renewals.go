@@ -19,6 +19,7 @@ const (
 // after the sending of the last renewal that was confirmed.
 type renewals struct {
 	client     *Client
+	era        *era
 	timeToLive time.Duration
 	renewal    *Transaction // its first result tells whether the thing was found
 	ending     *Transaction
@@ -39,9 +40,11 @@ func checkRenewedLife(timeToLive time.Duration) error {
 
 // keep begins to renew a thing whose first request was sent at a time, and has been answered.
 func (c *Client) keep(sentAt time.Time, timeToLive time.Duration, renewal, ending *Transaction) *renewals {
-	life, stop := context.WithCancel(c.cluster.life)
+	era := c.cluster.era()
+	renewal.era, ending.era = era, era
+	life, stop := context.WithCancel(era.life)
 	r := &renewals{
-		client: c, timeToLive: timeToLive, renewal: renewal, ending: ending, stop: stop, hurry: newSignal(),
+		client: c, era: era, timeToLive: timeToLive, renewal: renewal, ending: ending, stop: stop, hurry: newSignal(),
 		lost: make(chan struct{}), released: make(chan struct{}), results: make(chan OperationResult, 1),
 	}
 	if time.Now().After(r.mayEndAt(sentAt)) {

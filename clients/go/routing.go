@@ -43,6 +43,9 @@ func (c *cluster) route(k *call) *connection {
 	for _, n := range c.nodes {
 		c.noteFailure(n)
 	}
+	if c.members == nil {
+		c.connectUsable() // so that silent seeds are found out together
+	}
 	k.node, k.isForwarded = c.choose(k)
 	if k.node == nil || !k.node.isUsable() {
 		return nil

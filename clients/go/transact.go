@@ -46,6 +46,12 @@ func (c *Client) Transact(ctx context.Context, t *Transaction) (TransactionResul
 	}
 
 	k := &call{command: cmdTransact, key: clauses[0].key}
+	for _, f := range c.fences {
+		k.eras = append(k.eras, f.era)
+	}
+	if t.era != nil {
+		k.eras = append(k.eras, t.era)
+	}
 	var inSection [sectionElse + 1]int
 	for _, each := range clauses {
 		k.payload = k.payload.str(each.key).u8(byte(each.section)).u8(byte(each.kind)).u64(uint64(each.number)).str(each.value)

@@ -27,6 +27,7 @@ type Transaction struct {
 	clauses []clause
 	section section // of the last clause
 	err     error   // the first invalid argument
+	era     *era    // of one that a lock or lease has made
 }
 
 type clause struct {

@@ -10,9 +10,9 @@ const { UnknownOutcomeError } = require('./errors');
 const { QuorumKeyspace } = require('./keyspace');
 const { beginLease } = require('./lease');
 const { acquireLock } = require('./lock');
-const { UNFENCED } = require('./renewals');
+const { ERA, FENCED, UNFENCED } = require('./renewals');
 const { scanOf, pageRequest, mergedScan } = require('./scan');
-const { Transaction, transactionRequest } = require('./transaction');
+const { Transaction, transactionRequest, within } = require('./transaction');
 const { LagChecks } = require('./watch/lag-checks');
 const { WatchRequest } = require('./watch/request');
 const { Watch } = require('./watch/watch');
@@ -33,7 +33,7 @@ class ApexClient {
   #core;
   #lagChecks;
   #replicaFlag = 0;
-  #fences = []; // { lock, token }
+  #fences = []; // { lock, token, era }
 
   constructor(addresses = '127.0.0.1:7001', ...rest) {
     if (addresses === VIEW) return;
@@ -50,7 +50,15 @@ class ApexClient {
   }
 
   fenced(lock, token) {
-    const fence = { lock: check.key(lock), token: check.whole(token, 'a token') };
+    return this[FENCED](lock, token, this[ERA]);
+  }
+
+  get [ERA]() {
+    return this.#core.replaced;
+  }
+
+  [FENCED](lock, token, era) {
+    const fence = { lock: check.key(lock), token: check.whole(token, 'a token'), era };
     return this.#view(this.#replicaFlag, [...this.#fences, fence]);
   }
 
@@ -123,7 +131,8 @@ class ApexClient {
     if (!(transaction instanceof Transaction)) {
       throw new TypeError('expected a Transaction: begin with new Transaction()');
     }
-    const guarded = this.#fences.reduce((each, { lock, token }) => each.fenced(lock, token), transaction);
+    const guard = (each, { lock, token, era }) => within(era, each.fenced(lock, token));
+    const guarded = this.#fences.reduce(guard, transaction);
     return this.#submit(transactionRequest(guarded), options);
   }
 

@@ -426,6 +426,8 @@ export interface ClusterDescription {
   readonly logBytes: number;
   readonly logBudgetBytes: number;
   readonly snapshotBytes: number;
+  /** Tells clusters with one id apart, in hex. Empty if the cluster has none; null if the node does not know it yet. */
+  readonly incarnation: string | null;
   readonly metrics: NodeMetrics;
   readonly diskMode: string;
   /** The group of each partition. */

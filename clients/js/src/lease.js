@@ -2,15 +2,17 @@
 
 const { FencedError } = require('./errors');
 const { Renewals, Renewed } = require('./renewals');
-const { Transaction } = require('./transaction');
+const { Transaction, within } = require('./transaction');
 
 /** index.d.ts describes each public method. */
 class Lease extends Renewed {
   #client;
+  #renewals;
 
   constructor(client, name, id, renewals) {
     super(name, renewals, new Transaction().inLease(name, id).revoke(name));
     this.#client = client;
+    this.#renewals = renewals;
     this.id = id;
   }
 
@@ -19,7 +21,7 @@ class Lease extends Renewed {
   }
 
   transaction() {
-    return new Transaction().inLease(this.name, this.id);
+    return within(this.#renewals.era, new Transaction().inLease(this.name, this.id));
   }
 }
 

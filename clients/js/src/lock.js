@@ -2,8 +2,8 @@
 
 const { now, Timer, onAbort } = require('./core/time');
 const { FailedError, HistoryGoneError, ABORTED } = require('./errors');
-const { Renewals, Renewed } = require('./renewals');
-const { Transaction } = require('./transaction');
+const { Renewals, Renewed, ERA, FENCED } = require('./renewals');
+const { Transaction, within } = require('./transaction');
 
 // The value of a lock is "lock", and then for each ticket: token u64, timeToLiveMillis u64, expiresAtMillis u64.
 const MAGIC = 'lock';
@@ -12,15 +12,17 @@ const TICKET_BYTES = 24;
 /** index.d.ts describes each public method. Before it is given to the user, it is a ticket that may still wait. */
 class Lock extends Renewed {
   #client;
+  #era;
 
   constructor(client, name, token, renewals) {
     super(name, renewals, new Transaction().dropTicket(name, token));
     this.#client = client;
+    this.#era = client[ERA];
     this.token = token;
   }
 
   fenced() {
-    return this.#client.fenced(this.name, this.token);
+    return this.#client[FENCED](this.name, this.token, this.#era);
   }
 }
 
@@ -33,6 +35,7 @@ class LockWait {
   #name;
   #timeToLiveMillis;
   #lock;
+  #era;
   #holds = false;
   #deciding = new AbortController();
   #askAgain = new Timer();
@@ -56,6 +59,7 @@ class LockWait {
       results: [ticket],
     } = await this.#client.transact(request);
     if (!succeeded) return false;
+    this.#era = this.#client[ERA];
     this.#lock = new Lock(this.#client, name, ticket.version, renewals);
     renewals.begin(this.#renewal(), (renewed) => this.#told(renewed));
     this.#told(ticket);
@@ -103,7 +107,7 @@ class LockWait {
   }
 
   #renewal() {
-    return new Transaction().renewTicket(this.#name, this.#lock.token);
+    return within(this.#era, new Transaction().renewTicket(this.#name, this.#lock.token));
   }
 
   /** If this fails, the next renewal tells the same. */

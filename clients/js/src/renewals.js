@@ -4,6 +4,7 @@ const check = require('./checks');
 const { now, Timer, onAbort, sleep } = require('./core/time');
 const { closeOnDispose } = require('./dispose');
 const { FencedError } = require('./errors');
+const { within } = require('./transaction');
 
 const LEAST_MILLIS = 100; // a shorter time to live would not outlast an election
 const MOST_MILLIS = 86_400_000;
@@ -12,6 +13,10 @@ const RELEASE_PAUSE_MILLIS = 1000;
 /** Names the method that gives a client without its fencing tokens. Users do not have it. */
 const UNFENCED = Symbol('unfenced');
 
+/** Likewise: a client's present era (see Core.replaced), and `fenced` with the era of the token. */
+const ERA = Symbol('era');
+const FENCED = Symbol('fenced');
+
 /**
  * Keeps a lease, or the ticket of a lock, alive: it renews it after each third of its time to live.
  *
@@ -19,6 +24,9 @@ const UNFENCED = Symbol('unfenced');
  * time after the sending of the last renewal that was confirmed.
  */
 class Renewals {
+  /** That of the cluster which has answered the first request. */
+  era;
+
   #client;
   #closed;
   #timeToLiveMillis;
@@ -70,6 +78,9 @@ class Renewals {
     const stopped = this.#stopping.signal;
     const clientClosed = () => this.#lose('its client was closed');
     const forgetClient = onAbort(this.#closed, clientClosed);
+    this.era = this.#client[ERA];
+    within(this.era, renewal);
+    const forgetEra = onAbort(this.era, () => this.#lose('its cluster has been replaced'));
     this.#confirmed(this.#sentAt);
     if (this.#closed.aborted) clientClosed();
     let due = this.#sentAt + this.#timeToLiveMillis / 3;
@@ -87,6 +98,7 @@ class Renewals {
       }
     }
     forgetClient();
+    forgetEra();
   }
 
   /**
@@ -95,6 +107,7 @@ class Renewals {
    */
   release(ending) {
     this.#stop();
+    within(this.era, ending);
     this.#released ??= this.#send(ending, Math.floor(this.#timeToLiveMillis / RELEASE_PAUSE_MILLIS));
     return this.#released;
   }
@@ -163,4 +176,4 @@ class Renewed {
 
 closeOnDispose(Renewed);
 
-module.exports = { Renewals, Renewed, UNFENCED };
+module.exports = { Renewals, Renewed, ERA, FENCED, UNFENCED };

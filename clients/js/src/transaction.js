@@ -50,6 +50,15 @@ const ABORTS = {
 /** Only this file reads the clauses of a transaction. */
 let clausesOf;
 
+/** By transaction of a lock or lease: the signal after which its token means nothing. See Core.replaced. */
+const eras = new WeakMap();
+
+/** Lets a transaction fail as fenced instead of being sent after an era, and returns it. */
+function within(era, transaction) {
+  if (era !== undefined && !eras.get(transaction)?.aborted) eras.set(transaction, era);
+  return transaction;
+}
+
 class Transaction {
   #clauses = [];
   #section = Section.IF;
@@ -154,7 +163,7 @@ class Transaction {
     const copy = new Transaction().whileHolding(lock, token);
     for (const clause of this.#clauses) copy.#push(clause);
     copy.#section = this.#section;
-    return copy;
+    return within(eras.get(this), copy);
   }
 
   #add(kind, key, number = 0, value = EMPTY) {
@@ -201,7 +210,7 @@ function transactionRequest(transaction) {
   const isWrite = clauses.some(({ kind }) => kind > Kind.GET && kind !== Kind.TTL);
   const sections = clauses.map(({ section }) => section);
   const answers = { [Answer.RESULTS]: (payload) => readResults(payload, sections) };
-  return onKey(Command.TXN, clauses[0].key, fields, answers, { isWrite });
+  return onKey(Command.TXN, clauses[0].key, fields, answers, { isWrite, era: eras.get(transaction) });
 }
 
 function readResults(payload, sections) {
@@ -225,4 +234,4 @@ function readResult(payload) {
   throw new MalformedFrame(`it gave an operation a result of the unknown kind ${kind}`);
 }
 
-module.exports = { Transaction, transactionRequest };
+module.exports = { Transaction, transactionRequest, within };

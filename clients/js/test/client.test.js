@@ -4,12 +4,14 @@
 
 const assert = require('node:assert/strict');
 const { execFile, spawn } = require('node:child_process');
+const dns = require('node:dns');
 const { getEventListeners, once } = require('node:events');
 const net = require('node:net');
 const path = require('node:path');
 const { describe, it } = require('node:test');
 const { promisify } = require('node:util');
 const { ApexClient, Transaction, FailedError, UnknownOutcomeError } = require('../src');
+const { lookupThatRemembers } = require('../src/core/names');
 const { Timer, now } = require('../src/core/time');
 const { Command, Answer, ByteQueue, takeFrame, frame, u32, u64, string } = require('../src/core/wire');
 const { Renewals } = require('../src/renewals');
@@ -174,6 +176,17 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
     const command = ['-e', program, await smallCluster(t)];
     const { stdout } = await promisify(execFile)(process.execPath, command, { cwd: __dirname, timeout: 20_000 });
     assert.equal(stdout, 'deleted\nnull\n');
+  });
+
+  it('keeps the last address of a name while look-ups fail or hang', async (t) => {
+    const answers = [[new Error('down')], [null, '127.0.0.1', 4], [new Error('down')], null];
+    t.mock.method(dns, 'lookup', (host, options, callback) => {
+      const answer = answers.shift();
+      if (answer !== null) callback(...answer);
+    });
+    const lookup = promisify(lookupThatRemembers());
+    await assert.rejects(lookup('apex.test', {}), /down/);
+    while (answers.length > 0) assert.equal(await lookup('apex.test', {}), '127.0.0.1');
   });
 
   it('gives no rounded sum', async (t) => {

@@ -23,6 +23,7 @@ os.environ["PYTHONPATH"] = str(HERE.parent / "src")
 import counter  # noqa: E402
 import wire  # noqa: E402
 from apexkv import ApexClient, FailedError, Scan, Transaction  # noqa: E402
+from apexkv.names import Names  # noqa: E402
 from cluster import Cluster  # noqa: E402
 from store import numbered  # noqa: E402
 
@@ -346,6 +347,16 @@ client.put("k", "kept")
             found = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", target) for target in targets]
             with mock.patch("socket.getaddrinfo", return_value=found):
                 self.connect("apex.test:7001", attempt_timeout=0.3).ping()
+
+    def test_a_look_up_that_fails_keeps_the_last_address(self) -> None:
+        found = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", ("127.0.0.1", self.cluster.ports[0]))]
+        names = Names()
+        with mock.patch("socket.getaddrinfo", side_effect=socket.gaierror):
+            self.assertRaises(OSError, names.find, "apex.test:7001")
+        with mock.patch("socket.getaddrinfo", return_value=found):
+            self.assertEqual(found, names.find("apex.test:7001"))
+        with mock.patch("socket.getaddrinfo", side_effect=socket.gaierror):
+            self.assertEqual(found, names.find("apex.test:7001"))
 
     def test_a_dropped_client_ends_its_thread_after_its_requests_and_watches(self):
         client = ApexClient(self.address)

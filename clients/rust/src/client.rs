@@ -7,6 +7,7 @@ pub use keys::Item;
 pub use short_forms::FOREVER;
 
 use crate::core::Event;
+use crate::era::Eras;
 use crate::handle::Handle;
 use crate::monitor::after;
 use crate::pending::pending;
@@ -34,6 +35,9 @@ pub struct ApexClient {
     read_from: ReadFrom,
     /// Each is the name of a lock, and a token that must hold it.
     pub(crate) fences: Vec<(Vec<u8>, u64)>,
+    /// That of the oldest of them.
+    pub(crate) fence_era: Option<u64>,
+    pub(crate) eras: Arc<Eras>,
 }
 
 impl ApexClient {
@@ -41,8 +45,17 @@ impl ApexClient {
     pub fn connect(addresses: &str) -> Result<ApexClient> {
         let seeds: Vec<String> = addresses.split(',').map(|seed| seed.trim().to_owned()).collect();
         seeds.iter().try_for_each(|seed| check_address(seed))?;
-        let (core, wakers) = (Arc::new(Handle::start(seeds)), Arc::default());
-        Ok(ApexClient { core, wakers, timeout: DEFAULT_TIMEOUT, read_from: ReadFrom::Leader, fences: Vec::new() })
+        let eras = Arc::new(Eras::new());
+        let (core, wakers) = (Arc::new(Handle::start(seeds, Arc::clone(&eras))), Arc::default());
+        Ok(ApexClient {
+            core,
+            wakers,
+            timeout: DEFAULT_TIMEOUT,
+            read_from: ReadFrom::Leader,
+            fences: Vec::new(),
+            fence_era: None,
+            eras,
+        })
     }
 
     /// A clone whose requests may take this long, with all their tries. Default: 5 seconds.
@@ -62,13 +75,18 @@ impl ApexClient {
     /// their keys must be in one group.
     #[must_use]
     pub fn fenced(&self, lock: impl AsRef<[u8]>, token: u64) -> ApexClient {
+        self.fenced_within(self.eras.present(), lock.as_ref(), token)
+    }
+
+    pub(crate) fn fenced_within(&self, era: u64, lock: &[u8], token: u64) -> ApexClient {
         let mut fenced = self.clone();
-        fenced.fences.push((lock.as_ref().to_vec(), token));
+        fenced.fences.push((lock.to_vec(), token));
+        fenced.fence_era = self.fence_era.into_iter().chain([era]).min();
         fenced
     }
 
     pub(crate) fn unfenced(&self) -> ApexClient {
-        ApexClient { fences: Vec::new(), ..self.clone() }
+        ApexClient { fences: Vec::new(), fence_era: None, ..self.clone() }
     }
 
     /// Ends all pending requests and watches, also those of clones, and closes the connections. Later requests fail.

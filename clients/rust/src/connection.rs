@@ -3,8 +3,9 @@
 use crate::core::{Event, ATTEMPT_TIMEOUT};
 use crate::wire::Answer;
 use std::io::{self, BufReader, Write};
-use std::net::{Shutdown, TcpStream, ToSocketAddrs};
+use std::net::{Shutdown, SocketAddr, TcpStream, ToSocketAddrs};
 use std::sync::mpsc::{channel, Receiver, Sender};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
@@ -29,11 +30,42 @@ impl Outlet {
     }
 }
 
+/// Remembers where a name led. A name server that is down must not make a running node unreachable.
+#[derive(Clone, Default)]
+pub struct HostName(Arc<Mutex<Found>>);
+
+#[derive(Default)]
+struct Found {
+    last: Vec<SocketAddr>,
+    /// The last look-up has failed, or still hangs.
+    is_unanswered: bool,
+}
+
+impl HostName {
+    /// What a look-up finds, or else the last addresses. After one that had no answer, the next one is left out.
+    fn find(&self, look_up: impl FnOnce() -> io::Result<Vec<SocketAddr>>) -> io::Result<Vec<SocketAddr>> {
+        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut found = lock();
+        found.is_unanswered = !found.is_unanswered || found.last.is_empty();
+        if found.is_unanswered {
+            drop(found);
+            let result = look_up();
+            found = lock();
+            match result {
+                Ok(last) => *found = Found { last, is_unanswered: false },
+                Err(e) if found.last.is_empty() => return Err(e),
+                Err(_) => {}
+            }
+        }
+        Ok(found.last.clone())
+    }
+}
+
 /// Begins to connect; what becomes of it is sent as events.
-pub fn open(connection: u64, address: &str, events: &Sender<Event>) {
-    let (address, events) = (address.to_owned(), events.clone());
+pub fn open(connection: u64, address: &str, name: &HostName, events: &Sender<Event>) {
+    let (address, name, events) = (address.to_owned(), name.clone(), events.clone());
     thread::spawn(move || {
-        let why = match serve(connection, &address, &events) {
+        let why = match serve(connection, &address, &name, &events) {
             Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => "it closed the connection".into(),
             Err(e) => e.to_string(),
             Ok(()) => return,
@@ -42,8 +74,8 @@ pub fn open(connection: u64, address: &str, events: &Sender<Event>) {
     });
 }
 
-fn serve(connection: u64, address: &str, events: &Sender<Event>) -> io::Result<()> {
-    let socket = connect(address)?;
+fn serve(connection: u64, address: &str, name: &HostName, events: &Sender<Event>) -> io::Result<()> {
+    let socket = connect(&name.find(|| Ok(address.to_socket_addrs()?.collect()))?)?;
     socket.set_nodelay(true)?;
     let (frames, unsent) = channel();
     let output = socket.try_clone()?;
@@ -57,10 +89,10 @@ fn serve(connection: u64, address: &str, events: &Sender<Event>) -> io::Result<(
 }
 
 /// A name may have several addresses: the first that answers counts.
-fn connect(address: &str) -> io::Result<TcpStream> {
+fn connect(addresses: &[SocketAddr]) -> io::Result<TcpStream> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
-    for each in address.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&each, CONNECT_TIMEOUT) {
+    for each in addresses {
+        match TcpStream::connect_timeout(each, CONNECT_TIMEOUT) {
             Ok(socket) => return Ok(socket),
             Err(e) => last = e,
         }
@@ -80,4 +112,21 @@ fn write(mut socket: &TcpStream, frames: &Receiver<Vec<u8>>) {
         }
     }
     let _ = socket.shutdown(Shutdown::Both);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_look_up_that_fails_keeps_the_last_address() {
+        let name = HostName::default();
+        let [old, new] = [1, 2].map(|port| vec![SocketAddr::from(([127, 0, 0, 1], port))]);
+        let fails = || Err(io::ErrorKind::NotFound.into());
+        assert!(name.find(fails).is_err());
+        assert_eq!(name.find(|| Ok(old.clone())).unwrap(), old);
+        assert_eq!(name.find(fails).unwrap(), old);
+        assert_eq!(name.find(|| panic!("it would wait for the name server again")).unwrap(), old);
+        assert_eq!(name.find(|| Ok(new.clone())).unwrap(), new);
+    }
 }

@@ -10,7 +10,7 @@
 //! | `answers`  | what follows from an answer, a redirect or an error     |
 //! | `writes`   | sessions, which make it safe to send a write again      |
 //! | `links`    | connections, and what their silence or end means        |
-//! | `cluster`  | whether a node is of the right cluster                  |
+//! | `cluster`  | finding the cluster; `roll_call` tells it from others   |
 //! | `topology` | which node to ask                                       |
 //! | `watches`  | which node serves a watch; `stream` takes its changes   |
 
@@ -18,6 +18,7 @@ mod answers;
 mod calls;
 mod cluster;
 mod links;
+mod roll_call;
 mod stream;
 mod timers;
 mod topology;
@@ -25,6 +26,7 @@ mod watches;
 mod writes;
 
 use crate::connection::Outlet;
+use crate::era::Eras;
 use crate::error::CLOSED;
 use crate::monitor::until;
 use crate::pending::Reply;
@@ -33,6 +35,7 @@ use crate::watch::Inbox;
 use crate::wire::Answer;
 use crate::Error;
 use calls::Call;
+use roll_call::RollCall;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::mpsc::{Receiver, Sender};
 use std::sync::Arc;
@@ -63,6 +66,8 @@ pub enum Event {
 pub struct Core {
     events: Sender<Event>,
     topology: Topology,
+    roll_call: RollCall,
+    eras: Arc<Eras>,
     timers: Timers,
     /// By id. Later calls have higher ids.
     calls: BTreeMap<u64, Call>,
@@ -86,10 +91,12 @@ pub struct Core {
 
 impl Core {
     /// Serves events until the client is closed. Connections report to `events`, which leads to `inbox`.
-    pub fn run(seeds: &[String], events: Sender<Event>, inbox: &Receiver<Event>) {
+    pub fn run(seeds: &[String], eras: Arc<Eras>, events: Sender<Event>, inbox: &Receiver<Event>) {
         let mut core = Core {
             events,
             topology: Topology::new(seeds),
+            roll_call: RollCall::default(),
+            eras,
             timers: Timers::default(),
             calls: BTreeMap::new(),
             pending_bytes: 0,
@@ -129,6 +136,7 @@ impl Core {
                 Timer::Silence(link) => self.check_silence(link),
                 Timer::Stream(stream) => self.visit_next_node(stream),
                 Timer::LagCheck(group) => self.check_lag(group),
+                Timer::Grace => self.wait_no_longer(),
                 Timer::Refresh => self.refresh(),
             }
         }

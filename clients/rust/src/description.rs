@@ -44,6 +44,7 @@ pub struct ClusterDescription {
     pub members: Vec<Member>,
     /// All groups that hold keys.
     pub groups: Vec<GroupStatus>,
+    pub(crate) incarnation: u64,
 }
 
 /// One node of the cluster.
@@ -80,6 +81,7 @@ impl ClusterDescription {
             let description = ClusterDescription {
                 cluster: u128::from(own.u64()?) << 64 | u128::from(own.u64()?),
                 node: own.u32()?,
+                incarnation: incarnation(own).unwrap_or(0),
                 placement: Placement::new(table(fields, |row| row.u64())?)?,
                 members: table(fields, |row| Some(Member { node: row.u32()?, address: row.text()? }))?,
                 groups: table(fields, |row| {
@@ -90,6 +92,12 @@ impl ClusterDescription {
             (!description.members.is_empty()).then_some(description)
         })
     }
+}
+
+/// From what follows the node's id in its row. The row of an older server ends before it.
+fn incarnation(mut row: Fields) -> Option<u64> {
+    let (_state_and_counters, _disk_mode, _snapshot_bytes) = (row.bytes(68)?, row.string()?, row.u64()?);
+    row.u64()
 }
 
 /// Reads the first fields of each row, and skips the others.

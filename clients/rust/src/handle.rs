@@ -1,8 +1,9 @@
 //! The thread of the core, as the clones of one client share it.
 
 use crate::core::{Core, Event};
+use crate::era::Eras;
 use std::sync::mpsc::{channel, Sender};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 
 /// Empty once it is closed.
@@ -10,10 +11,10 @@ use std::thread::{self, JoinHandle};
 pub struct Handle(Mutex<Option<(Sender<Event>, JoinHandle<()>)>>);
 
 impl Handle {
-    pub fn start(seeds: Vec<String>) -> Handle {
+    pub fn start(seeds: Vec<String>, eras: Arc<Eras>) -> Handle {
         let (events, inbox) = channel();
         let own = events.clone();
-        Handle(Mutex::new(Some((events, thread::spawn(move || Core::run(&seeds, own, &inbox))))))
+        Handle(Mutex::new(Some((events, thread::spawn(move || Core::run(&seeds, eras, own, &inbox))))))
     }
 
     /// Returns false, and drops the event, if the core has ended.

@@ -16,8 +16,12 @@ impl ApexClient {
         let (name, asked_at) = (name.as_ref().to_vec(), Instant::now());
         let id = self.first_result(&Transaction::new().grant(&name, time_to_live))?.version;
         let guard = Transaction::new().in_lease(&name, id);
-        let terms =
-            Terms { time_to_live, renewal: guard.clone().renew(&name, time_to_live), release: guard.revoke(&name) };
+        let terms = Terms {
+            time_to_live,
+            era: self.eras.present(),
+            renewal: guard.clone().renew(&name, time_to_live),
+            release: guard.revoke(&name),
+        };
         let renewals = Renewals::begin(self, terms, asked_at);
         if renewals.is_lost() {
             let message = "LEASE_ENDED: the cluster took longer to answer than the lease lives; try again";
@@ -58,7 +62,7 @@ impl Lease {
 
     /// Begins a transaction that runs only while this lease lives, and may use [`Transaction::put_leased`].
     pub fn transaction(&self) -> Transaction {
-        Transaction::new().in_lease(&self.name, self.id)
+        Transaction::new().in_lease(&self.name, self.id).within(self.renewals.era())
     }
 
     /// Whether the lease has ended, or may have because no renewal was confirmed in time. It is then not renewed any

@@ -6,6 +6,7 @@ mod client;
 mod connection;
 mod core;
 mod description;
+mod era;
 mod error;
 mod handle;
 mod keyspace;

@@ -53,7 +53,12 @@ impl ApexClient {
             let taken = done.results.swap_remove(0);
             let token = taken.version;
             let renewal = Transaction::new().renew_ticket(name, token);
-            let terms = Terms { time_to_live, renewal, release: Transaction::new().drop_ticket(name, token) };
+            let terms = Terms {
+                time_to_live,
+                era: self.eras.present(),
+                renewal,
+                release: Transaction::new().drop_ticket(name, token),
+            };
             let renewals = Renewals::begin(self, terms, asked_at);
             (Lock { client: self.clone(), name: name.to_vec(), token, renewals }, taken)
         }))
@@ -93,7 +98,7 @@ impl Lock {
     /// A client whose writes are applied only while this lock is held. Their keys must be in the lock's group.
     #[must_use]
     pub fn fenced(&self) -> ApexClient {
-        self.client.fenced(&self.name, self.token)
+        self.client.fenced_within(self.renewals.era(), &self.name, self.token)
     }
 
     /// Whether the lock is gone, or may be because no renewal was confirmed in time. It is then not renewed any more.
@@ -129,7 +134,8 @@ impl Lock {
         let mut known_end = u64::MAX;
         loop {
             if until(ask_at).is_zero() {
-                ask_at = match self.client.first_result(&Transaction::new().renew_ticket(&self.name, self.token)) {
+                let renewal = Transaction::new().renew_ticket(&self.name, self.token).within(self.renewals.era());
+                ask_at = match self.client.first_result(&renewal) {
                     Ok(ticket) if !ticket.found || ticket.number == 0 => return Ok(ticket.found),
                     Ok(ticket) => after(Duration::from_millis(ticket.number as u64)),
                     Err(_) => after(time_to_live / 20),

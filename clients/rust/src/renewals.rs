@@ -3,6 +3,7 @@
 //! The server lets it live for at least 10/11 of that time after a renewal was sent. So it counts as lost 9/10 of that
 //! time after the sending of the last renewal that was confirmed.
 
+use crate::era::Mortal;
 use crate::error::require;
 use crate::monitor::{after, Monitor};
 use crate::{ApexClient, Error, Result, Transaction};
@@ -32,6 +33,7 @@ pub struct Renewals {
 /// How to keep one thing, and how to end it.
 pub struct Terms {
     pub time_to_live: Duration,
+    pub era: u64,
     /// Its first result tells whether the thing was found.
     pub renewal: Transaction,
     pub release: Transaction,
@@ -40,7 +42,7 @@ pub struct Terms {
 struct Shared {
     client: ApexClient,
     terms: Terms,
-    state: Monitor<State>,
+    state: Arc<Monitor<State>>,
 }
 
 struct State {
@@ -55,13 +57,26 @@ impl State {
     }
 }
 
+impl Mortal for Monitor<State> {
+    fn lose(&self) {
+        self.change(|state| state.lost_at = state.lost_at.min(Instant::now()));
+    }
+}
+
 impl Renewals {
     /// `asked_at` is no later than the sending of the request that began the thing.
     pub fn begin(client: &ApexClient, terms: Terms, asked_at: Instant) -> Renewals {
-        let state = Monitor::new(State { lost_at: terms.lost_at(asked_at), is_released: false });
+        let state = Arc::new(Monitor::new(State { lost_at: terms.lost_at(asked_at), is_released: false }));
+        client.eras.enrol(terms.era, Arc::<Monitor<State>>::downgrade(&state));
+        let terms =
+            Terms { renewal: terms.renewal.within(terms.era), release: terms.release.within(terms.era), ..terms };
         let shared = Arc::new(Shared { client: client.clone(), terms, state });
         let own = Arc::clone(&shared);
         Renewals { shared, thread: Some(thread::spawn(move || own.renew(asked_at))) }
+    }
+
+    pub fn era(&self) -> u64 {
+        self.shared.terms.era
     }
 
     pub fn is_lost(&self) -> bool {

@@ -52,12 +52,14 @@ pub struct Request {
     pub payload: Vec<u8>,
     pub is_write: bool,
     pub read_from: ReadFrom,
+    /// Of the oldest token or lease id that it carries.
+    pub era: Option<u64>,
 }
 
 impl Request {
     /// A request that changes no key.
     pub fn new(command: Command, target: Target, payload: Payload) -> Request {
-        Request { command, target, payload: payload.0, is_write: false, read_from: ReadFrom::Leader }
+        Request { command, target, payload: payload.0, is_write: false, read_from: ReadFrom::Leader, era: None }
     }
 
     /// A request whose payload begins with this key.

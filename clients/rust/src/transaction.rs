@@ -33,6 +33,8 @@ pub struct Transaction {
     clauses: Vec<Clause>,
     section: Section,
     problem: Option<Error>,
+    /// Of one that a lock or lease has made.
+    era: Option<u64>,
 }
 
 impl Transaction {
@@ -186,6 +188,11 @@ impl Transaction {
         Ok(Clause { section, kind, key: key.to_vec(), number: number?, value: value.to_vec() })
     }
 
+    /// Lets it fail as fenced instead of being sent after an era.
+    pub(crate) fn within(self, era: u64) -> Transaction {
+        Transaction { era: Some(era), ..self }
+    }
+
     fn checked(&self) -> Result<&[Clause]> {
         self.problem.clone().map_or(Ok(&self.clauses), Err)
     }
@@ -225,6 +232,8 @@ impl ApexClient {
         let guards = self.fences.iter().fold(Transaction::new(), |all, (lock, token)| all.while_holding(lock, *token));
         let clauses: Vec<&Clause> = guards.checked()?.iter().chain(transaction.checked()?).collect();
         let shape = results::Shape::of(&clauses);
-        Ok(self.ask(clauses::request(&clauses)?, move |answer| Some(shape.decode(answer)?.map(part))))
+        let mut request = clauses::request(&clauses)?;
+        request.era = self.fence_era.into_iter().chain(transaction.era).min();
+        Ok(self.ask(request, move |answer| Some(shape.decode(answer)?.map(part))))
     }
 }

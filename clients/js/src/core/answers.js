@@ -2,7 +2,7 @@
 
 const { isAddress } = require('../checks');
 const { ApexError, wordOf } = require('../errors');
-const { Answer, misfit } = require('./wire');
+const { Answer, Command, misfit } = require('./wire');
 
 const MOST_REDIRECTS = 4; // followed without a pause; two nodes may name each other for a moment
 
@@ -48,6 +48,7 @@ class Answers {
     if (call.session !== null) call.session.usedAt = Math.max(call.session.usedAt, call.firstSentAt);
     if (result instanceof ApexError) this.#core.end(call, result);
     else this.#core.end(call, null, result);
+    if (call.request.command === Command.DESCRIBE) this.#core.rollCall.described(result);
   }
 
   #redirected(call, address) {

@@ -6,16 +6,20 @@
 //     requests.js   what can be asked               call.js       a request until its outcome
 //     topology.js   which node gets it              link.js       the connection to one node
 //     writes.js     sessions                        answers.js    what follows from an answer
+//     roll-call.js  which cluster is the right one  names.js      the addresses of a host
 
-const { FailedError, UnknownOutcomeError, CLOSED, ABORTED } = require('../errors');
+const { FailedError, FencedError, UnknownOutcomeError, CLOSED, ABORTED } = require('../errors');
 const { Answers } = require('./answers');
 const { Call } = require('./call');
 const { groupOf } = require('./placement');
 const requests = require('./requests');
+const { RollCall } = require('./roll-call');
 const { now, backoffMillis, Timer, onAbort } = require('./time');
 const { Topology } = require('./topology');
 const { Command, u64 } = require('./wire');
 const { Writes } = require('./writes');
+
+const REPLACED = 'FENCED: the lock or lease is of a cluster that has been replaced';
 
 const MOST_PENDING = 16_384;
 const MOST_PENDING_BYTES = 64 << 20;
@@ -39,6 +43,7 @@ class Core {
   constructor(seeds, settings) {
     this.settings = settings;
     this.topology = new Topology(seeds, settings, this);
+    this.rollCall = new RollCall(this);
     this.answers = new Answers(this);
   }
 
@@ -47,7 +52,7 @@ class Core {
     return this.#closing.signal;
   }
 
-  /** A signal that is aborted when another cluster has taken the place of the present one. */
+  /** A signal that is aborted when another cluster has taken the place of the present one: its *era*. */
   get replaced() {
     return this.#replacing.signal;
   }
@@ -66,6 +71,7 @@ class Core {
       const call = new Call(this, request, done, { deadline: now() + this.settings.timeoutMillis, signal });
       const forgetSignal = onAbort(signal, () => this.expire(call));
       timer.set(call.deadline, () => this.expire(call));
+      if (this.topology.cluster === null) this.topology.connectAll();
       this.#start(call);
       if (now() >= this.#describedAt + REFRESH_MILLIS) this.refresh();
     });
@@ -73,6 +79,7 @@ class Core {
 
   #admit(request, signal) {
     if (this.closed.aborted) throw new FailedError(CLOSED);
+    if (request.era?.aborted) throw new FencedError(REPLACED);
     if (signal?.aborted) throw new FailedError(ABORTED, { cause: signal.reason });
     if (this.#calls.size >= MOST_PENDING || this.#pendingBytes + request.payload.length > MOST_PENDING_BYTES) {
       throw new FailedError(`BUSY: ${this.#calls.size} requests of this client are pending; wait for some of them`);
@@ -95,6 +102,7 @@ class Core {
   close() {
     if (this.closed.aborted) return;
     this.#closing.abort();
+    this.rollCall.close();
     for (const call of this.#calls) this.giveUp(call, CLOSED);
     for (const [group, { session }] of this.#writes) {
       if (session !== null) this.topology.leaders.get(group)?.tell(Command.CLOSE_SESSION, u64(group), u64(session.id));
@@ -158,15 +166,23 @@ class Core {
     for (const call of unrouted) this.route(call);
   }
 
-  /** A node answered on a new connection. False if it is of another cluster: behind a forwarded port, for example. */
   greeted(link, description) {
-    if (this.topology.cluster !== null && this.topology.cluster !== description.cluster) {
-      if (!this.topology.isSeed(link)) return false;
-      this.#beginAnew(link);
-    }
+    this.rollCall.greeted(link, description);
+  }
+
+  /** A node of the right cluster has answered on a new connection. */
+  welcome(description) {
     if (this.#describing?.isInFlight === false) this.end(this.#describing, null, description);
     else this.#learn(description);
-    return true;
+  }
+
+  /** Fails all requests of the user. None has been sent. */
+  refuseAll(message) {
+    for (const call of this.#calls) if (call !== this.#describing) this.giveUp(call, message);
+  }
+
+  gone(link) {
+    this.rollCall.down(link);
   }
 
   down(link) {
@@ -174,9 +190,9 @@ class Core {
   }
 
   /** A seed answers for another cluster. There the ids of the old sessions belong to other clients. */
-  #beginAnew(seed) {
+  beginAnew(seed) {
     const message = `SESSION_EXPIRED: ${seed.address} is of another cluster now`;
-    this.#replacing.abort();
+    const before = this.#replacing;
     this.#replacing = new AbortController();
     for (const link of this.topology.links) if (link !== seed) link.fail(message);
     this.topology.forget();
@@ -188,8 +204,10 @@ class Core {
     }
     for (const call of this.#calls) {
       if (call.request.command === Command.OPEN_SESSION) this.giveUp(call, message);
+      else if (call.request.era !== undefined && !call.mayBeApplied) this.end(call, new FencedError(REPLACED));
       else this.reroute(call, message);
     }
+    before.abort();
   }
 
   // Tries, and how they end.

@@ -51,7 +51,13 @@ function readNode(row) {
     metrics: readMetrics(row),
     diskMode: row.text(),
     snapshotBytes: row.remaining > 0 ? row.u64() : 0, // older servers do not tell
+    incarnation: readIncarnation(row),
   };
+}
+
+function readIncarnation(row) {
+  const digits = row.remaining >= 8 ? row.take(8).toString('hex') : '';
+  return /^f+$/.test(digits) ? null : digits.replace(/^0+/, '');
 }
 
 function readGroup(row) {

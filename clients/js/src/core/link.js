@@ -2,11 +2,11 @@
 
 const net = require('node:net');
 const { readDescription } = require('./description');
+const { lookupThatRemembers } = require('./names');
 const { now, backoffMillis, Timer } = require('./time');
 const { Command, Answer, Flag, MalformedFrame, ByteQueue, frame, takeFrame } = require('./wire');
 
 const PROBE_MILLIS = 1000; // how often to look whether an address answers that never did
-const STRANGER_MILLIS = 60_000; // how long an address rests where a node of another cluster answered
 const FAREWELL_MILLIS = 1000; // how long a closed client waits for the node to close its side
 
 /**
@@ -25,7 +25,10 @@ class Link {
   /** Whether a node of the right cluster answers on the present connection. */
   isOpen = false;
 
-  /** Whether one has ever answered here. */
+  /** Whether a node has answered on it, and was neither admitted nor turned away yet. */
+  isHeld = false;
+
+  /** Whether one of the right cluster has ever answered here. */
   hasAnswered = false;
 
   /** Connections that were lost since one was open. */
@@ -38,6 +41,7 @@ class Link {
 
   #settings;
   #owner;
+  #lookup = lookupThatRemembers();
   #socket = null;
   #waiting = new Set(); // until it is open
   #inFlight = new Map(); // by sequence, the oldest first: { sending, due }
@@ -45,7 +49,7 @@ class Link {
   #silence = new Timer({ keepsAlive: false });
   #probedAt = -Infinity;
 
-  /** @param owner has `greeted(link, description)`, which returns false for another cluster, and `down(link)` */
+  /** @param owner has `greeted(link, description)`; and `down(link)` and `gone(link)`, before and after `lost` */
   constructor(address, settings, owner) {
     this.address = address;
     this.#settings = settings;
@@ -66,7 +70,7 @@ class Link {
       this.#transmit(sending);
     } else {
       this.#waiting.add(sending);
-      this.#connect();
+      this.connect();
     }
   }
 
@@ -82,14 +86,14 @@ class Link {
 
   /** Connects in the background, unless it rests. */
   open() {
-    if (this.isUsable) this.#connect();
+    if (this.isUsable) this.connect();
   }
 
   /** Connects in the background, but not too often. */
   probe() {
     if (this.#socket === null && this.isUsable && now() >= this.#probedAt + PROBE_MILLIS) {
       this.#probedAt = now();
-      this.#connect();
+      this.connect();
     }
   }
 
@@ -104,6 +108,7 @@ class Link {
     this.#owner.down(this);
     for (const sending of sent) sending.lost(`${this.address}: ${reason}`, true);
     for (const sending of unsent) sending.lost(`${this.address}: ${reason}`, false);
+    this.#owner.gone(this);
   }
 
   /** Closes the connection after what was written, and tells nobody. */
@@ -116,18 +121,20 @@ class Link {
 
   #reset() {
     this.#socket = null;
-    this.isOpen = false;
+    this.isOpen = this.isHeld = false;
     this.#silence.cancel();
     this.#waiting.clear();
     this.#inFlight.clear();
     this.followers.clear();
   }
 
-  #connect() {
+  /** Begins to connect, also if it rests. */
+  connect() {
     if (this.#socket !== null) return;
     const colon = this.address.lastIndexOf(':');
     const host = this.address.slice(0, colon).replace(/^\[|\]$/g, '');
-    const socket = net.connect({ host, port: Number(this.address.slice(colon + 1)), noDelay: true });
+    const port = Number(this.address.slice(colon + 1));
+    const socket = net.connect({ host, port, noDelay: true, lookup: this.#lookup });
     socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
     socket.once('connect', () => socket.unref()); // each further address of a name gets a new handle
     const received = new ByteQueue();
@@ -147,16 +154,25 @@ class Link {
     if (code !== Answer.DESCRIPTION) throw new MalformedFrame('it did not say of which cluster it is');
     this.#inFlight.clear();
     this.#silence.cancel();
-    this.hasAnswered = this.#owner.greeted(this, readDescription(payload));
-    if (!this.hasAnswered) {
-      this.fail('a node of another cluster answers there');
-      this.restsUntil = now() + STRANGER_MILLIS;
-      return;
-    }
-    this.isOpen = true;
+    const description = readDescription(payload);
+    this.isHeld = true;
+    this.#owner.greeted(this, description);
+  }
+
+  /** The node is of the right cluster: what waited for that is sent. */
+  admit() {
+    this.isHeld = false;
+    this.isOpen = this.hasAnswered = true;
     this.failures = 0;
     this.#waiting.forEach((sending) => this.#transmit(sending));
     this.#waiting.clear();
+  }
+
+  /** It is not, or may not be. */
+  turnAway(restMillis) {
+    this.hasAnswered = false;
+    this.fail('a node of another cluster answers there');
+    this.restsUntil = now() + restMillis;
   }
 
   #nextSequence() {

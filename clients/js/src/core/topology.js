@@ -5,7 +5,7 @@ const { partitionOf } = require('./placement');
 
 /** What the client knows of the cluster, and so where a request goes. A wrong leader costs a REDIRECT. */
 class Topology {
-  /** The id of the cluster that the first seed described. */
+  /** The id of the cluster that the client belongs to; null until that is known. */
   cluster = null;
 
   /** The group of each partition; null while it is not known. */

@@ -11,6 +11,7 @@ from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Opti
 
 from . import arguments, lock, scan, transaction, watch, wire
 from .arguments import Text
+from .era import Era
 from .keyspace import QuorumKeyspace
 from .lease import Lease
 from .lock import Lock
@@ -110,9 +111,15 @@ class ApexClient:
         They raise :class:`FencedError` unless the token holds the lock when they are applied. The lock and their keys
         must be in one group.
         """
+        return self._fenced(lock, token, self._era())
+
+    def _fenced(self, lock: Text, token: int, era: Era) -> ApexClient:
         view = copy.copy(self)
-        view._fences = self._fences + [Transaction().while_holding(lock, token)]
+        view._fences = self._fences + [Transaction().while_holding(lock, token)._within(era)]
         return view
+
+    def _era(self) -> Era:
+        return self._runner.loop().era
 
     def keyspace(self, name: str) -> QuorumKeyspace:
         """A quorum keyspace. It uses this client's connections, and asks nothing before its first request."""

@@ -14,9 +14,10 @@ from __future__ import annotations
 import random
 from typing import Any, Dict, List, Optional
 
-from . import wire
-from .errors import FailedError, UnknownOutcomeError, word_of
+from . import era, wire
+from .errors import FailedError, FencedError, UnknownOutcomeError, word_of
 from .links import Links
+from .roll_call import Identity, RollCall
 from .state import NEVER, Call, Group, Link, Settings, Transport
 from .streams import Streams
 from .timers import Timers
@@ -27,9 +28,6 @@ MOST_REDIRECTS = 4
 
 #: How long a node forwards for a client before the client tries the leader's own address again.
 FORWARD_SECONDS = 10.0
-
-#: How long an address rests where a node of another cluster answered.
-STRANGER_SECONDS = 60.0
 
 #: How often a client that is in use asks for the servers. It talks only to leaders, so it would not notice a new one.
 REFRESH_SECONDS = 5.0
@@ -46,8 +44,10 @@ class Core:
         self.timers = Timers(self._random)
         self.links = Links(self, seeds, transport)
         self.streams = Streams(self)
+        self.roll_call = RollCall(self)
+        self.era = era.Era()
         self.groups: Dict[int, Group] = {}
-        self.cluster = b""  # the id of the cluster that the first seed described
+        self.cluster = b""  # the id of the client's cluster, once that is known
         self.is_closed = False
         self._writes = Writes(self)
         self._placement: List[int] = []  # the group of each partition; empty while it is not known
@@ -68,6 +68,8 @@ class Core:
         is_too_much = self._open_bytes + len(call.parts) > self.settings.pending_bytes
         if self.is_closed:
             self.end(call, FailedError(CLOSED))
+        elif call.is_outdated:
+            self.end(call, FencedError(era.OVER))
         elif len(self._open) >= self.settings.pending or is_too_much:
             self.end(call, FailedError("BUSY: %d requests of this client are pending" % len(self._open)))
         else:
@@ -76,6 +78,8 @@ class Core:
             if self.timers.now >= self._refresh_at:
                 self._refresh_at = self.timers.now + REFRESH_SECONDS
                 self.describe()
+            if not self.cluster:
+                self.links.connect_all()
             call.deadline = self.timers.now + self.settings.timeout
             self._resume(call)
 
@@ -150,16 +154,9 @@ class Core:
             call.own = True
             self.dispatch(call)
 
-    def _described(self, link: Link, description: wire.ClusterDescription) -> None:
-        """A node said what it knows. Its address may lead to another cluster: behind a forwarded port, for example."""
+    def welcome(self, link: Link, description: wire.ClusterDescription) -> None:
+        """A node of the right cluster said what it knows."""
         if description.cluster != self.cluster:
-            if self.cluster and not link.is_seed:
-                self.links.close(link, "a node of another cluster answers there")
-                link.has_answered = False
-                link.rests_until = self.timers.now + STRANGER_SECONDS
-                return
-            if self.cluster:
-                self._begin_anew(link)
             self.cluster = description.cluster
             self._refresh_at = self.timers.now + REFRESH_SECONDS
         self._placement = description.placement
@@ -177,9 +174,15 @@ class Core:
         for call in unrouted:
             self._route(call)
 
-    def _begin_anew(self, seed: Link) -> None:
+    def refuse_all(self, message: str) -> None:
+        for call in list(self._open):
+            self._give_up(call, message)
+
+    def begin_anew(self, seed: Link) -> None:
         """Forgets the cluster that was known: a seed answers for another one, which has other sessions."""
         message = "SESSION_EXPIRED: %s is of another cluster now" % seed.address
+        before, self.era = self.era, era.Era()
+        before.end()
         self.streams.cluster_is_gone()
         self.links.keep_only(seed, message)
         for group in self.groups.values():
@@ -190,6 +193,8 @@ class Core:
             call.session, call.group = None, 0
             if call.may_be_applied:
                 self.end(call, UnknownOutcomeError(message))
+            elif call.is_outdated:
+                self.end(call, FencedError(era.OVER))
             else:
                 self._await_deadline(call)
                 self._unrouted[call] = None
@@ -199,8 +204,11 @@ class Core:
     def answered(self, call: Call, link: Link, answer: wire.Answer) -> None:
         """Raises MalformedFrame, before it changes the call, if the answer can't be understood."""
         if call.command == wire.DESCRIBE and answer.code == wire.DESCRIPTION:
-            self._described(link, wire.description(answer.payload))
-            if not call.own:
+            description, was_open = wire.description(answer.payload), link.connected
+            self.roll_call.described(link, description, Identity.of(description, wire.incarnation(answer.payload)))
+            if was_open and not link.connected:
+                self._pause(call, "%s: its cluster was refounded" % link.address)
+            elif not call.own:
                 self.end(call, None, call.result(answer))
         elif not link.connected:
             raise wire.MalformedFrame("it did not say of which cluster it is")

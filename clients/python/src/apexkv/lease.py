@@ -50,7 +50,7 @@ class Lease:
 
     def transaction(self) -> Transaction:
         """Begins a transaction that runs only while this lease lives, and may use ``put_leased``."""
-        return Transaction().in_lease(self.name, self.id)
+        return Transaction().in_lease(self.name, self.id)._within(self._renewals.era)
 
     def close(self) -> None:
         """Removes all its keys at once. If the cluster does not answer, the client goes on trying."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from typing import TYPE_CHECKING, Dict, List
+from typing import TYPE_CHECKING, Dict, List, Optional
 
 from . import wire
 from .state import Call, Link, Transport
@@ -24,7 +24,7 @@ class Links:
         self._by_connection: Dict[int, Link] = {}
         self._numbers = itertools.count(1)
         self._sequences = itertools.count(1)
-        self._seeds = list(self._by_address.values())
+        self.seeds = list(self._by_address.values())
         self.members: List[Link] = []
 
     def to(self, address: str) -> Link:
@@ -34,16 +34,20 @@ class Links:
         return list(self._by_address.values())
 
     def is_seed(self, address: str) -> bool:
-        return any(seed.address == address for seed in self._seeds)
+        return any(seed.address == address for seed in self.seeds)
 
     def next_seed(self) -> Link:
         """Each in turn."""
-        self._seeds.append(self._seeds.pop(0))
-        return self._seeds[-1]
+        self.seeds.append(self.seeds.pop(0))
+        return self.seeds[-1]
+
+    def nodes(self) -> List[Link]:
+        """The seeds and members."""
+        return [link for link in self._by_address.values() if link.is_seed or link in self.members]
 
     def connect_all(self) -> List[Link]:
         """Connects to seeds and members at once, so that silent ones are found out together. Returns them all."""
-        nodes = [link for link in self._by_address.values() if link.is_seed or link in self.members]
+        nodes = self.nodes()
         for link in nodes:
             if link.is_usable(self._timers.now):
                 self.connect(link)
@@ -151,7 +155,7 @@ class Links:
         for link in self.all():
             if link is not seed:
                 self.close(link, why)
-        self._by_address = {link.address: link for link in self._seeds}
+        self._by_address = {link.address: link for link in self.seeds + [seed]}
         seed.waiting = []
 
     def _transmit(self, link: Link, call: Call) -> None:
@@ -193,3 +197,4 @@ class Links:
         self._core.lost(link, calls, why)
         for stream in list(link.streams):
             stream.leave()
+        self._core.roll_call.down(link)

@@ -51,7 +51,7 @@ class Lock:
 
     def fenced(self) -> ApexClient:
         """A client whose writes are applied only while this lock is held."""
-        return self._client.fenced(self.name, self.token)
+        return self._client._fenced(self.name, self.token, self._renewals.era)
 
     def close(self) -> None:
         """Gives the lock to the next in line. If the cluster does not answer, the client goes on trying."""
@@ -78,6 +78,8 @@ class Lock:
                         return ticket.found
                     ask_at = time.monotonic() + ticket.number / 1000
                 except ApexError as error:
+                    if self._renewals.era.is_over:
+                        return False
                     if word_of(error) in ("CLOSED", "FENCED", "NOT_A_LOCK"):
                         raise
                     ask_at = time.monotonic() + min(1, time_to_live / 20)

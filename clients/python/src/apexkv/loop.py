@@ -8,10 +8,12 @@ import socket
 import threading
 import time
 from collections import Counter, deque
-from typing import Callable, Deque, Dict, List, Optional
+from typing import Any, Callable, Deque, Dict, List, Optional
 
 from . import wire
 from .core import Core
+from .era import Era
+from .names import Names
 from .state import Settings
 
 READ_BYTES = 1 << 18
@@ -35,8 +37,13 @@ class Loop:
         self._is_dropped = False
         self._has_ended = False
         self._turns: Counter[str] = Counter()  # by address: how often it was connected
+        self._names = Names()
         self._thread = threading.Thread(target=self._run, name="apexkv", daemon=True)
         self._thread.start()
+
+    @property
+    def era(self) -> Era:
+        return self._core.era
 
     def tell(self, task: Callable[[Core], None]) -> None:
         """Gives the core an input. When the thread has ended, the closed core takes it on the caller's thread.
@@ -119,7 +126,7 @@ class Loop:
 
     def _open(self, connection: int, address: str, turn: int) -> None:
         try:
-            opened = _connect(address, turn, self._connect_timeout)
+            opened = _connect(self._names.find(address), turn, self._connect_timeout)
         except (OSError, ValueError) as e:
             self._not_opened(connection, str(e))
         else:
@@ -208,10 +215,8 @@ class Loop:
             self._now().links.disconnected(connection.number, reason)
 
 
-def _connect(address: str, turn: int, timeout: float) -> socket.socket:
+def _connect(found: List[Any], turn: int, timeout: float) -> socket.socket:
     """Each turn begins with the next address of a name, because a silent one uses up the time."""
-    host, _, port = address.rpartition(":")
-    found = socket.getaddrinfo(host.strip("[]"), int(port), type=socket.SOCK_STREAM)
     error = OSError("the name has no address")
     for place in range(turn, turn + len(found)):
         family, kind, protocol, _, target = found[place % len(found)]

@@ -32,6 +32,7 @@ class Renewals:
         if not LEAST_SECONDS <= time_to_live <= MOST_SECONDS:
             raise ValueError("the time to live of a lease or lock is 0.1 seconds to a day, not %r" % time_to_live)
         self.lost = threading.Event()
+        self.era = client._era()  # of the cluster that answers the first request
         self._client = client
         self._time_to_live = time_to_live
         self._confirmed_at = time.monotonic()  # when that request was sent
@@ -40,6 +41,9 @@ class Renewals:
 
     def begin(self, renewal: Transaction) -> None:
         """The first request was answered. The first result of a renewal tells whether the thing was found."""
+        self.era = self._client._era()
+        self.era.set_when_over(self.lost)
+        renewal._within(self.era)
         threading.Thread(target=self._run, args=(renewal,), name="apexkv-renewals", daemon=True).start()
 
     def is_alive(self) -> bool:
@@ -50,7 +54,8 @@ class Renewals:
         """Stops, and sends the request that ends the thing. If that has no answer, a thread goes on trying."""
         if not self._stopped.is_set():
             self._stopped.set()
-            if not self._ends(ending):
+            self.era.forget(self.lost)
+            if not self._ends(ending._within(self.era)):
                 threading.Thread(target=self._insist, args=(ending,), name="apexkv-release", daemon=True).start()
 
     def after_fork(self) -> None:
@@ -67,6 +72,7 @@ class Renewals:
         try:
             self._renew_until_end(renewal)
         finally:
+            self.era.forget(self.lost)
             if not self._stopped.is_set():
                 self.lost.set()
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optiona
 from . import wire
 
 if TYPE_CHECKING:
+    from .era import Era
     from .streams import Stream
 
 NEVER = float("inf")
@@ -57,6 +58,7 @@ class Call:
         self.read_flag = read_flag  # lets a node answer that does not lead
         self.address: Optional[str] = None  # of the one node that shall answer
         self.quorum_key: Optional[bytes] = None  # of a request in a quorum keyspace; decides its node
+        self.eras: List[Era] = []  # of the tokens and lease ids that it carries
         self.future: Future[Any] = Future()
         self.own = False  # whether the client asks for itself
         self.deadline = NEVER
@@ -72,6 +74,10 @@ class Call:
         self.redirects = 0
         self.trouble = ""
         self.ended = False
+
+    @property
+    def is_outdated(self) -> bool:
+        return any(era.is_over for era in self.eras)
 
     @property
     def may_be_applied(self) -> bool:

@@ -7,6 +7,7 @@ from typing import List, NamedTuple, Optional, Tuple
 
 from . import arguments, wire
 from .arguments import Text
+from .era import Era
 from .errors import FailedError, FencedError
 from .state import Call
 
@@ -76,6 +77,7 @@ class Transaction:
     def __init__(self) -> None:
         self._clauses: List[_Clause] = []
         self._section = IF
+        self._era: Optional[Era] = None
 
     def if_absent(self, key: Text) -> Transaction:
         """Holds if the key is absent."""
@@ -178,6 +180,11 @@ class Transaction:
         self._section = ELSE
         return self
 
+    def _within(self, era: Era) -> Transaction:
+        """It fails as fenced instead of being sent after this era."""
+        self._era = era
+        return self
+
     def _add(self, kind: int, key: Text, number: int = 0, value: Text = b"") -> Transaction:
         if kind < GET and self._section != IF:
             raise ValueError("comparisons come before all operations, this one after")
@@ -198,7 +205,9 @@ def call_of(*parts: Transaction) -> Call:
     )
     writes = any(clause.section != IF and clause.kind not in (GET, TTL) for clause in clauses)
     sections = [clause.section for clause in clauses]
-    return Call(wire.TXN, payload, clauses[0].key, lambda answer: _decode(answer.payload, sections), is_write=writes)
+    call = Call(wire.TXN, payload, clauses[0].key, lambda answer: _decode(answer.payload, sections), is_write=writes)
+    call.eras = [part._era for part in parts if part._era is not None]
+    return call
 
 
 def _decode(payload: bytes, sections: List[int]) -> TransactionResult:

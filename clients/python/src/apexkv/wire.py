@@ -181,3 +181,10 @@ def description(payload: bytes) -> ClusterDescription:
     if not placement or 0 in placement or not members:
         raise MalformedFrame("a description lacks partitions, groups or members")
     return ClusterDescription(cluster, node, placement, members, leaders)
+
+
+def incarnation(payload: bytes) -> int:
+    """The incarnation in a DESCRIPTION; 0 if the row of an older server ends before it."""
+    row = Reader(payload[4:]).string()
+    field = row[100 + Reader(row[88:]).number("I") :][:8]  # behind diskMode and snapshotBytes
+    return int.from_bytes(field, "big") if len(field) == 8 else 0

@@ -16,7 +16,7 @@ impl Core {
             (Owner::Greeting, _) => {
                 let description = ClusterDescription::of(answer)?;
                 self.remove(id);
-                self.greeted(link, &description);
+                self.greeted(link, description);
             }
             (&mut Owner::Stream(stream), _) => {
                 self.remove(id);

@@ -6,7 +6,7 @@ use super::writes::Numbered;
 use super::Core;
 use crate::pending::Reply;
 use crate::request::{Request, Target};
-use crate::{Error, ReadFrom};
+use crate::{era, Error, ReadFrom};
 use std::time::Instant;
 
 const MOST_PENDING: usize = 16_384;
@@ -73,6 +73,12 @@ impl Core {
         if self.calls.len() >= MOST_PENDING || self.pending_bytes + request.payload.len() > MOST_PENDING_BYTES {
             let pending = self.calls.len();
             return reply.fail(Error::Failed(format!("BUSY: {pending} requests of this client are pending")));
+        }
+        if request.era.map_or(false, |era| era != self.eras.present()) {
+            return reply.fail(Error::Fenced(era::OVER.into()));
+        }
+        if self.topology.cluster.is_none() {
+            self.connect_all();
         }
         let id = self.add(request, Owner::User(reply));
         self.timers.set(Timer::Deadline(id), deadline);

@@ -1,15 +1,11 @@
-//! Finding the cluster, and telling it from others (docs/wire-protocol.md, The right cluster).
+//! Finding the cluster, and beginning anew with another one.
 
 use super::calls::Owner;
 use super::timers::Timer;
 use super::Core;
 use crate::request::{Request, Target};
 use crate::wire::{Command, Payload};
-use crate::ClusterDescription;
-use std::time::Duration;
-
-/// How long an address rests where a node of another cluster answered.
-const STRANGER_TIME: Duration = Duration::from_secs(60);
+use crate::{era, ClusterDescription, Error};
 
 impl Core {
     /// Asks some node for a description, unless that is under way.
@@ -22,6 +18,10 @@ impl Core {
     }
 
     pub(super) fn described(&mut self, link: usize, description: &ClusterDescription) {
+        if !self.is_still_ours(description) {
+            self.fail(link, "its cluster was refounded");
+            return self.describe();
+        }
         self.topology.learn(link, description);
         self.route_unrouted();
     }
@@ -30,17 +30,10 @@ impl Core {
         std::mem::take(&mut self.unrouted).into_iter().for_each(|id| self.route(id));
     }
 
-    /// A node has answered on a new connection. Its address may lead to another cluster.
-    pub(super) fn greeted(&mut self, link: usize, description: &ClusterDescription) {
-        match self.topology.cluster {
-            Some(known) if known == description.cluster => {}
-            Some(_) if self.topology.links[link].is_seed => self.begin_anew(link),
-            Some(_) => return self.dismiss(link),
-            None => {
-                if let Some(needless) = self.describing {
-                    self.remove(needless);
-                }
-            }
+    /// A node of the right cluster has answered on a new connection.
+    pub(super) fn welcome(&mut self, link: usize, description: &ClusterDescription) {
+        if let Some(needless) = self.describing.filter(|_| self.topology.cluster.is_none()) {
+            self.remove(needless);
         }
         self.topology.greeted(link, description);
         for id in std::mem::take(&mut self.topology.links[link].waiting) {
@@ -49,15 +42,10 @@ impl Core {
         self.route_unrouted();
     }
 
-    fn dismiss(&mut self, link: usize) {
-        self.fail(link, "a node of another cluster answers there");
-        self.topology.links[link].has_answered = false;
-        self.topology.links[link].rests_until = Some(self.now + STRANGER_TIME);
-    }
-
     /// Forgets the cluster: a seed answers for another one, whose sessions and versions mean something else.
-    fn begin_anew(&mut self, seed: usize) {
+    pub(super) fn begin_anew(&mut self, seed: usize) {
         let message = format!("SESSION_EXPIRED: {} is of another cluster now", self.topology.links[seed].address);
+        self.eras.begin_next();
         self.end_all_watches();
         for other in (0..self.topology.links.len()).filter(|&other| other != seed) {
             self.fail(other, &message);
@@ -68,7 +56,11 @@ impl Core {
             let call = self.call(id);
             call.group = 0;
             call.numbered = None;
-            if matches!(call.owner, Owner::User(_)) && !call.may_be_applied() {
+            if call.request.era.is_some() && !call.may_be_applied() {
+                if let Owner::User(mut reply) = self.remove(id).owner {
+                    reply.fail(Error::Fenced(era::OVER.into()));
+                }
+            } else if matches!(call.owner, Owner::User(_)) && !call.may_be_applied() {
                 self.timers.cancel(Timer::Pause(id));
                 self.unrouted.insert(id);
             } else {

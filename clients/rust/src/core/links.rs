@@ -7,7 +7,7 @@ use super::calls::Owner;
 use super::stream::StreamId;
 use super::timers::{backoff, Timer};
 use super::{Core, ATTEMPT_TIMEOUT};
-use crate::connection::{self, Outlet};
+use crate::connection::{self, HostName, Outlet};
 use crate::request::{Request, Target};
 use crate::wire::{self, Answer, Command, Payload};
 use std::collections::{HashMap, VecDeque};
@@ -20,6 +20,7 @@ const PROBE_TIME: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub struct Link {
     pub address: String,
+    name: HostName,
     /// The user gave this address. The others are what nodes call each other.
     pub is_seed: bool,
     /// A node of the right cluster is there, as far as is known. A node behind a forwarded port tells addresses that
@@ -114,7 +115,7 @@ impl Core {
         let to = &mut self.topology.links[link];
         if to.connection.is_none() && to.is_usable(self.now) {
             to.connection = Some(connection);
-            connection::open(connection, &to.address, &self.events);
+            connection::open(connection, &to.address, &to.name, &self.events);
             self.timers.set(Timer::Silence(link), self.now + ATTEMPT_TIMEOUT);
         }
     }
@@ -222,6 +223,7 @@ impl Core {
         if self.topology.down(link) && self.calls.values().any(|call| matches!(call.owner, Owner::User(_))) {
             self.describe();
         }
+        self.is_absent(link);
     }
 
     /// A call gets no answer from its link.

@@ -22,6 +22,8 @@ pub enum Timer {
     /// The leader of this group is asked how far it is.
     LagCheck(u64),
     Refresh,
+    /// The roll call waits no longer.
+    Grace,
 }
 
 /// Each timer has at most one time.

@@ -24,7 +24,7 @@ struct Route {
 pub struct Topology {
     /// All addresses that were heard of, the seeds first.
     pub links: Vec<Link>,
-    /// The id of the cluster that the first seed described.
+    /// The id of the cluster that the client belongs to.
     pub cluster: Option<u128>,
     /// None while requests have to wait for a description.
     pub placement: Option<Placement>,

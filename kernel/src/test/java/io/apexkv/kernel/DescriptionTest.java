@@ -52,7 +52,7 @@ final class DescriptionTest {
     frame.position(ClientFrame.HEADER_BYTES);
     assertEquals(2, frame.getShort(), "version");
     assertEquals(0, frame.getShort());
-    assertEquals(96 + 4 + "model".length(), frame.getInt(), "bytes of the node's row");
+    assertEquals(104 + 4 + "model".length(), frame.getInt(), "bytes of the node's row");
     assertEquals(Configs.CLUSTER.high(), frame.getLong());
     assertEquals(Configs.CLUSTER.low(), frame.getLong());
     assertEquals(server.node, frame.getInt());
@@ -70,6 +70,7 @@ final class DescriptionTest {
     assertTrue(p99PutMicros >= 2_000 && p99PutMicros <= 6_000, "p99 of puts: " + p99PutMicros);
     assertEquals("model", string(frame));
     assertEquals(0, frame.getLong(), "snapshot bytes");
+    assertEquals(0, frame.getLong(), "no incarnation below level 2");
     assertEquals(2, frame.getInt(), "partitions");
     for (int partition = 0; partition < 2; partition++) {
       assertEquals(8, frame.getInt());

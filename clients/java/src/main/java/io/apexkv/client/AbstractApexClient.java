@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.MergedScan;
@@ -238,7 +239,16 @@ public abstract class AbstractApexClient implements ApexClient {
 
   @Override
   public ApexClient fenced(String lock, long token) {
-    return new FencedClient(this, new Fence(lock, token), readFrom);
+    return fenced(new Fence(lock, token), era());
+  }
+
+  final ApexClient fenced(Fence fence, Era era) {
+    return new FencedClient(this, fence, era, readFrom);
+  }
+
+  /** The time with the present cluster. A client that has only one cluster keeps this default. */
+  Era era() {
+    return new Era();
   }
 
   /** This client without its fencing tokens. */

@@ -4,6 +4,7 @@ import io.apexkv.client.core.ClientCore;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchCore;
 import java.io.IOException;
@@ -75,6 +76,10 @@ final class ClientLoop implements SocketTransport.Events {
 
   void start() {
     thread.start();
+  }
+
+  Era era() {
+    return core.era();
   }
 
   boolean isCurrentThread() {

@@ -2,6 +2,7 @@ package io.apexkv.client;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
@@ -14,16 +15,18 @@ final class FencedClient extends AbstractApexClient {
 
   private final AbstractApexClient client;
   private final Fence fence;
+  private final Era fenceEra;
 
-  FencedClient(AbstractApexClient client, Fence fence, ReadFrom readFrom) {
+  FencedClient(AbstractApexClient client, Fence fence, Era fenceEra, ReadFrom readFrom) {
     super(readFrom);
     this.client = client;
     this.fence = fence;
+    this.fenceEra = fenceEra;
   }
 
   @Override
   public ApexClient reading(ReadFrom from) {
-    return new FencedClient(client, fence, from);
+    return new FencedClient(client, fence, fenceEra, from);
   }
 
   @Override
@@ -38,11 +41,18 @@ final class FencedClient extends AbstractApexClient {
   }
 
   @Override
+  Era era() {
+    return client.era();
+  }
+
+  @Override
   public void submit(ClientRequest request, Completion completion) {
     if (request.isTransaction()) {
-      client.submit(fence.guard(request), completion);
+      client.submit(fence.guard(request).within(fenceEra), completion);
     } else if (request.isWrite()) {
-      client.submit(fence.guard(request), outcome -> completion.completed(Fence.plain(outcome)));
+      client.submit(
+          fence.guard(request).within(fenceEra),
+          outcome -> completion.completed(Fence.plain(outcome)));
     } else {
       client.submit(request, completion);
     }

@@ -65,7 +65,7 @@ public final class Lease implements AutoCloseable {
 
   /** Begins a transaction that runs only while this lease lives, and may use {@code putLeased}. */
   public Transaction transaction() {
-    return new Transaction().inLease(name, id);
+    return new Transaction().inLease(name, id).within(renewals.era());
   }
 
   /**

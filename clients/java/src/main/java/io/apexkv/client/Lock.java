@@ -1,5 +1,6 @@
 package io.apexkv.client;
 
+import io.apexkv.client.core.Fence;
 import io.apexkv.client.core.Transaction;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ public final class Lock implements AutoCloseable {
 
   /** A client whose writes are applied only while this lock is held. */
   public ApexClient fenced() {
-    return client.fenced(name, token);
+    return client.fenced(new Fence(name, token), renewals.era());
   }
 
   /**

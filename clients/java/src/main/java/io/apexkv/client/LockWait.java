@@ -1,5 +1,6 @@
 package io.apexkv.client;
 
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
@@ -26,12 +27,16 @@ final class LockWait {
   /** True when the ticket holds the lock; false if it is lost, or if patience ends first. */
   private final CompletableFuture<Boolean> turn;
 
+  /** That of the ticket. */
+  private volatile Era era;
+
   private LockWait(AbstractApexClient client, String name, Duration timeToLive) {
     this.client = client;
     this.name = name;
     this.timeToLive = timeToLive;
     turn = client.newFuture();
     timer = client.newFuture();
+    era = client.era();
   }
 
   /** A ticket that is lost while it waits is replaced by a new one, at the end of the queue. */
@@ -77,6 +82,7 @@ final class LockWait {
       return Optional.empty();
     }
     long token = result.get(0).version();
+    era = client.era();
     renewals.begin(new Transaction().renewTicket(name, token), this::told);
     told(result.get(0));
     return Optional.of(new Lock(client, name, token, renewals));
@@ -131,7 +137,7 @@ final class LockWait {
     if (!turn.isDone()) {
       var unusedStage =
           client
-              .transactAsync(new Transaction().renewTicket(name, token))
+              .transactAsync(new Transaction().renewTicket(name, token).within(era))
               .thenAccept(result -> told(result.get(0)));
     }
   }

@@ -1,5 +1,6 @@
 package io.apexkv.client;
 
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
@@ -44,6 +45,11 @@ final class Renewals {
 
   private volatile boolean isStopped;
 
+  /** That of the cluster which has answered the first request. */
+  private volatile Era era;
+
+  private final Runnable eraEnded = () -> loseIf(true);
+
   /** Make it just before the first request is sent. */
   Renewals(AbstractApexClient client, Duration timeToLive) {
     if (timeToLive.compareTo(LEAST) < 0 || timeToLive.compareTo(MOST) > 0) {
@@ -54,6 +60,11 @@ final class Renewals {
     this.timeToLive = timeToLive;
     lost = client.newFuture();
     last = attempt();
+    era = client.era();
+  }
+
+  Era era() {
+    return era;
   }
 
   /** Completes when the server says that it has ended, or when it may have. */
@@ -68,12 +79,15 @@ final class Renewals {
    * @param listener hears the result of each renewal that succeeds
    */
   void begin(Transaction renewal, Consumer<OperationResult> listener) {
-    startTimers(renewal, listener);
+    era = client.era();
+    era.whenOver(eraEnded);
+    startTimers(renewal.within(era), listener);
   }
 
   /** There are no more renewals, and nothing is lost any more. */
   void stop() {
     isStopped = true;
+    era.forget(eraEnded);
     last.cancel();
   }
 
@@ -85,7 +99,7 @@ final class Renewals {
    */
   CompletableFuture<?> release(Transaction ending) {
     stop();
-    return release(ending, (int) timeToLive.dividedBy(RELEASE_PAUSE));
+    return release(ending.within(era), (int) timeToLive.dividedBy(RELEASE_PAUSE));
   }
 
   private CompletableFuture<?> release(Transaction ending, int retries) {
@@ -147,6 +161,7 @@ final class Renewals {
 
   private void loseIf(boolean isLost) {
     if (isLost && !isStopped) {
+      era.forget(eraEnded);
       lost.complete(null);
     }
   }

@@ -3,6 +3,7 @@ package io.apexkv.client;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
 import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.Era;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
 import java.util.function.ObjLongConsumer;
@@ -27,6 +28,11 @@ final class SocketClient extends AbstractApexClient {
   @Override
   public ApexClient reading(ReadFrom from) {
     return new SocketClient(settings, loop, from);
+  }
+
+  @Override
+  Era era() {
+    return loop.era();
   }
 
   @Override

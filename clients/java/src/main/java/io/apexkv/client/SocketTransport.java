@@ -12,8 +12,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Connections over NIO. Used by the event loop's thread alone. */
@@ -59,6 +61,12 @@ final class SocketTransport implements Transport {
   /** Connections that were given up before they were made: the next one begins elsewhere. */
   private final Map<Address, Integer> givenUp = new HashMap<>();
 
+  /** By name: what the last look-up found that found anything. */
+  private final Map<String, InetAddress[]> lastFound = new HashMap<>();
+
+  /** Names whose last look-up has failed or not ended: the next one is not waited for. */
+  private final Set<String> unanswered = new HashSet<>();
+
   private final List<SocketConnection> flushing = new ArrayList<>();
 
   SocketTransport(Selector selector, Events events, Lookup lookup) {
@@ -76,6 +84,11 @@ final class SocketTransport implements Transport {
     if (literal.length > 0) {
       events.later(() -> resolved(connection, literal));
     } else {
+      InetAddress[] last = lastFound.get(parsed.host());
+      if (last != null && unanswered.contains(parsed.host())) {
+        events.later(() -> resolved(connection, last));
+      }
+      unanswered.add(parsed.host());
       Background.start(() -> resolve(connection, parsed.host()));
     }
   }
@@ -100,12 +113,21 @@ final class SocketTransport implements Transport {
       hosts = new InetAddress[0];
     }
     InetAddress[] found = hosts;
-    events.later(() -> resolved(connection, found));
+    events.later(() -> resolved(connection, orLast(name, found)));
+  }
+
+  /** A name server that is down must not make a running node unreachable. */
+  private InetAddress[] orLast(String name, InetAddress[] found) {
+    if (found.length > 0) {
+      lastFound.put(name, found);
+      unanswered.remove(name);
+    }
+    return lastFound.getOrDefault(name, found);
   }
 
   private void resolved(long connection, InetAddress[] hosts) {
     Dial dial = dials.get(connection);
-    if (dial != null) {
+    if (dial != null && dial.tried == 0) {
       dial.hosts = hosts;
       dial.first = givenUp.getOrDefault(dial.address, 0);
       tryNext(connection, dial, "unknown host");

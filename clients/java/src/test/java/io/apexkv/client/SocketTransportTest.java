@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,6 +84,26 @@ class SocketTransportTest implements SocketTransport.Events {
     transport = transport();
     transport.connect(2, address);
     assertEquals("disconnected 2 unknown host", whatHappens(transport));
+  }
+
+  @Test
+  void aLookUpThatFailsKeepsTheLastAddress() throws Exception {
+    AtomicInteger lookUps = new AtomicInteger();
+    SocketTransport transport =
+        new SocketTransport(
+            selector,
+            this,
+            name -> {
+              if (lookUps.incrementAndGet() > 1) {
+                throw new UnknownHostException(name);
+              }
+              return new InetAddress[] {node.getInetAddress()};
+            });
+    for (int connection = 1; connection <= 3; connection++) {
+      transport.connect(connection, address);
+      assertEquals("connected " + connection, whatHappens(transport));
+      transport.close(connection);
+    }
   }
 
   /** An address behind which packets are lost says nothing, and uses up the time to connect. */

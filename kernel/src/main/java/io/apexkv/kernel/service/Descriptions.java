@@ -20,10 +20,13 @@ final class Descriptions {
   private static final int VERSION = 2;
 
   // Rows with their lengths, and without what is in their strings.
-  private static final int NODE_BYTES = 104;
+  private static final int NODE_BYTES = 112;
   private static final int PARTITION_BYTES = 12;
   private static final int MEMBER_BYTES = 12;
   private static final int GROUP_BYTES = 52;
+
+  /** In place of the incarnation. */
+  private static final long NOT_KNOWN_YET = -1;
 
   // Roles behind those of Raft.
   private static final int LEARNER = 4;
@@ -95,7 +98,19 @@ final class Descriptions {
     u64(buffer, metrics.p99PutMicros());
     string(buffer, disk());
     u64(buffer, context.snapshots.fileBytes());
+    u64(buffer, incarnation());
     endRow(buffer, row);
+  }
+
+  /** Clients take a node that says 0 and knows a leader for one of a cluster that has none. */
+  private long incarnation() {
+    long incarnation = maps.map().incarnation();
+    boolean isUnsure =
+        context.state == NodeState.RECOVERING
+            || maps.isReplaying()
+            || !maps.knowsThisServer()
+            || (incarnation == 0 && maps.isBehind());
+    return isUnsure ? NOT_KNOWN_YET : incarnation;
   }
 
   private String disk() {

@@ -32,11 +32,12 @@ public final class ClientCore {
   private final Writes writes;
   private final Refusals refusals;
   private final Coordinators coordinators;
+  private final RollCall rollCall;
 
   /** Operations whose group is not known: they wait for a node to describe the cluster. */
-  private final CallQueue unrouted = new CallQueue();
+  final CallQueue unrouted = new CallQueue();
 
-  private @Nullable Call describing;
+  @Nullable Call describing;
   private String lastTrouble = "no node has answered";
   long nowNanos = Long.MIN_VALUE;
   private boolean telling;
@@ -53,9 +54,19 @@ public final class ClientCore {
     writes = new Writes(settings, handler);
     refusals = new Refusals(handler, topology, writes);
     coordinators = new Coordinators(links, handler);
+    Welcomes welcomes = new Welcomes(this, calls, writes, coordinators);
+    rollCall = new RollCall(links, topology, welcomes);
     for (String seed : settings.seeds()) {
       links.addSeed(seed);
     }
+  }
+
+  /**
+   * Tells a new core the id of its cluster. It then begins with the first node of that id that
+   * answers, and does not ask the other seeds.
+   */
+  public void expect(long clusterHigh, long clusterLow) {
+    rollCall.expect(new Identity(clusterHigh, clusterLow, 0, false));
   }
 
   /** Submits a request with the usual timeout; the completion is told its outcome exactly once. */
@@ -81,6 +92,7 @@ public final class ClientCore {
     if (refusal != null) {
       end(call, new Outcome.Failed(refusal));
     } else {
+      rollCall.prepare(this.nowNanos);
       route(call);
     }
     tell();
@@ -89,6 +101,9 @@ public final class ClientCore {
   private @Nullable String refusal(ClientRequest request) {
     if (closed) {
       return "CLOSED: this client was closed";
+    }
+    if (request.isOutdated()) {
+      return Era.OVER;
     }
     return calls.hasRoom(request)
         ? null
@@ -124,6 +139,7 @@ public final class ClientCore {
   public void onTime(long nowNanos) {
     begin(nowNanos);
     links.onTime(this.nowNanos);
+    rollCall.onTime(this.nowNanos);
     for (Call call = calls.pollDue(this.nowNanos);
         call != null;
         call = calls.pollDue(this.nowNanos)) {
@@ -147,7 +163,13 @@ public final class ClientCore {
 
   /** When {@link #onTime} is due, or {@link #NO_DEADLINE}. */
   public long nextDeadlineNanos() {
-    return Math.min(calls.nextDeadlineNanos(), links.nextDeadlineNanos());
+    long nanos = Math.min(calls.nextDeadlineNanos(), links.nextDeadlineNanos());
+    return Math.min(nanos, rollCall.nextDeadlineNanos());
+  }
+
+  /** The time with the present cluster. Any thread may ask. */
+  public Era era() {
+    return rollCall.era();
   }
 
   /** Requests submitted and not ended. */
@@ -256,7 +278,7 @@ public final class ClientCore {
     }
   }
 
-  private void drop(Call call) {
+  void drop(Call call) {
     if (call == describing) {
       describing = null;
     }
@@ -272,7 +294,7 @@ public final class ClientCore {
     calls.pause(call, nowNanos, why);
   }
 
-  private void describe() {
+  void describe() {
     if (describing == null) {
       Call call = calls.beginOwn(ClientRequest.describe(null));
       describing = call;
@@ -280,52 +302,7 @@ public final class ClientCore {
     }
   }
 
-  /**
-   * A node answered on a new connection. Its address may lead to another cluster: behind a
-   * forwarded port, for example.
-   */
-  private void greeted(ClusterDescription description, NodeLink link) {
-    if (topology.isKnown() && !topology.isOf(description)) {
-      if (!link.isSeed) {
-        links.dismiss(link, nowNanos);
-        return;
-      }
-      beginAnew(link);
-    }
-    topology.greeted(link, description);
-    if (!topology.isKnown()) {
-      if (describing != null) {
-        drop(describing);
-      }
-      described(description, link);
-    }
-    links.open(link, nowNanos);
-    coordinators.dispatchWaiting(nowNanos);
-  }
-
-  /** Forgets the cluster: a seed answers for another one, which has other sessions. */
-  private void beginAnew(NodeLink seed) {
-    String message = "SESSION_EXPIRED: " + seed.address + " is of another cluster now";
-    topology.forget();
-    links.beginAnew(seed, message, nowNanos);
-    writes.forget();
-    for (Call call : calls.open()) {
-      call.session = null;
-      call.group = 0;
-      if (call.completion == null) {
-        drop(call);
-      } else if (call.mayBeApplied()) {
-        end(call, new Outcome.Unknown(message));
-      } else if (call.request.isOperation()) {
-        if (call.queue != null) {
-          call.queue.remove(call);
-        }
-        unrouted.addLast(call);
-      }
-    }
-  }
-
-  private void described(ClusterDescription description, NodeLink from) {
+  void described(ClusterDescription description, NodeLink from) {
     topology.learn(description, from);
     for (Call call = topology.isPlaced() ? unrouted.poll() : null;
         call != null;
@@ -344,7 +321,7 @@ public final class ClientCore {
   }
 
   /** Ends a call without a definite answer: UNKNOWN if it may be applied, else FAILED. */
-  private void giveUp(Call call, String message) {
+  void giveUp(Call call, String message) {
     end(call, call.mayBeApplied() ? new Outcome.Unknown(message) : new Outcome.Failed(message));
   }
 
@@ -405,11 +382,13 @@ public final class ClientCore {
       boolean own = call == describing;
       ClientCore.this.end(call, outcome);
       if (outcome instanceof Outcome.Described described) {
-        if (own) {
-          describing = null;
+        describing = own ? null : describing;
+        if (call.greeting) {
+          rollCall.greeted(link, described.description(), nowNanos);
+        } else if (!rollCall.described(link, described.description(), nowNanos)) {
+          describe();
+        } else if (own) {
           described(described.description(), link);
-        } else if (call.greeting) {
-          greeted(described.description(), link);
         }
       }
       return true;
@@ -449,6 +428,11 @@ public final class ClientCore {
       if (topology.down(link) && calls.pendingRequests() > 0) {
         describe();
       }
+    }
+
+    @Override
+    public void gone(NodeLink link) {
+      rollCall.down(link, nowNanos);
     }
 
     @Override

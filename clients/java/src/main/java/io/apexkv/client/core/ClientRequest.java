@@ -50,6 +50,9 @@ public final class ClientRequest {
 
   private boolean isKeyspaceScan;
 
+  /** Of a request that carries a token or a lease's id. */
+  @Nullable Era era;
+
   private ClientRequest(int code, @Nullable String address, ByteBuffer frame, int keyLength) {
     this(code, address, frame, keyLength, ReadFrom.LEADER);
   }
@@ -154,6 +157,7 @@ public final class ClientRequest {
     }
     ByteBuffer frame = operation(key, bytes - 4 - key.length);
     ClientRequest request = new ClientRequest(ClientCommand.TXN, null, frame, key.length);
+    request.era = transaction.era;
     ByteBuffer parts = frame.slice(PARTS, bytes);
     for (Transaction.Clause clause : clauses) {
       parts.putInt(clause.key().length).put(clause.key());
@@ -409,6 +413,16 @@ public final class ClientRequest {
    */
   public @Nullable Transaction meaning() {
     return keyLength > 0 ? Meanings.of(code, frame.slice(PARTS, bytes() - PARTS)) : null;
+  }
+
+  /** Lets it fail as FENCED instead of being sent after an era. Returns this request. */
+  public ClientRequest within(Era last) {
+    era = isOutdated() ? era : last;
+    return this;
+  }
+
+  boolean isOutdated() {
+    return era != null && era.isOver();
   }
 
   /** Whether it is on keys, so that their group decides where it goes. */

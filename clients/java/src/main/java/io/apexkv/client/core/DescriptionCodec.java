@@ -62,6 +62,7 @@ public final class DescriptionCodec {
     NodeMetrics metrics = new NodeMetrics(u64(), u64(), u64(), u64());
     String diskMode = text();
     long snapshotBytes = position < end ? u64() : 0; // older servers do not tell
+    long incarnation = end - position >= Long.BYTES ? u64() : 0;
 
     endRow(behind);
     long[] partitions = partitions();
@@ -85,7 +86,8 @@ public final class DescriptionCodec {
         diskMode,
         new Placement(partitions),
         members,
-        groups);
+        groups,
+        incarnation);
   }
 
   private long[] partitions() {

@@ -12,6 +12,7 @@ public record Fence(String lock, long token) {
     if (meaning == null) {
       throw new IllegalArgumentException("only a request on keys can carry a token");
     }
+    meaning.era = write.era;
     return ClientRequest.transact(meaning.fenced(lock, token));
   }
 

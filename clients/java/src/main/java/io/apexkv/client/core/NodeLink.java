@@ -29,6 +29,9 @@ final class NodeLink {
   /** Whether a node of the right cluster has ever answered there. */
   boolean hasAnswered;
 
+  /** While CONNECTING: the node has answered, and waits for the end of a {@link RollCall}. */
+  boolean isHeld;
+
   /** Not to be probed before. */
   long probeAtNanos = Long.MIN_VALUE;
 

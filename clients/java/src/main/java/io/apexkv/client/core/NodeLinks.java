@@ -19,9 +19,6 @@ final class NodeLinks {
   /** Addresses that a client remembers at most; more can only be a mistake. */
   static final int MOST_LINKS = 256;
 
-  /** How long an address rests where a node of another cluster answered. */
-  static final long STRANGER_NANOS = 60_000_000_000L;
-
   /** A node that forwards or coordinates waits for others, and answers if that was in vain. */
   private static final int ATTEMPTS_OF_FORWARDED = 2;
 
@@ -41,6 +38,9 @@ final class NodeLinks {
 
     /** A connection was lost or could not be made; its calls are told after this. */
     void down(NodeLink link, String why);
+
+    /** The same, after its calls were told. */
+    void gone(NodeLink link);
   }
 
   /** Told what concerns watches, which have no calls. */
@@ -112,6 +112,16 @@ final class NodeLinks {
     List<NodeLink> trusted = new ArrayList<>(links);
     trusted.removeIf(link -> !link.trusted);
     return trusted;
+  }
+
+  /** How many different addresses the user gave. */
+  int seeds() {
+    return (int) links.stream().filter(link -> link.isSeed).count();
+  }
+
+  /** Whether a node of the right cluster is connected. */
+  boolean isAnyOpen() {
+    return links.stream().anyMatch(link -> link.state == NodeLink.State.CONNECTED);
   }
 
   /** For a frame that is no call. */
@@ -239,9 +249,16 @@ final class NodeLinks {
     transmit(link, owner.greeting(), nowNanos);
   }
 
+  /** A node has answered there. The link stays CONNECTING until it is opened or dismissed. */
+  void hold(NodeLink link) {
+    link.isHeld = true;
+    timers.cancel(link.id);
+  }
+
   /** A node of the right cluster answers there: what waited for that goes out. */
   void open(NodeLink link, long nowNanos) {
     link.state = NodeLink.State.CONNECTED;
+    link.isHeld = false;
     link.hasAnswered = true;
     for (Call call = link.waiting.poll(); call != null; call = link.waiting.poll()) {
       transmit(link, call, nowNanos);
@@ -315,10 +332,10 @@ final class NodeLinks {
   }
 
   /** A node of another cluster answers there: the address is left alone for a while. */
-  void dismiss(NodeLink link, long nowNanos) {
+  void dismiss(NodeLink link, long restNanos, long nowNanos) {
     closeAndFail(link, "a node of another cluster answers there", nowNanos);
     link.hasAnswered = false;
-    link.retryAtNanos = nowNanos + STRANGER_NANOS;
+    link.retryAtNanos = nowNanos + restNanos;
   }
 
   /** Closes all connections but one; addresses that nodes told mean nothing any more. */
@@ -381,12 +398,14 @@ final class NodeLinks {
         owner.lost(call, false, why);
       }
     }
+    owner.gone(link);
   }
 
   private void reset(NodeLink link) {
     byConnection.remove(link.connection);
     timers.cancel(link.id);
     link.state = NodeLink.State.IDLE;
+    link.isHeld = false;
     link.inFlight = new LongMap<>();
   }
 }

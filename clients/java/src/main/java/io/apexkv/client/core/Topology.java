@@ -154,9 +154,8 @@ final class Topology {
     return (int) Mix.mix64(Mix.mix64(clusterHigh) ^ clusterLow) | 1;
   }
 
-  /** Whether a description is of the cluster that is known. */
-  boolean isOf(ClusterDescription description) {
-    return description.clusterHigh() == clusterHigh && description.clusterLow() == clusterLow;
+  boolean isMember(NodeLink link) {
+    return members.contains(link);
   }
 
   /**

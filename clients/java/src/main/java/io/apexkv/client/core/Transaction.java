@@ -2,6 +2,7 @@ package io.apexkv.client.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import java.time.Duration;
@@ -38,6 +39,9 @@ public final class Transaction {
 
   private final List<Clause> clauses = new ArrayList<>();
   private int section = Clauses.IF;
+
+  /** Of a transaction that a lock or lease has made. */
+  @Nullable Era era;
 
   /** A transaction without comparisons and operations. */
   public Transaction() {}
@@ -254,7 +258,14 @@ public final class Transaction {
   public Transaction fenced(String lock, long token) {
     Transaction fenced = new Transaction().whileHolding(lock, token);
     clauses.forEach(fenced::add);
+    fenced.era = era;
     return fenced;
+  }
+
+  /** For locks and leases: lets it fail as FENCED instead of being sent after an era. */
+  public Transaction within(Era last) {
+    era = last;
+    return this;
   }
 
   /** Rounded up, so that no key expires sooner than it was asked to. */

@@ -68,8 +68,11 @@ final class CoordinatorsTest {
   }
 
   @Test
-  void aNodeThatIsOutOfReachDelaysNothing() {
+  void aNodeThatIsOutOfReachDelaysOnlyTheFirstRequestOfANewClient() {
     world.silent.add(N1);
+    put("first");
+    world.advanceUntilSent(RollCall.GRACE_NANOS);
+    answer(next(), 0, "");
     assertEquals(Set.of(N2, N3), nodesOfManyWrites());
     world.advance(400 * MILLI);
     assertEquals(Set.of(N2, N3), nodesOfManyWrites());

@@ -21,10 +21,10 @@ class NewServersTest {
   @Test
   void aRefreshFindsServersThatNoRedirectHasNamed() {
     world.core.refresh(world.nowNanos);
-    describe(world.next(ClientCommand.DESCRIBE, N1), 1, List.of(N1, N2, N3, N4));
-    world.refusing.addAll(List.of(N1, N2, N3));
+    describe(world.next(ClientCommand.DESCRIBE, N2), 2, List.of(N1, N2, N3, N4));
     world.submit(ClientRequest.get(bytes("k")));
-    world.disconnect(world.next(ClientCommand.GET, N1));
+    world.next(ClientCommand.GET, N1);
+    world.stop(List.of(N1, N2, N3));
     awaitGetAt(N4);
   }
 
@@ -35,20 +35,21 @@ class NewServersTest {
     world.redirect(world.next(ClientCommand.GET, N1), N4);
     describe(world.next(ClientCommand.DESCRIBE, N4), 4, List.of(N1, N2, N3, N4, N5));
     world.greets = true;
-    world.refusing.addAll(List.of(N1, N2, N3, N4));
-    SentFrame atFourth = world.next(ClientCommand.GET, N4);
-    world.core.onDisconnected(world.nowNanos, world.connections.firstKey(), "it has left");
-    world.disconnect(atFourth);
+    world.next(ClientCommand.GET, N4);
+    world.stop(List.of(N1, N2, N3, N4));
     awaitGetAt(N5);
   }
 
   @Test
   void aServerThatHasLeftUnawaresDoesNotHideTheOtherSeeds() {
     ScriptedWorld fresh = new ScriptedWorld();
+    fresh.refusing.addAll(List.of(N2, N3));
     fresh.submit(ClientRequest.get(bytes("k")));
     SentFrame greeting = fresh.next(ClientCommand.DESCRIBE, N1);
     fresh.deliver(
         greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, List.of(N1)));
+    fresh.refusing.clear();
+    fresh.advance(100 * MILLI);
     fresh.error(fresh.next(ClientCommand.GET, N1), "NO_LEADER: group 1 has no leader here");
     assertTrue(
         fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);

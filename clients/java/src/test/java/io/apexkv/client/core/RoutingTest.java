@@ -230,7 +230,7 @@ class RoutingTest {
     world.connectsSilently = true;
     Ending get = world.submit(ClientRequest.get(bytes("k")));
     world.advance(300 * MILLI);
-    assertEquals(1, world.closed.size());
+    assertEquals(3, world.closed.size(), "one for each seed");
     world.advance(1700 * MILLI);
     assertInstanceOf(Outcome.Failed.class, get.outcome());
   }

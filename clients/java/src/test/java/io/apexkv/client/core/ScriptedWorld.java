@@ -149,6 +149,15 @@ final class ScriptedWorld implements Transport {
     SentFrame frame = next(ClientCommand.DESCRIBE);
     deliver(
         frame, AnswerFrames.description(frame.sequence(), 16, groups, leader, List.of(N1, N2, N3)));
+    greetOtherSeeds();
+  }
+
+  /** A new client asks all its seeds. Those that have not answered yet do. */
+  void greetOtherSeeds() {
+    while (!sent.isEmpty() && sent.getFirst().command() == ClientCommand.DESCRIBE) {
+      greet(sent.removeFirst());
+      settle();
+    }
   }
 
   void openSession(long session, int window, long timeToLiveMillis) {
@@ -176,6 +185,18 @@ final class ScriptedWorld implements Transport {
   void disconnect(SentFrame frame) {
     connections.remove(frame.connection());
     core.onDisconnected(nowNanos, frame.connection(), "connection reset");
+    settle();
+  }
+
+  /** These nodes close their connections, and refuse new ones. */
+  void stop(List<String> addresses) {
+    refusing.addAll(addresses);
+    for (long connection : List.copyOf(connections.keySet())) {
+      if (addresses.contains(connections.get(connection))) {
+        connections.remove(connection);
+        core.onDisconnected(nowNanos, connection, "connection reset");
+      }
+    }
     settle();
   }
 

@@ -124,8 +124,7 @@ class SessionsTest {
     ScriptedWorld world = ScriptedWorld.ready();
     Ending lost = world.put("lost");
     SentFrame first = world.next(COMMAND);
-    world.disconnect(first);
-    world.refusing.addAll(List.of(N1, N2, ScriptedWorld.N3));
+    world.stop(List.of(N1, N2, ScriptedWorld.N3));
     world.advance(2000 * MILLI);
     assertInstanceOf(Outcome.Unknown.class, lost.outcome());
     world.refusing.clear();

@@ -4,6 +4,7 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.Identity;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.base.Nullable;
@@ -167,9 +168,10 @@ final class BackupSources implements AutoCloseable {
           addresses.add(member.address());
         }
       }
-    } else if (told.clusterHigh() != first.clusterHigh()
-        || told.clusterLow() != first.clusterLow()) {
+    } else if (!Identity.of(first).admits(Identity.of(told))) {
       throw new SourceFailed("a node of another cluster answers there");
+    } else if (!Identity.of(first).isSure()) {
+      first = told;
     }
   }
 

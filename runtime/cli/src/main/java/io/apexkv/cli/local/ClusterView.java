@@ -70,6 +70,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
       NodeProbe.Answer answer = ofCluster(cluster.id(), answers.get(nodes.size()));
       nodes.add(new NodeView(node, cluster.address(node), files.pid(node).living(), answer));
     }
+    NodeOrigin own = originOf(nodes.stream().filter(one -> one.process() != null).toList());
+    nodes.replaceAll(one -> one.process() == null ? markedIfNotOf(own, one) : one);
     ClusterView view = withMap(cluster.id(), nodes, patience);
     cluster.ids().stream().filter(view.quorums()::isOut).forEach(files::noteOut);
     List<LastHalt> halts =
@@ -96,11 +98,11 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         map.servers().stream().filter(row -> !nodes.containsKey(row.id())).toList();
     List<NodeProbe.Answer> answers =
         NodeProbe.askAll(others.stream().map(ServerRow::address).toList(), patience);
+    NodeOrigin own = originOf(asked);
     for (int i = 0; i < others.size(); i++) {
       ServerRow row = others.get(i);
-      nodes.put(
-          row.id(),
-          new NodeView(row.id(), row.address(), null, ofCluster(cluster, answers.get(i))));
+      NodeProbe.Answer answer = ofCluster(cluster, answers.get(i));
+      nodes.put(row.id(), markedIfNotOf(own, new NodeView(row.id(), row.address(), null, answer)));
     }
     for (ServerRow row : map.servers()) {
       if (row.state() == ServerRow.State.LOST) { // another server may have its address
@@ -120,9 +122,12 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
    * @return null if none answers as a node
    */
   public static @Nullable ClusterView of(List<String> addresses) {
+    return of(addresses, NodeProbe.askAll(addresses, PATIENCE));
+  }
+
+  private static @Nullable ClusterView of(List<String> addresses, List<NodeProbe.Answer> given) {
     ClusterDescription first = null;
     Map<Integer, NodeView> nodes = new TreeMap<>();
-    List<NodeProbe.Answer> given = NodeProbe.askAll(addresses, PATIENCE);
     for (int i = 0; i < given.size(); i++) {
       if (given.get(i) instanceof NodeProbe.Answer.Described(ClusterDescription told)) {
         first = first == null ? told : first;
@@ -139,10 +144,12 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         first.members().stream().filter(member -> !nodes.containsKey(member.node())).toList();
     List<NodeProbe.Answer> answers =
         NodeProbe.askAll(others.stream().map(Member::address).toList(), PATIENCE);
+    NodeOrigin own = originOf(nodes.values());
     for (int i = 0; i < others.size(); i++) {
       Member member = others.get(i);
       NodeProbe.Answer answer = ofCluster(idOf(first), answers.get(i));
-      nodes.put(member.node(), new NodeView(member.node(), member.address(), null, answer));
+      NodeView node = new NodeView(member.node(), member.address(), null, answer);
+      nodes.put(member.node(), markedIfNotOf(own, node));
     }
     return withMap(idOf(first), List.copyOf(nodes.values()), PATIENCE);
   }
@@ -150,7 +157,8 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
   /**
    * The same for addresses that a user gave.
    *
-   * @throws UserMistake if one is not an address, or no node answers
+   * @throws UserMistake if one is not an address, no node answers, or they are of different
+   *     clusters
    */
   public static ClusterView require(List<String> addresses) {
     for (String address : addresses) {
@@ -159,7 +167,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
         throw new UserMistake(problem + ".", "Give the address of a node's client port.");
       }
     }
-    ClusterView view = of(addresses);
+    ClusterView view = of(addresses, NodeOrigin.askOneCluster(addresses, PATIENCE));
     if (view == null) {
       throw new UserMistake(
           ExitCodes.FAILED,
@@ -216,6 +224,26 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
             && !idOf(told).equals(cluster)
         ? new NodeProbe.Answer.Foreign(told)
         : answer;
+  }
+
+  /** That of the first of these nodes that is sure of it; null if none is. */
+  private static @Nullable NodeOrigin originOf(Collection<NodeView> nodes) {
+    for (NodeView node : nodes) {
+      if (node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
+          && NodeOrigin.of(node.address(), told).isSure()) {
+        return NodeOrigin.of(node.address(), told);
+      }
+    }
+    return null;
+  }
+
+  /** The node, marked if it is of another cluster with the same id. */
+  private static NodeView markedIfNotOf(@Nullable NodeOrigin own, NodeView node) {
+    return own != null
+            && node.answer() instanceof NodeProbe.Answer.Described(ClusterDescription told)
+            && own.differsFrom(NodeOrigin.of(node.address(), told))
+        ? new NodeView(node.node(), node.address(), null, new NodeProbe.Answer.Foreign(told))
+        : node;
   }
 
   /** The node of a number, or null if the cluster has none. */

@@ -5,6 +5,7 @@ import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
@@ -31,6 +32,9 @@ public final class MapClient {
   private final List<String> addresses;
   private final Duration timeout;
   private int turn;
+
+  /** That of the first node that was sure of it. Nodes of other clusters are left out. */
+  private @Nullable NodeOrigin own;
 
   /**
    * @param addresses of nodes of one cluster, at least 1
@@ -86,11 +90,20 @@ public final class MapClient {
         });
   }
 
+  private void requireOwn(String address, NodeConnection node) throws IOException {
+    NodeOrigin origin = NodeOrigin.of(address, node.describe(), node.map().map());
+    if (own != null && own.differsFrom(origin)) {
+      throw new IOException("a node of another cluster answers there");
+    }
+    own = own != null && own.isSure() ? own : origin;
+  }
+
   private <T> T repeat(String what, MapQuestion<T> question) {
     long beganNanos = System.nanoTime();
     while (true) {
       String address = addresses.get(turn);
       try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+        requireOwn(address, node);
         return question.ask(node);
       } catch (IOException failed) {
         if (System.nanoTime() - beganNanos > timeout.toNanos()) {

@@ -98,7 +98,7 @@ public final class Reachable {
    * Those of some nodes anywhere that answer.
    *
    * @param given addresses; one text may have several, with commas between them
-   * @throws UserMistake if one is none, or no node answers at any
+   * @throws UserMistake if one is none, no node answers at any, or they are of different clusters
    */
   public static Reachable at(List<String> given) {
     List<String> addresses =
@@ -128,7 +128,7 @@ public final class Reachable {
   }
 
   private static List<String> answering(List<String> addresses, Duration patience) {
-    List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, patience);
+    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, patience);
     List<String> answering = new ArrayList<>();
     for (int i = 0; i < addresses.size(); i++) {
       if (answers.get(i) instanceof NodeProbe.Answer.Described) {

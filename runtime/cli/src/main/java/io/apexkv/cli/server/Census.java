@@ -3,6 +3,7 @@ package io.apexkv.cli.server;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.local.KeyspaceState;
 import io.apexkv.cli.local.KeyspaceSurvey;
+import io.apexkv.cli.local.NodeOrigin;
 import io.apexkv.cli.local.Reachable;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -48,8 +49,11 @@ record Census(List<Voice> voices) implements Liveness.Seen {
       @Nullable KeyspaceReport keyspaces) {
 
     private boolean isInClusterOf(Voice other) {
-      return description.clusterHigh() == other.description.clusterHigh()
-          && description.clusterLow() == other.description.clusterLow();
+      return !origin().differsFrom(other.origin());
+    }
+
+    private NodeOrigin origin() {
+      return NodeOrigin.of(address, description, report.map());
     }
   }
 

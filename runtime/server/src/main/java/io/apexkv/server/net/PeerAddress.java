@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The address of a server. A separate thread resolves names, at the start and after every failed
- * attempt to connect, so the event loop never waits for a name server.
+ * attempt to connect, so the event loop never waits for a name server. A look-up that fails keeps
+ * the last address.
  */
 final class PeerAddress {
 
@@ -71,8 +72,8 @@ final class PeerAddress {
   private void resolve() {
     try {
       resolved = new InetSocketAddress(names.find(host), port);
-    } catch (UnknownHostException unknown) {
-      resolved = null;
+    } catch (UnknownHostException ignored) {
+      // Java tells a silent name server and an unknown name alike. The server may still be there.
     } finally {
       isResolving.set(false);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +38,25 @@ class MovedPeerTest {
       }
       Thread.sleep(1);
     }
+  }
+
+  @Test
+  void aLookUpThatFailsKeepsTheLastAddress() throws InterruptedException {
+    AtomicInteger asked = new AtomicInteger();
+    PeerAddress address =
+        new PeerAddress(
+            "node2:7001",
+            name -> {
+              if (asked.incrementAndGet() > 1) {
+                throw new UnknownHostException(name);
+              }
+              return OLD;
+            });
+    while (asked.get() < 3) { // the third begins when the second has ended
+      address.refresh();
+      Thread.sleep(1);
+    }
+    assertEquals(new InetSocketAddress(OLD, 7001), address.current());
   }
 
   @Test

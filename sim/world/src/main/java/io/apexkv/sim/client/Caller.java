@@ -31,6 +31,7 @@ public final class Caller {
     this.journal = journal;
     this.client = client;
     this.core = new CoreDriver(world, sessions, client);
+    core.expectOwnCluster(); // a scenario shows only what its script is about
   }
 
   /** Calls in the client's session: to the leader, again and again until its deadline. */

@@ -76,6 +76,14 @@ public final class CoreDriver implements ClientPort, Transport {
     this.client = client;
     this.core = new ClientCore(settings, this);
     this.watches = new WatchCore(settings, core);
+    if (world.plan().level() < 2) { // no stranger comes, and there is no incarnation to compare
+      expectOwnCluster();
+    }
+  }
+
+  /** The core does not ask all nodes before its first request. */
+  final void expectOwnCluster() {
+    core.expect(World.CLUSTER.high(), World.CLUSTER.low());
   }
 
   /** A core that is as impatient as the others, but sends each write only once. */

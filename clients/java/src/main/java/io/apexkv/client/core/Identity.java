@@ -1,0 +1,47 @@
+package io.apexkv.client.core;
+
+/**
+ * Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts
+ * too. See "The right cluster" in {@code docs/wire-protocol.md}.
+ *
+ * @param incarnation 0 if the cluster has none, or if the node does not know it yet
+ * @param isSure false if it may be the latter
+ */
+public record Identity(long high, long low, long incarnation, boolean isSure) {
+
+  /** What a node has told of itself. */
+  public static Identity of(ClusterDescription told) {
+    if (told.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
+      return new Identity(told.clusterHigh(), told.clusterLow(), 0, false);
+    }
+    boolean isSure = told.incarnation() != 0;
+    for (ClusterDescription.GroupStatus group : told.groups()) {
+      isSure |= group.leader() != 0;
+    }
+    return new Identity(told.clusterHigh(), told.clusterLow(), told.incarnation(), isSure);
+  }
+
+  /** Whether a client of this cluster may use a node that tells the other identity. */
+  public boolean admits(Identity other) {
+    return hasIdOf(other) && (!isSure || incarnation == other.incarnation);
+  }
+
+  /** Whether the two can't be of one cluster, now or later. */
+  public boolean excludes(Identity other) {
+    return !mayBecome(other) && !other.mayBecome(this) && !admits(other);
+  }
+
+  /** Whether this may be the same cluster, before it got the other one's incarnation. */
+  boolean mayBecome(Identity other) {
+    return hasIdOf(other) && incarnation == 0;
+  }
+
+  /** What is known after a node of this cluster has told the other identity. */
+  Identity with(Identity other) {
+    return mayBecome(other) && other.isSure ? other : this;
+  }
+
+  boolean hasIdOf(Identity other) {
+    return high == other.high && low == other.low;
+  }
+}

@@ -1,0 +1,240 @@
+package io.apexkv.client.core;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides which cluster the client belongs to, and so which new connections may carry requests. See
+ * "The right cluster" in {@code docs/wire-protocol.md}.
+ *
+ * <p>If a node is not known to be of the client's cluster, and no connection to that cluster is
+ * open, all addresses are asked. Connections that have answered are <em>held</em> until then.
+ *
+ * <pre>
+ *   a node of the client's cluster answers   the others are turned away
+ *   the seeds that answer agree              the client begins there, or begins anew
+ *   they disagree                            all are turned away; a new client's requests fail
+ * </pre>
+ */
+final class RollCall {
+
+  private static final long MILLI = 1_000_000L;
+
+  /** How long a new client waits for the other seeds when most of them agree. */
+  static final long GRACE_NANOS = 250 * MILLI;
+
+  /** How long nodes may take to learn the incarnation that their cluster has just got. */
+  static final long SETTLING_NANOS = 2_000 * MILLI;
+
+  // How long an address rests after a node there was turned away.
+  private static final long UNCLEAR_REST_NANOS = 100 * MILLI;
+  private static final long SEED_REST_NANOS = 1_000 * MILLI;
+  static final long STRANGER_NANOS = 60_000 * MILLI;
+
+  /** What this asks of the core. */
+  interface Core {
+    /** A node of the right cluster has answered on a new connection. */
+    void welcome(NodeLink link, ClusterDescription description);
+
+    /** Forgets the cluster that was known, and closes all connections but this one. */
+    void beginAnew(NodeLink seed);
+
+    /** A node does not know its incarnation yet. Those who want just its description get it. */
+    void show(NodeLink link, ClusterDescription description);
+
+    /** Fails all requests. None has been sent. */
+    void refuseAll(String message);
+
+    /** What is known of the cluster may be out of date. */
+    void describeAgain();
+  }
+
+  private record Held(NodeLink link, ClusterDescription description, Identity identity) {}
+
+  private final NodeLinks links;
+  private final Topology topology;
+  private final Core core;
+  private final List<NodeLink> awaited = new ArrayList<>();
+  private final List<Held> held = new ArrayList<>();
+  private @Nullable Identity known;
+  private Era era = new Era();
+  private long graceEndsNanos = TimerQueue.NONE;
+  private long settledAtNanos = TimerQueue.NONE;
+
+  RollCall(NodeLinks links, Topology topology, Core core) {
+    this.links = links;
+    this.topology = topology;
+    this.core = core;
+  }
+
+  synchronized Era era() {
+    return era;
+  }
+
+  void expect(Identity cluster) {
+    known = cluster;
+  }
+
+  /** A new client connects to all seeds at once, so that silent ones are found out together. */
+  void prepare(long nowNanos) {
+    if (known == null) {
+      links.connectSeedsBut(List.of(), nowNanos);
+    }
+  }
+
+  /** A node has described itself on an open connection. False if its cluster was refounded. */
+  boolean described(NodeLink link, ClusterDescription description, long nowNanos) {
+    Identity told = Identity.of(description);
+    if (known != null && known.excludes(told)) {
+      links.dismiss(link, 0, nowNanos);
+      return false;
+    }
+    known = known == null ? null : known.with(told);
+    return true;
+  }
+
+  /** A node has described itself on a new connection. */
+  void greeted(NodeLink link, ClusterDescription description, long nowNanos) {
+    Held answer = new Held(link, description, Identity.of(description));
+    if (known != null && known.admits(answer.identity)) {
+      known = known.with(answer.identity);
+      List<Held> others = end();
+      core.welcome(link, description);
+      others.forEach(other -> turnAway(other, nowNanos));
+    } else if (known != null && links.isAnyOpen()) {
+      boolean hasSameId = known.hasIdOf(answer.identity);
+      turnAway(answer, nowNanos);
+      if (hasSameId) {
+        core.describeAgain(); // the open connections may tell the new incarnation by now
+      }
+    } else {
+      if (held.isEmpty()) {
+        askAll(nowNanos);
+      }
+      awaited.remove(link);
+      held.add(answer);
+      links.hold(link);
+      decide(nowNanos);
+    }
+  }
+
+  private void askAll(long nowNanos) {
+    for (NodeLink link : links.all()) {
+      if (link.isSeed || topology.isMember(link)) {
+        awaited.add(link);
+        links.connect(link, nowNanos);
+      }
+    }
+  }
+
+  /** A connection was lost or could not be made, and its calls were told. */
+  void down(NodeLink link, long nowNanos) {
+    if (awaited.remove(link) || held.removeIf(answer -> answer.link == link)) {
+      decide(nowNanos);
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return graceEndsNanos;
+  }
+
+  void onTime(long nowNanos) {
+    if (nowNanos >= graceEndsNanos) {
+      awaited.clear();
+      decide(nowNanos);
+    }
+  }
+
+  /** Behind a forwarded port, the addresses that nodes told lead to anybody. */
+  private boolean hasVote(Held answer) {
+    return answer.link.isSeed
+        || (known != null
+            && known.hasIdOf(answer.identity)
+            && (answer.link.trusted || known.incarnation() == 0));
+  }
+
+  private void decide(long nowNanos) {
+    Held best = null;
+    int votes = 0;
+    for (Held vote : held) {
+      if (!hasVote(vote)) {
+        continue;
+      }
+      votes++;
+      if (best == null || (!best.identity.isSure() && best.identity.admits(vote.identity))) {
+        best = vote;
+      } else if (!best.identity.admits(vote.identity) && !vote.identity.admits(best.identity)) {
+        disagree(best, vote, nowNanos);
+        return;
+      }
+    }
+    if (!held.isEmpty() && !awaited.isEmpty()) {
+      if (known == null && 2 * votes > links.seeds()) {
+        graceEndsNanos = Math.min(graceEndsNanos, nowNanos + GRACE_NANOS);
+      }
+    } else if (best == null || (known != null && best.identity.admits(known))) {
+      end().forEach(answer -> turnAway(answer, nowNanos));
+    } else {
+      adopt(best, nowNanos);
+    }
+  }
+
+  private void disagree(Held one, Held other, long nowNanos) {
+    if (known == null) {
+      settledAtNanos = Math.min(settledAtNanos, nowNanos + SETTLING_NANOS);
+      if (one.identity.excludes(other.identity) || nowNanos >= settledAtNanos) {
+        core.refuseAll(
+            "WRONG_CLUSTER: "
+                + one.link.address
+                + " and "
+                + other.link.address
+                + " are of different clusters; give only the addresses of one");
+      }
+    }
+    List<NodeLink> late = List.copyOf(awaited); // their answers would begin the next roll call
+    end().forEach(answer -> turnAway(answer, nowNanos));
+    late.forEach(link -> links.dismiss(link, UNCLEAR_REST_NANOS, nowNanos));
+  }
+
+  private void adopt(Held best, long nowNanos) {
+    List<Held> answers = end();
+    if (known != null && !known.mayBecome(best.identity)) {
+      nextEra().end();
+      core.beginAnew(best.link);
+    }
+    known = best.identity;
+    core.welcome(best.link, best.description);
+    for (Held answer : answers) {
+      if (answer.link.isHeld) {
+        greeted(answer.link, answer.description, nowNanos);
+      }
+    }
+  }
+
+  /** Returns the one before. */
+  private synchronized Era nextEra() {
+    Era before = era;
+    era = new Era();
+    return before;
+  }
+
+  /** Ends the roll call; returns what was held. */
+  private List<Held> end() {
+    List<Held> answers = List.copyOf(held);
+    held.clear();
+    awaited.clear();
+    graceEndsNanos = TimerQueue.NONE;
+    return answers;
+  }
+
+  private void turnAway(Held answer, long nowNanos) {
+    long restNanos = answer.link.isSeed ? SEED_REST_NANOS : STRANGER_NANOS;
+    boolean isStranger = known != null && known.excludes(answer.identity);
+    if (known != null && answer.identity.admits(known)) {
+      core.show(answer.link, answer.description);
+    }
+    links.dismiss(answer.link, isStranger ? restNanos : UNCLEAR_REST_NANOS, nowNanos);
+  }
+}
