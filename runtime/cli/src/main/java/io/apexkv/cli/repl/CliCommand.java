@@ -202,7 +202,7 @@ public final class CliCommand implements Callable<Integer> {
       all.set(0, all.getFirst().andThen(System.in.readNBytes(ClientRequest.MAX_VALUE_BYTES + 1)));
     }
     List<Statement> statements = new ArrayList<>();
-    LineParser parser = new LineParser(Screen.of(spec));
+    StatementReader parser = new StatementReader(Screen.of(spec));
     for (CommandWords words : all) {
       try {
         statements.add(parser.parse(words, ""));
@@ -268,7 +268,7 @@ public final class CliCommand implements Callable<Integer> {
     } catch (TextInput.NotText other) {
       throw new UserMistake("the input is " + other.kind() + ".", other.remedy());
     }
-    LineParser parser = new LineParser(screen);
+    StatementReader parser = new StatementReader(screen);
     try {
       for (byte[] line = lines.next(); line != null; line = lines.next()) {
         if (!interpreter.run(parser.parse(new LineWords(line), place(lines)))) {

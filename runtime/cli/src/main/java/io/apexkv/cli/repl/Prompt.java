@@ -28,12 +28,12 @@ final class Prompt {
 
   private final Interpreter interpreter;
   private final Screen screen;
-  private final LineParser parser;
+  private final StatementReader parser;
 
   Prompt(Interpreter interpreter, Screen screen) {
     this.interpreter = interpreter;
     this.screen = screen;
-    parser = new LineParser(screen);
+    parser = new StatementReader(screen);
   }
 
   /** Reads and runs lines until EXIT or Ctrl-D. */

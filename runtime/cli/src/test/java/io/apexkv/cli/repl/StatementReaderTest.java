@@ -12,11 +12,11 @@ import java.io.Writer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LineParserTest {
+class StatementReaderTest {
 
   private final StringWriter err = new StringWriter();
-  private final LineParser parser =
-      new LineParser(
+  private final StatementReader parser =
+      new StatementReader(
           new Screen(new PrintWriter(Writer.nullWriter()), new PrintWriter(err), false, false));
 
   private String warnings(String line) throws BadLine {

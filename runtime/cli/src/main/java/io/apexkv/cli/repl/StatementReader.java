@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Turns lines into statements, and tells on standard error what is doubtful in them. */
-final class LineParser {
+final class StatementReader {
 
   /** Of each kind, since a long script may have the same in each line. */
   private static final int MOST_WARNINGS = 5;
@@ -16,7 +16,7 @@ final class LineParser {
   private final Screen screen;
   private final Map<LineDoubt, Integer> warnings = new EnumMap<>(LineDoubt.class);
 
-  LineParser(Screen screen) {
+  StatementReader(Screen screen) {
     this.screen = screen;
   }
 
