@@ -63,7 +63,7 @@ final class FakeMachine {
       for word in "$@"; do
         echo "word: $word"
         case $word in */DamagedDownloads.java) rm "$0.damaged" 2>/dev/null; exit ;; esac
-        if [ "$word" = io.apexkv.cli.Training ] && [ -e "$0.hangs" ]; then sleep 1000; fi
+        if [ "$word" = io.apexkv.cli.Training ] && [ -e "$0.hangs" ]; then echo >>"$0.hangs"; sleep 1000; fi
       done
       """;
 
@@ -123,6 +123,11 @@ final class FakeMachine {
   /** Makes whatever is recorded for the ahead-of-time cache on a JDK hang. */
   void makeTrainingHang(Path jdk) throws IOException {
     write(jdk.resolve("bin/java.hangs"), "");
+  }
+
+  /** How often it has hung since. */
+  long hungTrainings(Path jdk) throws IOException {
+    return Files.size(jdk.resolve("bin/java.hangs"));
   }
 
   /** Makes builds fail until somebody looks for damaged downloads with that JDK. */

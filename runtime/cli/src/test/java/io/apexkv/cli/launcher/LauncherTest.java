@@ -472,9 +472,10 @@ class LauncherTest {
     Run run = machine.apex("version");
     assertTrue(run.out().contains("word: version"));
     assertEquals(0, run.exitCode());
-    long began = System.nanoTime();
+    long hung = machine.hungTrainings(jdk);
+    assertTrue(hung > 0);
     finish(machine.apex("version"));
-    assertTrue(System.nanoTime() - began < TimeUnit.SECONDS.toNanos(1), "it is tried once");
+    assertEquals(hung, machine.hungTrainings(jdk), "it is tried once");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.apexkv.server.loop.RawSocketClient;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.KeyValueClient;
 import io.apexkv.server.node.RunningNode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -171,9 +172,11 @@ class SpawnedNodeTest {
 
   @Test
   void aProcessThatMayOpenTooFewFilesIsToldSo() throws Exception {
-    try (SpawnedNode node = SpawnedNode.startWithFiles(60, temporary, arguments())) {
+    int jars = System.getProperty("java.class.path").split(File.pathSeparator).length;
+    int most = jars + 15; // enough for Java alone
+    try (SpawnedNode node = SpawnedNode.startWithFiles(most, temporary, arguments())) {
       assertEquals(64, node.awaitExit());
-      assertOneLine(node.errors(), "this process may open 60 files, but a node needs ");
+      assertOneLine(node.errors(), "this process may open " + most + " files, but a node needs ");
     }
   }
 
