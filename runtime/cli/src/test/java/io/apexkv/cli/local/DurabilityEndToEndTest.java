@@ -25,7 +25,7 @@ class DurabilityEndToEndTest {
   }
 
   @Test
-  void unsafeIsShownEverywhereAndTheClusterComesBackAfterACrash() {
+  void unsafeIsShownEverywhereAndTheClusterComesBackAfterACrash() throws InterruptedException {
     String ports = Ports.someFree(3).toString();
     String warning = "crashes can lose acknowledged writes";
     assertSays(
@@ -45,8 +45,8 @@ class DurabilityEndToEndTest {
     assertSays(warning, apex("logs", "1"));
 
     apex("kill", "all");
-    apex("restart", "1", "--timeout", "5");
-    assertSays("in doubt after a crash: node 1; an election needs all nodes", apex("status"));
+    apex("restart", "1", "--timeout", "1"); // no leader comes
+    assertSays("in doubt after a crash: node 1; an election needs all nodes", statusOnceStarted());
     apex("up");
     assertSays("OK", apex("cli", "PUT", "k", "v"));
   }
@@ -56,6 +56,15 @@ class DurabilityEndToEndTest {
     assertSays(
         "--durability is 'fast', expected strict, durable or unsafe",
         apex("up", "--durability", "fast"));
+  }
+
+  private ApexRun statusOnceStarted() throws InterruptedException {
+    ApexRun status = apex("status");
+    for (int tries = 0; tries < 300 && !status.out().contains("1 of 3 nodes serving"); tries++) {
+      Thread.sleep(200);
+      status = apex("status");
+    }
+    return status;
   }
 
   private static void assertSays(String words, ApexRun run) {
