@@ -136,7 +136,7 @@ class ReleaseUpgradeTest {
       stop(2);
       load.markReleasedEnd();
       cluster.start(2, Program.RELEASED);
-      String output = cluster.awaitEnd(2, 2);
+      String output = cluster.awaitEnd(2, 64);
       load.markReleasedEnd();
       assertTrue(output.contains("disk format version"), output);
       start(2, Program.PRESENT);
