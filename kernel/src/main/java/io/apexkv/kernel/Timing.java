@@ -11,6 +11,13 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
 
   private static final long MILLI = 1_000_000L;
 
+  /**
+   * An answer that is so late is not sent to a client that knows it by its place alone, and the
+   * connection is closed. If the client has given up waiting (after 5 s, mostly), it would take the
+   * answer for that to its next request.
+   */
+  public static final long LATE_ANSWER_NANOS = 4_500 * MILLI;
+
   private static final int PATIENCE_TIMEOUTS = 16;
   private static final long MOST_PATIENCE_NANOS = 4_000 * MILLI;
 
@@ -35,8 +42,7 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
 
   /**
    * How long a request may wait for other servers: for a few elections and some service, but at
-   * most 4 s. A client that knows an answer by its place alone, and gives up waiting (after 5 s,
-   * mostly), would take a late one for the answer to its next request.
+   * most 4 s, so that its refusal comes before {@link #LATE_ANSWER_NANOS}.
    */
   public long patienceNanos() {
     return Math.min(PATIENCE_TIMEOUTS * electionTimeoutNanos, MOST_PATIENCE_NANOS);

@@ -80,6 +80,31 @@ final class ForwardedAnswersTest {
     assertTrue(refused[0] >= 40 - 3 - 6, refused[0] + " refusals");
   }
 
+  @Test
+  void manyRefusedReadsAreSentAgainAFewAtATime() {
+    write();
+    int[] refused = {0};
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          String text = StandardCharsets.ISO_8859_1.decode(frame.duplicate()).toString();
+          refused[0] += text.contains(BUSY + follower.node) ? 1 : 0;
+          return 1;
+        };
+    List<MiniClient> readers = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      readers.add(MiniClient.ordered(cluster, follower, 2 + i));
+      readers.getLast().get("k");
+    }
+    cluster.run(20);
+    client.get("other");
+    assertEquals("NOT_FOUND", client.text());
+    assertTrue(readers.stream().filter(MiniClient::hasAnswer).count() < 100);
+    for (MiniClient reader : readers) {
+      assertEquals(VALUE, reader.text());
+    }
+    assertTrue(refused[0] < 800, refused[0] + " refusals");
+  }
+
   /** It would see what its client has written after it. */
   @Test
   void aRefusedReadWhoseKeyWasWrittenBehindItIsNotSentAgain() {

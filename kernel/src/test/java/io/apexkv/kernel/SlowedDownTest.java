@@ -19,8 +19,8 @@ final class SlowedDownTest {
   private static final String VALUE = "x".repeat(8000);
   private static final Limits SHORT_LOG = Configs.SMALL.but().logBudgetBytes(512 << 10).build();
 
-  private final MiniCluster cluster = new MiniCluster(3, 1, SHORT_LOG);
-  private final MiniServer leader = cluster.elect(1);
+  private MiniCluster cluster = new MiniCluster(3, 1, SHORT_LOG);
+  private MiniServer leader = cluster.elect(1);
   private final MiniServer follower = cluster.follower(1);
 
   /** Clients that write whenever their server takes a request. Returns how many got OK. */
@@ -37,7 +37,7 @@ final class SlowedDownTest {
       for (Integer turn : List.copyOf(turns)) {
         while (server.kernel.takesRequest(turn + 1, Integer.MAX_VALUE)) {
           all.get(turn).put("k" + turn, VALUE);
-          sent[turn]++;
+          assertTrue(++sent[turn] < 5_000, "writes are refused at once after " + milli + " ms");
           turns.addLast(turn);
         }
       }
@@ -89,6 +89,14 @@ final class SlowedDownTest {
     int millis = (int) (2 * Timing.DEFAULT.patienceNanos() / MiniCluster.MILLI);
     flood(atLeader ? leader : follower, 1, millis, milli -> leader.snapshotsHeld = milli >= 0);
     assertTrue(leader.traced("WRITES_WAIT 1") > 0);
+  }
+
+  @Test
+  void manyWritersNeverFillTheLogDuringASlowSnapshot() {
+    cluster = new MiniCluster(3, 1, SHORT_LOG.but().tailBytes(128 << 10).build());
+    leader = cluster.elect(1);
+    flood(leader, 10, 8_000, milli -> leader.snapshotsHeld = milli >= 0);
+    assertEquals(0, leader.traced("LOG_FULL"));
   }
 
   @Test

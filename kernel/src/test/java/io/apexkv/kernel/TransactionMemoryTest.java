@@ -108,6 +108,37 @@ final class TransactionMemoryTest {
     assertAllWell(cluster);
   }
 
+  @Test
+  void locksAndTimesToLiveAreKeptUpInFullMemory() {
+    MiniCluster cluster = small(3);
+    MiniServer leader = cluster.elect(1);
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    client.open(1, 0);
+    long session = client.session();
+    MiniTransaction.run(client, "PUT short v #60000; PUT lasting v; LOCK l #60000");
+    long holder = leader.kernel.view(1).lastIndex();
+    MiniTransaction.run(client, "LOCK l #60000");
+    long next = leader.kernel.view(1).lastIndex();
+    int keys = 0;
+    for (int bytes : new int[] {8_000, 400, 8}) {
+      do {
+        client.put("k" + keys++, VALUE.substring(0, bytes));
+      } while (client.text().equals("OK"));
+    }
+    for (int number = 1; number <= 100; number++) {
+      MiniTransaction.send(client, session, number, number, "RENEW_LOCK l #" + holder);
+      assertEquals("THEN #0", MiniTransaction.answer(client));
+    }
+    assertEquals("THEN done", MiniTransaction.run(client, "EXPIRE short #90000"));
+    for (String grows : new String[] {"LOCK other #9", "EXPIRE lasting #9", "INCR n #1"}) {
+      assertTrue(MiniTransaction.run(client, grows).startsWith("BUSY: the memory"), grows);
+    }
+    assertEquals("THEN done", MiniTransaction.run(client, "UNLOCK l #" + holder));
+    assertEquals("THEN #0", MiniTransaction.run(client, "RENEW_LOCK l #" + next));
+    assertEquals("THEN done", MiniTransaction.run(client, "UNLOCK l #" + next));
+    assertAllWell(cluster);
+  }
+
   /** Other nodes count the bytes of entries as the memory that they will need. */
   @Test
   void theLogGrowsAtLeastAsFastAsKeptResults() {

@@ -37,6 +37,9 @@ final class Admission {
   /** Bytes of memory that are kept for this node's own clients. */
   private long keptBytes;
 
+  /** The part of them for {@link HeldRequests}. */
+  private long heldBytes;
+
   private final long patienceNanos;
   private long nowNanos;
 
@@ -174,6 +177,19 @@ final class Admission {
     }
   }
 
+  /** A request for a group has come; the {@link Intake} expects more of its kind. */
+  void comes(Request request, boolean writesHere) {
+    Connection connection = request.ordered() ? connections.get(request.origin) : null;
+    if (connection != null) {
+      connection.writesHere = writesHere;
+    }
+  }
+
+  /** Whether the {@link HeldRequests} of this node's own clients take as much as a long value. */
+  boolean holdsMuch() {
+    return heldBytes >= limits.maxValueBytes();
+  }
+
   /** The request that was admitted last is a write to a quorum keyspace. */
   void writesCopies(long origin) {
     Connection connection = connections.get(origin);
@@ -188,6 +204,7 @@ final class Admission {
     if (connection != null) {
       connection.heldRequests += Integer.signum(bytes);
     }
+    heldBytes += origin > 0 ? bytes : 0;
     keep(origin, bytes);
   }
 

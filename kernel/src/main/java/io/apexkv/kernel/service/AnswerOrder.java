@@ -1,6 +1,7 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -17,13 +18,6 @@ final class AnswerOrder {
 
   /** {@link Connection#nextAnswer} of a connection that is about to be closed. */
   private static final long NONE_ANY_MORE = 0;
-
-  /**
-   * An answer that is so late is not sent, and its connection closed: a client that gave up waiting
-   * (after 5 s, mostly) would take it for the answer to its next request. {@link Forwards} gives up
-   * before.
-   */
-  private static final long LATE_NANOS = 4_500_000_000L;
 
   private final Admission admission;
   private final ReplyQueue replies;
@@ -50,7 +44,7 @@ final class AnswerOrder {
       keep(connection, to, bytes);
       return;
     }
-    if (nowNanos - to.startedNanos >= LATE_NANOS) {
+    if (nowNanos - to.startedNanos >= Timing.LATE_ANSWER_NANOS) {
       close(connection.id);
       return;
     }

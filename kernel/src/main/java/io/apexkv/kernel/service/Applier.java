@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Applies committed entries in log order, and serves each confirmed read exactly between the
- * entries that it must and must not see: with index i, after entry i and before entry i + 1.
+ * entries that it must and must not see: with index i, after entry i and before entry i + 1. Only
+ * {@link ReadTurns} may answer one later.
  *
  * <p>One thing at a time: while the engine fetches a key, for a read or an entry, nothing behind it
  * moves, so results never depend on the order in which a disk answers.
@@ -28,6 +29,9 @@ final class Applier {
 
     /** A read's turn has come and its key is resident: answer it; returns the answer's bytes. */
     int serve(int readSlot);
+
+    /** False while reads that were put off must be answered before this entry. */
+    boolean mayApply(long index);
 
     /** Makes a read's key resident: {@link Engine#READY} or a ticket. */
     long prefetch(int readSlot);
@@ -129,7 +133,7 @@ final class Applier {
       } else if (applied == group.view().commitIndex()) {
         entryRun.release();
         return used;
-      } else if (applied < lastIndex && mayHaveRoom() && results.mayChange() && findEntry()) {
+      } else if (isDue(lastIndex) && mayHaveRoom() && results.mayChange() && findEntry()) {
         touchNext();
         int entryBytes = EntryCodec.bytes(entry.buffer(), entry.offset());
         if (!applyEntry()) {
@@ -142,6 +146,10 @@ final class Applier {
       }
     }
     return used;
+  }
+
+  private boolean isDue(long lastIndex) {
+    return applied < lastIndex && results.mayApply(applied + 1);
   }
 
   /** Whether the next entry is worth being read again, if it was found to have no room. */

@@ -28,6 +28,9 @@ final class Connection {
   /** What an answer took when no queue of this connection was before it. */
   long aloneNanos;
 
+  /** Whether its last request was a write, without flags, to a group that this node leads. */
+  boolean writesHere;
+
   /** Whether its last request was a write to a quorum keyspace. */
   boolean writesCopies;
 

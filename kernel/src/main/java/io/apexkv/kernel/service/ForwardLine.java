@@ -22,6 +22,9 @@ import java.util.ArrayDeque;
  */
 final class ForwardLine {
 
+  /** So many reads that found no room are all sent again at once. */
+  private static final int FEW_REFUSED = 64;
+
   final long group;
 
   /** The leader, and its term, to which requests were last sent. */
@@ -34,6 +37,9 @@ final class ForwardLine {
 
   /** It had no room for the answer to a read, which has to be sent again. */
   boolean hadNoRoom;
+
+  /** Bytes of the last answer to a read that was sent again; 0 if there was none. */
+  int lateAnswerBytes;
 
   /** It has handed over, and its last answers are still on their way. */
   boolean awaitsOldLeader;
@@ -95,10 +101,20 @@ final class ForwardLine {
    * Takes back what was sent, all of it or only refused reads. What can be sent again waits from
    * now on, before all others.
    *
+   * <p>Many refused reads are taken back a few at a time, so that their answers do not fill the
+   * connection. The answers to other clients would wait behind them.
+   *
+   * @param windowBytes what the answers to those few may take
    * @param underWay by number, those whose answers are awaited; what is taken back is taken off
    * @param lost gets what can't be sent again, in order, also what was answered
    */
-  void recall(boolean all, LongMap<ForwardedRequest> underWay, ArrayDeque<ForwardedRequest> lost) {
+  void recall(
+      boolean all,
+      int windowBytes,
+      LongMap<ForwardedRequest> underWay,
+      ArrayDeque<ForwardedRequest> lost) {
+    int staying = all ? 0 : refusedThatStay(windowBytes);
+    hadNoRoom = staying > 0;
     if (all) {
       refuseBehindRefusedWrites();
     }
@@ -110,7 +126,7 @@ final class ForwardLine {
         written.put(place, 1);
         written.put(place(last.request.origin, Request.ALL_KEYS), 1);
       }
-      if (!all && !(last.read && last.refused)) {
+      if (!all && (!(last.read && last.refused) || staying-- > 0)) {
         sent.addFirst(last); // it stays: in the end all of these stand as they stood
         continue;
       }
@@ -122,6 +138,17 @@ final class ForwardLine {
         waiting.addFirst(last);
       }
     }
+  }
+
+  private int refusedThatStay(int windowBytes) {
+    int refused = 0;
+    int sentAgain = 0;
+    for (ForwardedRequest each : sent) {
+      refused += each.read && each.refused ? 1 : 0;
+      sentAgain += each.hadNoRoom && !each.refused && !each.answered ? 1 : 0;
+    }
+    int window = 1 + (lateAnswerBytes == 0 ? 0 : windowBytes / lateAnswerBytes);
+    return refused <= FEW_REFUSED ? 0 : refused - Math.clamp(window - sentAgain, 0, refused);
   }
 
   private void refuseBehindRefusedWrites() {

@@ -148,6 +148,7 @@ final class Forwards {
     context.admission.finish(forward.request);
     context.answers.frame(forward.request, frame, offset, length);
     forward.answered = true;
+    line.lateAnswerBytes = forward.hadNoRoom ? length : line.lateAnswerBytes;
     release(forward);
     dropAnswered(line);
   }
@@ -183,8 +184,7 @@ final class Forwards {
   }
 
   private void recall(ForwardLine line, boolean all) {
-    line.hadNoRoom = false;
-    line.recall(all, underWay, lost);
+    line.recall(all, context.config.memory().chunkBytes() / 2, underWay, lost);
     while (!lost.isEmpty()) {
       ForwardedRequest forward = lost.removeFirst();
       if (!forward.answered) {

@@ -10,10 +10,6 @@ import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.ClientAnswer;
-import io.apexkv.kernel.wire.ClientCommand;
-import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,7 +40,7 @@ final class GroupService implements Applier.Results {
   private final Applier applier;
   private final Request answering = new Request();
   private final ReadSlot confirmed = new ReadSlot();
-  private final ValueRef value = new ValueRef();
+  private final ReadTurns turns;
 
   /** The {@link Room} that was last refused for want of memory. */
   private long refusedRoom = Room.NONE;
@@ -72,6 +68,8 @@ final class GroupService implements Applier.Results {
     ticks = new ExpiryTicks(raft, engine, sessions, context);
     Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
     applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
+    ReadAnswers answers = new ReadAnswers(number, context, engine, sessions, applier);
+    turns = new ReadTurns(raft, context, writes, answers);
   }
 
   long number() {
@@ -139,7 +137,7 @@ final class GroupService implements Applier.Results {
       context.answers.error(request, DiskFull.message(fullDisks, takesDeletions));
       return;
     }
-    if (room != Room.NONE && raft.majorityIsShort()) {
+    if (room != Room.NONE && !Room.isUpkeep(room) && raft.majorityIsShort()) {
       refusedRoom = Room.withoutSlots(room, context.config.limits().maxValueBytes());
       refuse(
           Trace.MEMORY_FULL,
@@ -160,7 +158,7 @@ final class GroupService implements Applier.Results {
           Trace.MEMORY_FULL,
           Room.bytes(room),
           request,
-          !hasValue
+          !hasValue && !Room.isUpkeep(room)
               ? NewSessions.NO_MEMORY
               : "BUSY: the memory for values is used up, or promised to what is to be applied");
       return;
@@ -172,7 +170,7 @@ final class GroupService implements Applier.Results {
       return;
     }
     context.admission.admit(request);
-    context.pace.wrote(context.nowNanos, proposal.payloadBytes());
+    context.pace.wrote(context.nowNanos, proposal.payloadBytes(), request.ordered());
     writes.add(index, request, room);
     promises.appended(room);
     if (proposal.kind() == EntryCodec.OPEN_SESSION) {
@@ -273,9 +271,9 @@ final class GroupService implements Applier.Results {
       ahead.add(context.reads.hash(slot));
     }
     ahead.touch();
-    int usedBytes = applier.run(budgetBytes, lastIndex);
+    int usedBytes = turns.flush(budgetBytes, applier.run(budgetBytes, lastIndex));
     ticks.flush(applier.applied());
-    if (applier.hasMore()) {
+    if (applier.hasMore() || !turns.isEmpty()) {
       raft.visitAgain();
     }
     if (applier.isStalled()) {
@@ -334,6 +332,7 @@ final class GroupService implements Applier.Results {
     while (raft.pollRead(confirmed)) {
       waiting.add(0, (int) confirmed.cookie());
     }
+    turns.giveBack(waiting);
     ArrayList<Integer> reads = new ArrayList<>();
     while (!waiting.isEmpty()) {
       reads.add(waiting.firstSlot());
@@ -463,29 +462,12 @@ final class GroupService implements Applier.Results {
 
   @Override
   public int serve(int slot) {
-    context.reads.request(slot).copyTo(answering);
-    finish(answering);
-    if (answering.command == ClientCommand.READ_INDEX) {
-      context.answers.index(answering, ReplicaReads.isQuestion(answering) ? applied() : version());
-      context.reads.remove(slot);
-      return ClientFrame.HEADER_BYTES;
-    }
-    if (answering.command == ClientCommand.SCAN) {
-      context.onScan.accept(number);
-      long logTimeMillis = sessions.logTimeMillis();
-      return context.scans.answer(answering, slot, engine, version(), logTimeMillis);
-    }
-    context.metrics.got(context.nowNanos - answering.startedNanos);
-    long hash = context.reads.hash(slot);
-    if (engine.get(hash, context.reads.key(slot), 0, context.reads.keyLength(slot), value)
-        && value.expiresAtMillis() > sessions.logTimeMillis()) {
-      context.answers.value(answering, value);
-      context.reads.remove(slot);
-      return ClientFrame.HEADER_BYTES + value.length();
-    }
-    context.answers.empty(answering, ClientAnswer.NOT_FOUND);
-    context.reads.remove(slot);
-    return ClientFrame.HEADER_BYTES;
+    return turns.serve(slot);
+  }
+
+  @Override
+  public boolean mayApply(long index) {
+    return !turns.holdsUp(index);
   }
 
   @Override

@@ -36,8 +36,14 @@ final class Intake {
         && connection.heldRequests == 0
         && connection.pendingRequests < connection.window
         && !(connection.writesCopies && context.pace.isAhead(context.nowNanos))
+        && !(connection.writesHere && wouldWaitLong())
         && !admission.isHalfFull()
         && hasRoomToWait(connection);
+  }
+
+  /** A write that waits in the kernel runs out of time. One that waits in its socket does not. */
+  private boolean wouldWaitLong() {
+    return admission.holdsMuch() || context.pace.isInDebt(context.nowNanos);
   }
 
   /**

@@ -105,7 +105,7 @@ final class LocalGroup implements LocalLog, GroupState {
       promises.cancel(room);
       return NO_ROOM;
     }
-    context.pace.wrote(context.nowNanos, proposal.payloadBytes());
+    context.pace.wrote(context.nowNanos, proposal.payloadBytes(), false);
     pending.addLast(index);
     pending.addLast(room);
     return index;

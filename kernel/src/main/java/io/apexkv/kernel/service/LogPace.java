@@ -21,6 +21,9 @@ final class LogPace {
    */
   private static final long LONGEST_PAUSE_NANOS = 500_000_000;
 
+  /** Clients whose writes can wait in their sockets pause longer. A snapshot may also hang. */
+  private static final long LONGEST_DEBT_NANOS = 30 * SECOND_NANOS;
+
   /** The rate falls no further when one part in so many is left. */
   private static final long LEAST_PART = 1024;
 
@@ -28,6 +31,9 @@ final class LogPace {
   private final Snapshots snapshots;
   private final long halfBytes;
   private long nextWriteNanos = Long.MIN_VALUE;
+
+  /** The same without the longest pause, for the writes of those clients alone. */
+  private long paidAtNanos = Long.MIN_VALUE;
 
   LogPace(Service.LogView log, Snapshots snapshots, long budgetBytes) {
     this.log = log;
@@ -45,17 +51,32 @@ final class LogPace {
     return isAhead(nowNanos) ? nextWriteNanos : Long.MAX_VALUE;
   }
 
-  /** An entry of so many bytes was appended. */
-  void wrote(long nowNanos, int bytes) {
+  /** Whether a write that came now would be let through too early, by the longest pause. */
+  boolean isInDebt(long nowNanos) {
+    return nowNanos + LONGEST_PAUSE_NANOS < paidAtNanos && snapshots.isSaving();
+  }
+
+  /**
+   * An entry of so many bytes was appended.
+   *
+   * @param canWait whether its client's later writes wait in its socket during a debt
+   */
+  void wrote(long nowNanos, int bytes, boolean canWait) {
     long leftBytes = snapshots.isSaving() ? 2 * halfBytes - log.usedBytes() : halfBytes;
     if (leftBytes >= halfBytes) {
       nextWriteNanos = Long.MIN_VALUE;
+      paidAtNanos = Long.MIN_VALUE;
       return;
     }
     leftBytes = Math.max(leftBytes, halfBytes / LEAST_PART + 1);
     long nanosForRest = SECOND_NANOS / LEAST_PART * (halfBytes * LEAST_PART / leftBytes);
     nextWriteNanos = Math.max(nextWriteNanos, nowNanos - BURST_NANOS);
-    nextWriteNanos += nanosForRest * bytes / leftBytes;
+    long costNanos = nanosForRest * bytes / leftBytes;
+    if (canWait) {
+      paidAtNanos = Math.max(paidAtNanos, nowNanos) + costNanos;
+      paidAtNanos = Math.min(paidAtNanos, nowNanos + LONGEST_DEBT_NANOS);
+    }
+    nextWriteNanos += costNanos;
     nextWriteNanos = Math.min(nextWriteNanos, nowNanos + LONGEST_PAUSE_NANOS);
   }
 }

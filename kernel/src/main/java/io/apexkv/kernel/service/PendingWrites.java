@@ -55,6 +55,11 @@ final class PendingWrites {
     return isEmpty() ? Long.MAX_VALUE : queue.get(INDEX);
   }
 
+  /** The first one's {@link Request#origin}; there is one. */
+  long firstOrigin() {
+    return queue.get(ORIGIN);
+  }
+
   /** What {@link #add} was told of the first one's reservation; 0 if it was taken before. */
   long takeFirstReserved() {
     return queue.set(RESERVED, 0);

@@ -45,12 +45,14 @@ final class Promises {
       int keyLength = Room.keyLength(room);
       return keyLength == 0 || engine.reserve(keyLength, Room.valueLength(room));
     }
-    if (!engine.prepare() || !engine.reserveKeys(transaction.slots())) {
+    boolean isUpkeep = Room.isUpkeep(room);
+    if (!isUpkeep && (!engine.prepare() || !engine.reserveKeys(transaction.slots()))) {
       return false;
     }
     for (int i = 0; i < transaction.slots(); i++) {
-      if (!slabs.promise(transaction.slotBytes(i))) {
-        withdrawSlots(i);
+      int bytes = transaction.slotBytes(i);
+      if (!(isUpkeep ? slabs.promiseForUpkeep(bytes) : slabs.promise(bytes))) {
+        withdrawSlots(room, i);
         return false;
       }
     }
@@ -76,7 +78,7 @@ final class Promises {
   /** The oldest entry that has a promise is applied next, or never by this leader. */
   void release(long room) {
     if (Room.hasSlots(room)) {
-      engine.releaseKeys((int) slots.first());
+      releaseKeys(room, (int) slots.first());
       for (long left = slots.removeFirst(); left > 0; left--) {
         slabs.withdraw((int) slots.removeFirst());
       }
@@ -90,15 +92,22 @@ final class Promises {
     if (Room.keyLength(room) != 0) {
       engine.release(Room.keyLength(room), Room.valueLength(room));
     } else if (Room.hasSlots(room)) {
-      withdrawSlots(transaction.slots());
+      withdrawSlots(room, transaction.slots());
     }
   }
 
   /** Withdraws the transaction's keys, and so many of its slots. */
-  private void withdrawSlots(int count) {
-    engine.releaseKeys(transaction.slots());
+  private void withdrawSlots(long room, int count) {
+    releaseKeys(room, transaction.slots());
     for (int i = 0; i < count; i++) {
       slabs.withdraw(transaction.slotBytes(i));
+    }
+  }
+
+  /** Upkeep adds no keys, so it was promised none. */
+  private void releaseKeys(long room, int count) {
+    if (!Room.isUpkeep(room)) {
+      engine.releaseKeys(count);
     }
   }
 

@@ -4,6 +4,9 @@ package io.apexkv.kernel.service;
  * The memory that an entry may need when it is applied, in one long: lengths of a key and a value
  * to be stored (a key has at least one byte), and what its session takes or grows to. A transaction
  * has the sum of its slots in the place of the value; {@link Promises} has their sizes.
+ *
+ * <p><i>Upkeep</i> replaces items by ones that are no longer, as the renewal of a lock does. It
+ * needs its slots only for a moment, so it goes on when memory or disks are full.
  */
 final class Room {
 
@@ -13,6 +16,7 @@ final class Room {
   private static final int KEY_SHIFT = 24;
   private static final int SESSION_SHIFT = 40;
   private static final long SLOTS = 1L << 39;
+  private static final long UPKEEP = 1L << 62;
 
   private Room() {}
 
@@ -24,13 +28,21 @@ final class Room {
     return of(0, bytes, sessionBytes) | SLOTS;
   }
 
+  static long ofUpkeep(int bytes, int sessionBytes) {
+    return ofSlots(bytes, sessionBytes) | UPKEEP;
+  }
+
+  static boolean isUpkeep(long room) {
+    return (room & UPKEEP) != 0;
+  }
+
   static boolean hasSlots(long room) {
     return (room & SLOTS) != 0;
   }
 
-  /** Whether it is for more than a session. */
+  /** Whether it is for more than a session and upkeep. */
   static boolean hasValue(long room) {
-    return keyLength(room) > 0 || hasSlots(room);
+    return keyLength(room) > 0 || (hasSlots(room) && !isUpkeep(room));
   }
 
   /** The same, but with one value of about their size in the place of slots. */
@@ -48,7 +60,7 @@ final class Room {
   }
 
   static int sessionBytes(long room) {
-    return (int) (room >>> SESSION_SHIFT);
+    return (int) ((room & ~UPKEEP) >>> SESSION_SHIFT);
   }
 
   /** All of it, without what the store adds. */

@@ -55,6 +55,7 @@ final class Routes {
     }
     group.settleDeposed();
     boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
+    context.admission.comes(request, needsRoom && group.raft().isLeader());
     if (context.state == NodeState.STOPPING) {
       context.answers.error(request, STOPPING);
     } else if (held.hasEarlier(request, number) && !isQuestion(request)) {

@@ -66,6 +66,9 @@ final class TransactionEntry {
 
   private int slots;
 
+  /** Whether it is {@linkplain Room upkeep}. */
+  private boolean isUpkeep;
+
   TransactionEntry(Limits limits) {
     maxValueBytes = limits.maxValueBytes();
   }
@@ -147,10 +150,17 @@ final class TransactionEntry {
    */
   @Nullable
   String bound(Engine engine, boolean keepsResults) {
+    boolean mayGrow = false;
+    boolean stores = false;
     for (int i = 0; i < clauses.count(); i++) {
+      ClauseKind kind = clauses.kind(i);
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
-      storedLengths[i] = clauses.kind(i).keepsValue() && find(engine, i) ? value.length() : 0;
+      boolean isFound = kind.keepsValue() && find(engine, i);
+      storedLengths[i] = isFound ? value.length() : 0;
+      mayGrow |= mayGrow(kind, isFound);
+      stores |= kind.stores();
     }
+    isUpkeep = stores && !mayGrow;
     int last = clauses.count() - 1;
     boolean renews = clauses.kind(last) == ClauseKind.RENEW && find(engine, last);
     renewalBytes = renews ? LeaseKeys.workBytes(engine, value.lease(), value) : 0;
@@ -178,6 +188,15 @@ final class TransactionEntry {
       resultsBound = mostBytes() + Clauses.MOST * ResultCodes.ITEM_BYTES + 1; // it costs nothing
     }
     return null;
+  }
+
+  /** Whether a clause may take memory for good: for its item, or for a long result. */
+  private boolean mayGrow(ClauseKind kind, boolean isFound) {
+    return switch (kind) {
+      case RENEW_LOCK, UNLOCK, PERSIST -> false;
+      case EXPIRE, EXPIRE_IF -> isFound && value.expiresAtMillis() == Items.NEVER;
+      default -> kind.stores() || kind == ClauseKind.GET;
+    };
   }
 
   /** Nobody waits for a key here. If the guess is too low, the key is at hand the next time. */
@@ -270,9 +289,11 @@ final class TransactionEntry {
     for (int i = 0; i < slots; i++) {
       bytes += slotBytes[i];
     }
-    return slots == 0
-        ? Room.of(0, 0, sessionBytes)
-        : Room.ofSlots(Math.min(bytes, mostBytes()), sessionBytes);
+    if (slots == 0) {
+      return Room.of(0, 0, sessionBytes);
+    }
+    bytes = Math.min(bytes, mostBytes());
+    return isUpkeep ? Room.ofUpkeep(bytes, sessionBytes) : Room.ofSlots(bytes, sessionBytes);
   }
 
   /** Memory that it may take for good. A value that is copied, as by APPEND, is freed. */

@@ -161,6 +161,11 @@ public final class Slabs {
     return promise(bytes, reservedBytes / 2);
   }
 
+  /** The same for an item that replaces one of its size: it may use most of the reserve. */
+  public boolean promiseForUpkeep(int bytes) {
+    return promise(bytes, reservedBytes / 4);
+  }
+
   private boolean promise(int bytes, long leftBytes) {
     int sizeClass = SizeClasses.classOf(bytes);
     promisedPuts++;

@@ -66,7 +66,7 @@ final class ForwardLineTest {
     write(1, 2);
     read(2, 1);
     line.addWaiting(add(false, 1, 1));
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(2), sequences(lost));
     assertTrue(lost.getFirst().mayBeApplied());
     assertEquals(List.of(1, 3, 4), waiting());
@@ -79,7 +79,7 @@ final class ForwardLineTest {
     read(2, 1);
     write(1, 1);
     read(1, 1);
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(1, 3), sequences(lost));
     assertEquals(List.of(2, 4), waiting());
   }
@@ -88,7 +88,7 @@ final class ForwardLineTest {
   void alsoIfThatWriteIsAnsweredAlready() {
     read(1, 1);
     write(1, 1).answered = true;
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(1, 2), sequences(lost));
   }
 
@@ -98,7 +98,7 @@ final class ForwardLineTest {
     write(1, 1).refused = true;
     read(1, 1);
     write(1, 1);
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(1), sequences(lost));
     assertEquals(List.of(2, 3, 4), waiting());
   }
@@ -108,7 +108,7 @@ final class ForwardLineTest {
   void behindARefusedReadWritesMayBeApplied() {
     read(1, 1).refused = true;
     write(1, 2);
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(2), sequences(lost));
     assertEquals(List.of(1), waiting());
   }
@@ -116,7 +116,7 @@ final class ForwardLineTest {
   @Test
   void whatWasNotKeptCantBeSentAgain() {
     read(1, 1).frame = KeptFrames.NONE;
-    line.recall(true, underWay, lost);
+    line.recall(true, 0, underWay, lost);
     assertEquals(List.of(1), sequences(lost));
   }
 
@@ -129,7 +129,7 @@ final class ForwardLineTest {
     read(1, 3).refused = true;
     read(1, 5).refused = true;
     write(1, 4);
-    line.recall(false, underWay, lost);
+    line.recall(false, 0, underWay, lost);
     assertEquals(List.of(4), sequences(lost));
     assertEquals(3, underWay.size());
     List<ForwardedRequest> left = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.apexkv.server.net;
 
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ErrorWord;
@@ -23,10 +24,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** So much of what waits for it a client takes while our patience lasts. */
   private static final int LEAST_TAKEN_BYTES = 64 << 10;
 
-  /**
-   * As in the kernel: a client that knows an answer by its place alone may have given up by now.
-   */
-  private static final long LATE_NANOS = 4_500_000_000L;
+  /** What a request needs in the kernel, to wait for room in the log and be answered. */
+  private static final long KERNEL_NANOS = 2_000_000_000L;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -134,12 +133,17 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private void waitForTurn(long nowNanos) {
     waitsForTurn = true;
     if (owed == 0 && !codec.readsLate()) {
-      lateAtNanos = Math.min(lateAtNanos, nowNanos + LATE_NANOS);
+      lateAtNanos = Math.min(lateAtNanos, nowNanos + Timing.LATE_ANSWER_NANOS);
     }
   }
 
   boolean waitsForTurn() {
     return waitsForTurn;
+  }
+
+  /** Whether its request can't wait for its turn any longer, because the answer would be late. */
+  boolean isOverdue() {
+    return owed == 0 && lateAtNanos != NEVER && lateAtNanos - clients.nowNanos() <= KERNEL_NANOS;
   }
 
   /** Its turn has come. */

@@ -71,7 +71,7 @@ final class Clients {
 
   /** Whether the kernel wants a client's next request. If not, the client waits for its turn. */
   boolean isTaken(Client client) {
-    if (Objects.requireNonNull(kernel).takesRequest(client.id, client.unreadBytes())) {
+    if (isWanted(client, Objects.requireNonNull(kernel))) {
       if (!waiting.isEmpty()) {
         waiting.remove(client);
       }
@@ -81,13 +81,17 @@ final class Clients {
     return false;
   }
 
+  private static boolean isWanted(Client client, Inputs kernel) {
+    return kernel.takesRequest(client.id, client.unreadBytes()) || client.isOverdue();
+  }
+
   /** After a flush: clients whose requests the kernel wants now are first in the next batch. */
   void callWaiting(Inputs flushed) {
     if (waiting.isEmpty()) {
       return;
     }
     for (Client client : waiting) {
-      if (client.waitsForTurn() && flushed.takesRequest(client.id, client.unreadBytes())) {
+      if (client.waitsForTurn() && isWanted(client, flushed)) {
         client.call();
       }
     }

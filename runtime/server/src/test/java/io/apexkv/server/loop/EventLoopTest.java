@@ -91,6 +91,19 @@ class EventLoopTest {
   }
 
   @Test
+  void aRequestThatWaitsForItsTurnIsDeliveredBeforeItsAnswerIsLate() throws Exception {
+    SkippingClock clock = new SkippingClock();
+    try (ToyNode node = ToyNode.alone(ToyNode.BOUNDS, clock);
+        RawSocketClient client = new RawSocketClient(node.port)) {
+      node.kernel.refusing = true;
+      client.send(RawSocketClient.ping(1));
+      node.kernel.await("refused 1");
+      clock.skipSeconds(2);
+      assertEquals(1, client.read().sequence());
+    }
+  }
+
+  @Test
   void aBatchTakesNoMoreRequestsWhenAHeartbeatIsDue() throws Exception {
     int clients = 8;
     ByteArrayOutputStream pings = new ByteArrayOutputStream();

@@ -56,6 +56,9 @@ final class PongKernel implements Inputs {
   /** What each request takes. */
   volatile long requestNanos;
 
+  /** It asks the host to deliver no requests while this is set. */
+  volatile boolean refusing;
+
   void on(Host itsHost) {
     host = itsHost;
   }
@@ -212,6 +215,14 @@ final class PongKernel implements Inputs {
   @Override
   public long nextDeadlineNanos() {
     return now + TICK_NANOS;
+  }
+
+  @Override
+  public boolean takesRequest(long connection, int unreadBytes) {
+    if (refusing) {
+      note("refused " + connection);
+    }
+    return !refusing;
   }
 
   @Override

@@ -15,8 +15,17 @@ final class ScanMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.service.GroupService",
-                  "slot, engine, version()",
-                  "slot, engine, raft.view().lastIndex()")),
+                  "  public int serve(int slot) {",
+                  """
+                    public int serve(int slot) {
+                      context.reads.request(slot).copyTo(answering);
+                      if (answering.command == io.apexkv.kernel.wire.ClientCommand.SCAN) {
+                        finish(answering);
+                        context.onScan.accept(number);
+                        return context.scans.answer(
+                            answering, slot, engine, raft.view().lastIndex(), sessions.logTimeMillis());
+                      }\
+                  """)),
           Set.of(),
           Checker.SCAN_PAGES);
 
@@ -70,7 +79,8 @@ final class ScanMutants {
               new Edit(
                   "io.apexkv.kernel.service.GroupService",
                   "    raft.registerRead(",
-                  "if (request.command == ClientCommand.SCAN && tick == 0) serveNext(slot);"
+                  "if (request.command == io.apexkv.kernel.wire.ClientCommand.SCAN && tick == 0)"
+                      + " serveNext(slot);"
                       + " else raft.registerRead(")),
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.SCAN_PAGES);
