@@ -3,25 +3,28 @@ package io.apexkv.checker.history;
 import io.apexkv.checker.history.HistoryEvent.Payload;
 import io.apexkv.checker.history.HistoryEvent.Phase;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What Jepsen's words mean, shared by the two formats that use them. */
 final class ClojureEvents {
-  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+N?");
 
   private ClojureEvents() {}
 
   /**
-   * An event in Jepsen's words. A cas that failed is an answer, "the register did not hold the
-   * expected value", unless an error stands beside it: then it was not applied, and nothing was
-   * learned. A failure whose value is a word ({@code :timed-out}) is an outcome that nobody knows.
+   * An event in Jepsen's words; empty if it is not a client's.
    *
    * <p>Tests of many independent registers have no field for the key: they write {@code [key
    * value]} in the place of the value.
    */
-  static HistoryEvent event(
-      int process, Edn type, Edn function, Edn keyField, Edn valueField, boolean hasError)
+  static Optional<HistoryEvent> event(
+      Edn who, Edn type, Edn function, Edn keyField, Edn valueField, boolean hasError)
       throws MalformedLineException {
+    String process = process(who);
+    if (!Processes.isClient(process, wordOf(type), wordOf(function))) {
+      return Optional.empty();
+    }
     Phase kind = Phase.of(keyword(type, ":invoke, :ok, :fail or :info"));
     String word = keyword(function, ":read, :write, :cas, :get, :put or :append");
     Action action = HistoryEvent.action(word);
@@ -33,17 +36,16 @@ final class ClojureEvents {
       key = items.get(0);
       value = items.get(1);
     }
-    Payload payload = payload(value);
-    Observation observation = Observation.UNSAID;
-    if (kind == Phase.FAIL && payload instanceof Payload.Unknown) {
-      kind = Phase.INFO;
-    } else if (action == Action.CAS && kind == Phase.OK) {
-      observation = Observation.YES;
-    } else if (action == Action.CAS && kind == Phase.FAIL && !hasError) {
-      kind = Phase.OK;
-      observation = Observation.NO;
-    }
-    return new HistoryEvent(process, kind, word, action, key(key), payload, observation);
+    Observation observation =
+        action == Action.CAS && kind == Phase.OK ? Observation.YES : Observation.UNSAID;
+    boolean isBare = kind == Phase.FAIL && !hasError;
+    return Optional.of(
+        new HistoryEvent(
+            process, kind, word, action, key(key), payload(value), observation, isBare));
+  }
+
+  private static String wordOf(Edn form) {
+    return form instanceof Edn.Keyword(String word) ? word : "";
   }
 
   /** A cas has two values anyway, and then they stand in a vector of their own. */
@@ -59,22 +61,20 @@ final class ClojureEvents {
     };
   }
 
-  /** The number of a process. */
-  static int process(Edn form) throws MalformedLineException {
-    if (form instanceof Edn.Atom(String text) && INTEGER.matcher(text).matches()) {
-      try {
-        return Integer.parseInt(text);
-      } catch (NumberFormatException e) {
-        throw new MalformedLineException("process " + text, "a number below 2^31");
-      }
-    }
-    throw new MalformedLineException(show(form), "the number of a process");
+  /** The number or name of a process. */
+  static String process(Edn form) throws MalformedLineException {
+    return switch (form) {
+      case Edn.Atom(String text) -> text;
+      case Edn.Text(String text) -> text;
+      case Edn.Keyword(String word) -> ":" + word;
+      default -> throw new MalformedLineException(show(form), "the number of a process");
+    };
   }
 
   /** The bytes of a key or value: of a string, or of the digits of a number. */
   static ByteString bytes(Edn form) throws MalformedLineException {
     if (form instanceof Edn.Atom(String text) && INTEGER.matcher(text).matches()) {
-      return ByteString.of(text);
+      return ByteString.of(text.replace("N", "")); // 1N is a BigInt, and equal to 1
     }
     if (form instanceof Edn.Text(String text)) {
       try {

@@ -10,18 +10,25 @@ import java.util.regex.Pattern;
  * anything, even what can't be read.
  */
 final class EdnLineParser implements LineParser {
-  private static final Pattern MAP = Pattern.compile("\\s*(?:#[\\w.$/-]+\\s*)?\\{\\s*:.*");
+  private static final Pattern MAP = Pattern.compile("(?s)\\s*(?:#[\\w.$/-]+\\s*)?\\{\\s*:.*");
 
   /** Process and type, as an event that is a vector begins. */
   static final String VECTOR_BEGINNING =
       "\\[[\\s,]*(?::[\\w/-]+|-?\\d+)[\\s,]+:(?:invoke|ok|fail|info)\\b";
 
-  private static final Pattern VECTOR = Pattern.compile("\\s*" + VECTOR_BEGINNING + ".*");
-  private static final Pattern NO_CLIENT = Pattern.compile(":process\\s+:[a-z]|^\\s*\\[[\\s,]*:");
+  private static final Pattern VECTOR = Pattern.compile("(?s)\\s*" + VECTOR_BEGINNING + ".*");
+  private static final Pattern NEMESIS =
+      Pattern.compile("(?::process\\s+|^\\s*\\[[\\s,]*):[\\w/-]*nemesis");
+
+  /** In a line that can't be read, it may be an event that was joined to that of a nemesis. */
+  private static final Pattern CLIENT =
+      Pattern.compile(
+          ":process\\s+[-\\d\"]|:type\\s+:(?:ok|fail)\\b|\\d[\\s,]+:(?:invoke|ok|fail)\\b");
 
   @Override
   public boolean recognises(String line) {
-    return (line.contains(":process") && MAP.matcher(line).matches())
+    // Jepsen's results.edn has events inside of its verdict.
+    return (line.contains(":process") && !line.contains(":valid?") && MAP.matcher(line).matches())
         || VECTOR.matcher(line).matches();
   }
 
@@ -30,7 +37,7 @@ final class EdnLineParser implements LineParser {
     try {
       return event(line);
     } catch (MalformedLineException e) {
-      if (NO_CLIENT.matcher(line).find()) {
+      if (NEMESIS.matcher(line).find() && !CLIENT.matcher(line).find()) {
         return Optional.empty();
       }
       throw e;
@@ -49,37 +56,28 @@ final class EdnLineParser implements LineParser {
     if (!(form instanceof Edn.Map map)) {
       throw new MalformedLineException("'" + line.strip() + "'", Format.EDN.example());
     }
-    if (map.get("process") instanceof Edn.Keyword) {
-      return Optional.empty();
-    }
-    Edn key = map.get("key");
     Edn error = map.get("error");
-    return Optional.of(
-        ClojureEvents.event(
-            ClojureEvents.process(map.get("process")),
-            map.get("type"),
-            map.get("f"),
-            key,
-            map.get("value"),
-            !(error instanceof Edn.Missing || error instanceof Edn.Nil)));
+    return ClojureEvents.event(
+        map.get("process"),
+        map.get("type"),
+        map.get("f"),
+        map.get("key"),
+        map.get("value"),
+        !(error instanceof Edn.Missing || error instanceof Edn.Nil));
   }
 
   /** Process, type, function, value, and behind them an error if there was one. */
   private static Optional<HistoryEvent> event(List<Edn> fields) throws MalformedLineException {
-    if (fields.getFirst() instanceof Edn.Keyword) {
-      return Optional.empty();
-    }
     if (fields.size() < 3) {
       throw new MalformedLineException("a vector of " + fields.size(), "[0 :invoke :read nil]");
     }
     Edn missing = new Edn.Missing();
-    return Optional.of(
-        ClojureEvents.event(
-            ClojureEvents.process(fields.get(0)),
-            fields.get(1),
-            fields.get(2),
-            missing,
-            fields.size() > 3 ? fields.get(3) : missing,
-            fields.size() > 4 && !(fields.get(4) instanceof Edn.Nil)));
+    return ClojureEvents.event(
+        fields.get(0),
+        fields.get(1),
+        fields.get(2),
+        missing,
+        fields.size() > 3 ? fields.get(3) : missing,
+        fields.size() > 4 && !(fields.get(4) instanceof Edn.Nil));
   }
 }

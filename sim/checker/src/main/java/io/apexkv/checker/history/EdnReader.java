@@ -55,8 +55,27 @@ final class EdnReader {
     if (at < line.length() && line.charAt(at) == '{') {
       return new Edn.Other(itemsUntil('}'));
     }
-    atom();
-    return next();
+    if (line.startsWith("#", at)) {
+      return atom(); // ##Inf, ##NaN
+    }
+    if (line.startsWith("\"", at)) {
+      return pattern();
+    }
+    if (line.startsWith("_", at)) {
+      throw new MalformedLineException("'#_'", "a comment that begins with ';'");
+    }
+    return atom() instanceof Edn.Atom(String tag) && tag.startsWith("'")
+        ? new Edn.Atom(tag)
+        : next();
+  }
+
+  /** A regular expression has escapes of its own. */
+  private Edn pattern() {
+    for (at++; at < line.length() && line.charAt(at) != '"'; ) {
+      at += line.charAt(at) == '\\' ? 2 : 1;
+    }
+    at = Math.min(at + 1, line.length());
+    return new Edn.Other(List.of());
   }
 
   private List<Edn> itemsUntil(char close) throws MalformedLineException {

@@ -14,13 +14,15 @@ final class HistoryAssembler {
   private final ByteStrings.Interned values = new ByteStrings.Interned();
   private final HistoryBuilder builder = new HistoryBuilder(keys, values);
   private final TreeMap<Integer, Open> openByProcess = new TreeMap<>();
+  private final Processes processes;
   private Optional<Model> model;
 
   /** An operation under way, and how it began. */
   private record Open(int operation, int line, HistoryEvent invocation) {}
 
   /** With a model, all operations must be its own; without one, the first operation decides. */
-  HistoryAssembler(Optional<Model> model) {
+  HistoryAssembler(Optional<Model> model, Processes processes) {
+    this.processes = processes;
     this.model = model;
   }
 
@@ -34,12 +36,13 @@ final class HistoryAssembler {
           "one of the model " + required.word() + " (" + required.actionWords() + ")");
     }
     builder.at(line);
+    int process = processes.numberOf(event.process());
     if (event.phase() == Phase.INVOKE) {
-      requireNew(event);
-      openByProcess.put(event.process(), new Open(invoke(event), line, event));
+      requireNew(process, event);
+      openByProcess.put(process, new Open(invoke(process, event), line, event));
       return;
     }
-    Open open = openByProcess.remove(event.process());
+    Open open = openByProcess.remove(process);
     if (open == null) {
       throw new MalformedLineException(
           "the return of '" + event.function() + "' by process " + event.process(),
@@ -57,8 +60,8 @@ final class HistoryAssembler {
    * A line that stands there twice would leave an operation open for ever that was answered: a
    * write that may take effect late explains every stale read.
    */
-  private void requireNew(HistoryEvent event) throws MalformedLineException {
-    Open open = openByProcess.get(event.process());
+  private void requireNew(int process, HistoryEvent event) throws MalformedLineException {
+    Open open = openByProcess.get(process);
     if (open != null && open.invocation.equals(event)) {
       throw new MalformedLineException(
           show(event) + " by process " + event.process() + " again",
@@ -75,8 +78,7 @@ final class HistoryAssembler {
     return model.orElse(Model.REGISTER);
   }
 
-  private int invoke(HistoryEvent event) throws MalformedLineException {
-    int process = event.process();
+  private int invoke(int process, HistoryEvent event) throws MalformedLineException {
     int key = keys.id(event.key());
     return switch (event.action()) {
       case READ -> builder.invokeRead(process, key);
@@ -124,11 +126,18 @@ final class HistoryAssembler {
       throws MalformedLineException {
     HistoryEvent invocation = open.invocation;
     if (event.action() != invocation.action()
-        || !event.key().equals(invocation.key())
+        || !(event.key().equals(invocation.key()) || leavesKeyOut(event))
         || contradicts(event, invocation.payload())) {
       throw new MalformedLineException(
           show(event), "the return of " + show(invocation) + " from line " + open.line);
     }
+  }
+
+  /** An independent register has its key in the value, and an error may stand in its place. */
+  private static boolean leavesKeyOut(HistoryEvent event) {
+    return event.phase() != Phase.OK
+        && event.key().length() == 0
+        && !(event.payload() instanceof Payload.Value || event.payload() instanceof Payload.Pair);
   }
 
   /** A return may repeat the argument of its invocation or leave it out, but not change it. */

@@ -4,8 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads a recorded history of any {@link Format}. It recognises the format by the content of the
@@ -17,12 +19,14 @@ public final class HistoryReader {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   private final List<String> lines;
+  private final String unit;
   private final int nonBlankLines;
   private final Format format;
   private final int recognisedLines;
 
-  private HistoryReader(List<String> lines) {
-    this.lines = lines;
+  private HistoryReader(EventTexts events) {
+    this.lines = events.texts();
+    this.unit = events.unit();
     this.nonBlankLines = (int) lines.stream().filter(line -> !isNothing(line)).count();
     Format best = Format.JSON_LINES;
     int most = 0;
@@ -43,7 +47,7 @@ public final class HistoryReader {
    * @throws UnreadableHistoryException if it is empty or not UTF-8 text
    */
   public static HistoryReader of(byte[] content) throws UnreadableHistoryException {
-    HistoryReader reader = new HistoryReader(EdnVector.perLine(split(content)));
+    HistoryReader reader = new HistoryReader(EventTexts.of(split(content)));
     if (reader.nonBlankLines == 0) {
       throw new UnreadableHistoryException("found an empty file, expected a recorded history");
     }
@@ -58,16 +62,24 @@ public final class HistoryReader {
   }
 
   /**
-   * The operations of the file.
+   * The operations of the file. {@code :fail} means {@link FailMeaning#NOT_APPLIED}.
    *
    * @param model that all operations must belong to; if empty, the first operation decides
    * @throws UnreadableHistoryException naming the first line that can't be read and why
    */
   public RecordedHistory read(Optional<Model> model) throws UnreadableHistoryException {
+    return read(model, FailMeaning.NOT_APPLIED).recorded();
+  }
+
+  /** The same with a meaning of {@code :fail}, and with notes for people. */
+  public HistoryReading read(Optional<Model> model, FailMeaning meaning)
+      throws UnreadableHistoryException {
     if (recognisedLines == 0) {
       throw new UnreadableHistoryException(unrecognised());
     }
-    HistoryAssembler assembler = new HistoryAssembler(model);
+    Processes processes = new Processes();
+    HistoryAssembler assembler = new HistoryAssembler(model, processes);
+    BitSet ignored = new BitSet();
     LineParser parser = format.parser();
     int lineNumber = 0;
     for (String line : lines) {
@@ -78,17 +90,39 @@ public final class HistoryReader {
       try {
         Optional<HistoryEvent> event = parser.parse(line);
         if (event.isPresent()) {
-          assembler.add(lineNumber, event.get());
+          assembler.add(
+              lineNumber, meaning == FailMeaning.STRICT ? event.get().strict() : event.get());
+        } else if (!Processes.isNemesis(line)) {
+          ignored.set(lineNumber);
         }
       } catch (MalformedLineException e) {
-        throw new UnreadableHistoryException("line " + lineNumber + ": " + e.getMessage());
+        throw new UnreadableHistoryException(unit + " " + lineNumber + ": " + e.getMessage());
       }
     }
     if (assembler.history().size() == 0) {
       throw new UnreadableHistoryException(
           "found no operation of a client, expected at least one (" + format.title() + ")");
     }
-    return new RecordedHistory(format, assembler.model(), assembler.history());
+    return new HistoryReading(
+        new RecordedHistory(format, assembler.model(), assembler.history()),
+        Stream.concat(note(ignored).stream(), processes.note().stream()).toList());
+  }
+
+  private Optional<String> note(BitSet ignored) {
+    if (ignored.isEmpty()) {
+      return Optional.empty();
+    }
+    String first = unit + " " + ignored.nextSetBit(0);
+    return Optional.of(
+        ignored.cardinality() == 1
+            ? "Ignored " + first + ": it is no operation."
+            : "Ignored "
+                + ignored.cardinality()
+                + " "
+                + unit
+                + "s that are no operations, first "
+                + first
+                + ".");
   }
 
   private String unrecognised() {
@@ -114,25 +148,32 @@ public final class HistoryReader {
     int start = 0;
     while (start < content.length) {
       int end = start;
-      while (end < content.length && content[end] != '\n') {
+      while (end < content.length && content[end] != '\n' && content[end] != '\r') {
         end++;
       }
-      int length = end - start - (end > start && content[end - 1] == '\r' ? 1 : 0);
       try {
         lines.add(
             StandardCharsets.UTF_8
                 .newDecoder()
-                .decode(ByteBuffer.wrap(content, start, length))
+                .decode(ByteBuffer.wrap(content, start, end - start))
                 .toString());
       } catch (CharacterCodingException e) {
         throw new UnreadableHistoryException(
             "line " + (lines.size() + 1) + ": found bytes that are not UTF-8, expected text");
       }
-      start = end + 1;
+      start = afterLineEnd(content, end);
     }
-    if (!lines.isEmpty() && lines.getFirst().startsWith(BYTE_ORDER_MARK)) {
-      lines.set(0, lines.getFirst().substring(BYTE_ORDER_MARK.length()));
-    }
+    // Files that were joined have a mark in front of each part.
+    lines.replaceAll(line -> line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line);
     return lines;
+  }
+
+  /** A line ends with LF, CR, or CR and LF. A file that was converted twice has two CR. */
+  private static int afterLineEnd(byte[] content, int end) {
+    int at = end;
+    while (at < content.length && at < end + 2 && content[at] == '\r') {
+      at++;
+    }
+    return at < content.length && content[at] == '\n' ? at + 1 : end + 1;
   }
 }

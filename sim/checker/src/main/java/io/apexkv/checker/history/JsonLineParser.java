@@ -5,7 +5,9 @@ import io.apexkv.checker.history.HistoryEvent.Phase;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -15,7 +17,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /** Our own format, as {@link HistoryWriter} writes it; fields it does not know are passed over. */
 final class JsonLineParser implements LineParser {
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   @Override
@@ -28,17 +30,42 @@ final class JsonLineParser implements LineParser {
   public Optional<HistoryEvent> parse(String line) throws MalformedLineException {
     try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
       return new Line(json).event();
+    } catch (MalformedLineException e) {
+      if (isOfNoClient(line)) {
+        return Optional.empty();
+      }
+      throw e;
     } catch (JacksonException e) {
       throw new MalformedLineException(
           "broken JSON (" + e.getOriginalMessage() + ")", Format.JSON_LINES.example());
     }
   }
 
+  /** The other fields of such a line may hold anything, also in front of its process. */
+  private static boolean isOfNoClient(String line) {
+    Map<String, String> words = new TreeMap<>();
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
+      json.nextToken();
+      for (String name = json.nextName(); name != null; name = json.nextName()) {
+        if (json.nextToken() == JsonToken.VALUE_STRING) {
+          words.put(name, json.getString());
+        }
+        json.skipChildren();
+      }
+      String process = words.get("process");
+      return json.nextToken() == null
+          && process != null
+          && !Processes.isClient(
+              process, words.getOrDefault("type", ""), words.getOrDefault("f", ""));
+    } catch (JacksonException broken) {
+      return false;
+    }
+  }
+
   /** The fields of one line while they come in. */
   private static final class Line {
     private final JsonParser json;
-    private Optional<Integer> process = Optional.empty();
-    private boolean byNemesis;
+    private Optional<String> process = Optional.empty();
     private String type = "";
     private String function = "";
     private Optional<ByteString> key = Optional.empty();
@@ -57,7 +84,7 @@ final class JsonLineParser implements LineParser {
         field(name);
       }
       expect(json.nextToken() == null, "the end of the line behind the object");
-      if (byNemesis) {
+      if (process.isPresent() && !Processes.isClient(process.get(), type, function)) {
         return Optional.empty();
       }
       if (process.isEmpty() || key.isEmpty()) {
@@ -70,22 +97,20 @@ final class JsonLineParser implements LineParser {
         throw new MalformedLineException("an ok cas without \"swapped\"", "true or false");
       }
       return Optional.of(
-          new HistoryEvent(process.get(), kind, function, action, key.get(), payload, observation));
+          new HistoryEvent(
+              process.get(), kind, function, action, key.get(), payload, observation, false));
     }
 
     private void field(String name) throws MalformedLineException {
       switch (name) {
         case "process" -> {
-          byNemesis = json.currentToken() == JsonToken.VALUE_STRING;
-          if (!byNemesis) {
-            expect(json.currentToken() == JsonToken.VALUE_NUMBER_INT, "the number of a process");
-            process = Optional.of(json.getIntValue());
-          }
+          expect(isStringOrInteger(), "the number of a process");
+          process = Optional.of(json.getString());
         }
         case "type" -> type = word("invoke, ok, fail or info");
         case "f" -> function = word("read, write, cas, delete, get, put or append");
         case "key" -> key = Optional.of(bytes());
-        case "value" -> payload = byNemesis ? skip() : payload();
+        case "value" -> payload = payload();
         case "swapped", "found" -> {
           expect(json.currentToken().isBoolean(), "true or false as \"" + name + "\"");
           observation =
@@ -95,9 +120,9 @@ final class JsonLineParser implements LineParser {
       }
     }
 
-    private Payload skip() {
-      json.skipChildren();
-      return new Payload.Missing();
+    private boolean isStringOrInteger() {
+      return json.currentToken() == JsonToken.VALUE_STRING
+          || json.currentToken() == JsonToken.VALUE_NUMBER_INT;
     }
 
     private String word(String expected) throws MalformedLineException {
@@ -125,10 +150,10 @@ final class JsonLineParser implements LineParser {
           : new Payload.Value(bytes());
     }
 
-    /** A string, or an object with the one field base64. */
+    /** A string, the digits of an integer, or an object with the one field base64. */
     private ByteString bytes() throws MalformedLineException {
       String expected = "a string or {\"base64\":\"...\"}";
-      if (json.currentToken() == JsonToken.VALUE_STRING) {
+      if (isStringOrInteger()) {
         try {
           return ByteString.of(json.getString());
         } catch (IllegalArgumentException e) {

@@ -33,7 +33,7 @@ class HistoryReaderTest {
           0 :ok :read :timed-out| found 'read :timed-out', expected the return of 'read nil' from line 1
           0 :ok                 | found the end of the line, expected a value
           0 :ok :write 3        | found 'write 3', expected the return of 'read nil' from line 1
-          zero :ok :read 3      | found 'zero', expected the number of a process
+          zero :ok :read 3      | found the return of 'read' by process zero, expected its invocation before it
           99999999999 :ok :read 1 | found process 99999999999, expected a number below 2^31
           1 :ok :read 3         | found the return of 'read' by process 1, expected its invocation before it
           1 :invoke :write nil  | found nil, expected the value of the write
@@ -69,7 +69,7 @@ class HistoryReaderTest {
       quoteCharacter = '\0',
       textBlock =
           """
-          {"process":0,"type":"ok","f":"read","key":"k","value":5} | found '5', expected a string or {"base64":"..."}
+          {"process":0,"type":"ok","f":"read","key":"k","value":0.5} | found '0.5', expected a string or {"base64":"..."}
           {"process":0,"type":"ok","f":"read","key":"k","value":{"base64":"?"}} | found '?', expected Base64 (RFC 4648, with padding)
           {"process":0,"type":"ok","f":"read","key":"k"} | found no value, expected the value read, or nil
           {"process":0,"type":"ok","f":"read","value":null} | found no "key", expected {"process":0,"type":"invoke",...}

@@ -7,6 +7,7 @@ import io.apexkv.checker.linearizability.Budget;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,10 @@ class JepsenFilesTest {
         "INFO  jepsen.util - ",
         "2015-01-02 03:04:05,678 INFO  jepsen.util - ",
         "INFO [2026-05-04 10:00:00,001] jepsen worker 0 - jepsen.util ",
-        "2026-05-04 10:00:00,001{GMT}\tINFO\t[jepsen worker 0] jepsen.util: "
+        "2026-05-04 10:00:00,001{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ",
+        "2026-05-04 10:00:00,001{GMT}\tINFO\t[jepsen worker 0] jepsen.print: ",
+        "INFO\t[jepsen worker 0] jepsen.print: ",
+        "INFO\t[jepsen worker 0] jepsen.renamed.again: "
       })
   void logsOfAllAges(String start) throws Exception {
     String written = start + "0\t:invoke\t:write\t5\n" + start + "0\t:ok\t:write\t5\n";
@@ -76,6 +80,92 @@ class JepsenFilesTest {
       assertEquals(Verdict.NOT_LINEARIZABLE, verdict("[" + maps.replace(", ", ",\n  ") + "]"));
     }
     assertThrows(UnreadableHistoryException.class, () -> read("[" + WRITE + "{:type :invoke"));
+  }
+
+  @Test
+  void anErrorMayGoOnForManyLinesAndOtherMessagesAreCounted() throws Exception {
+    String start = "INFO\t[jepsen worker 0] jepsen.print: ";
+    String log =
+        "INFO\t[main] jepsen.util: Waiting for TCP port 7001 ...\n"
+            + (start + "0\t:invoke\t:write\t[7 5]\n")
+            + (start + "0\t:info\t:write\t:timeout\tindeterminate: ERROR: \"x\n  Hint: retry\n")
+            + (start + ":nemesis\t:info\t:start\t#object[}\n");
+    assertEquals(List.of("Ignored 2 lines that are no operations, first line 1."), notes(log));
+    String maps =
+        """
+        {:type :invoke, :f :write, :value 1N, :process 0}
+        {:type :info, :f :write, :value 1, :process 0, :took ##Inf, :error #error {
+         :cause "a ] in
+         two lines" ; and a comment
+         :via [{:at [a$b invoke "c.clj" 1], :match #"\\d", :by #'d/e}]}}
+        """;
+    assertEquals(6, read(maps + WRITE).history().invokedAt(1));
+  }
+
+  @Test
+  void aLogMayBeJson() throws Exception {
+    String line = "{\"message\":\"%s\",\"logger_name\":\"jepsen.print\",\"level_value\":20000}\n";
+    String log =
+        line.formatted("0\\t:invoke\\t:read\\tnil") + line.formatted("0\\t:ok\\t:read\\t4");
+    assertEquals(Verdict.NOT_LINEARIZABLE, verdict(log));
+  }
+
+  private static final String JSON =
+      """
+      {"process":0,"type":"invoke","f":"write","key":"x","value":1}
+      {"process":0,"type":"ok","f":"write","key":"x"}
+      {"value":{"n1":[true]},"f":7,"type":"info","process":"nemesis"}
+      {"process":WHO,"type":"invoke","f":"read","key":"x"}
+      {"process":WHO,"type":"ok","f":"read","key":"x","value":null}
+      """;
+
+  @Test
+  void aClientMayHaveAName() throws Exception {
+    for (String name : List.of("\"2\"", "\"c1\"")) {
+      assertEquals(Verdict.NOT_LINEARIZABLE, verdict(JSON.replace("WHO", name)));
+      assertEquals(Verdict.NOT_LINEARIZABLE, verdict(WRITE + STALE.replace("ss 1", "ss " + name)));
+    }
+    assertEquals(Verdict.NOT_LINEARIZABLE, verdict(WRITE + STALE.replace("ss 1", "ss :reader")));
+    String monitor = "{\"process\":\"monitor\",\"type\":\"info\",\"f\":\"load\",\"value\":0.5}";
+    assertEquals(
+        List.of("Ignored line 6: it is no operation.", "Process 1 is 'c1'."),
+        notes(JSON.replace("WHO", "\"c1\"") + monitor));
+  }
+
+  @Test
+  void jsonMayBeAnArrayOrIndentedAndLinesMayEndInAnyWay() throws Exception {
+    String lines = JSON.replace("WHO", "1");
+    String indented = lines.replace(",\"", ",\n  \"").replace("}\n", "\n}\n");
+    for (String text :
+        List.of(
+            indented,
+            "[" + lines.strip().replace("\n", ",") + "]",
+            "[\n" + indented.strip().replace("}\n", "},\n") + "\n]\n",
+            "; a comment\r" + lines.replace('\n', '\r'),
+            lines.replace("\n", "\r\r\n\uFEFF"))) {
+      assertEquals(Verdict.NOT_LINEARIZABLE, verdict(text), text);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WRITE{:process :nemesis, :type :info, :f :st{:process 1, :type :invoke, :f :read}",
+        "WRITE{:process :reader, :type :ok, :f :read, :value",
+        "WRITE{:process :reader, :type :invoke, :f :raed}",
+        "WRITE#_{:process 1, :type :invoke, :f :read}",
+        "[WRITE] 1 :invoke :read nil",
+        "[WRITE 1 :invoke :read nil]",
+        "0 :invoke :write 1\n0 :info :write 1 timeout\n1 :inv"
+      })
+  void whatIsNotUnderstoodIsNotDropped(String text) {
+    assertThrows(UnreadableHistoryException.class, () -> read(text.replace("WRITE", WRITE)));
+  }
+
+  private static List<String> notes(String text) throws UnreadableHistoryException {
+    return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8))
+        .read(Optional.empty(), FailMeaning.NOT_APPLIED)
+        .notes();
   }
 
   @Test

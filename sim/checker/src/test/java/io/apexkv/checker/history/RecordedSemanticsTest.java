@@ -27,24 +27,27 @@ class RecordedSemanticsTest {
   }
 
   @Test
-  void aFailedCasOfALogSaysThatTheRegisterDidNotHoldTheValue() throws Exception {
+  void aFailedCasSaysOnlyInTheStrictMeaningThatTheRegisterDidNotHoldTheValue() throws Exception {
     String cas =
         """
         INFO  jepsen.util - 1\t:invoke\t:cas\t[1 2]
         INFO  jepsen.util - 1\t:fail\t:cas\t[1 2]
         """;
-    assertLinearizable(cas + WRITTEN_1);
-    assertNotLinearizable(WRITTEN_1 + cas);
+    assertLinearizable(WRITTEN_1 + cas);
+    assertEquals(Verdict.LINEARIZABLE, strictVerdict(cas + WRITTEN_1));
+    assertEquals(Verdict.NOT_LINEARIZABLE, strictVerdict(WRITTEN_1 + cas));
   }
 
   @Test
   void aCasThatFailedWithAnErrorBesideItSaysNothing() throws Exception {
-    assertLinearizable(
+    String history =
         WRITTEN_1
             + """
             INFO  jepsen.util - 1\t:invoke\t:cas\t[1 2]
             INFO  jepsen.util - 1\t:fail\t:cas\t[1 2]\t:connection-refused
-            """);
+            """;
+    assertLinearizable(history);
+    assertEquals(Verdict.LINEARIZABLE, strictVerdict(history));
   }
 
   @Test
@@ -82,15 +85,17 @@ class RecordedSemanticsTest {
   }
 
   @Test
-  void aTimedOutWriteThatFailedIsUnknownAsWell() throws Exception {
-    assertLinearizable(
+  void aWriteThatFailedWithAKeywordIsUnknownOnlyInTheStrictMeaning() throws Exception {
+    String history =
         WRITTEN_1
             + """
             INFO  jepsen.util - 1\t:invoke\t:write\t2
             INFO  jepsen.util - 1\t:fail\t:write\t:timed-out
             INFO  jepsen.util - 2\t:invoke\t:read\tnil
             INFO  jepsen.util - 2\t:ok\t:read\t2
-            """);
+            """;
+    assertNotLinearizable(history);
+    assertEquals(Verdict.LINEARIZABLE, strictVerdict(history));
   }
 
   @Test
@@ -198,6 +203,15 @@ class RecordedSemanticsTest {
 
   private static RecordedHistory read(String text) throws UnreadableHistoryException {
     return HistoryReader.of(text.getBytes(StandardCharsets.UTF_8)).read(Optional.empty());
+  }
+
+  private static Verdict strictVerdict(String text) throws UnreadableHistoryException {
+    RecordedHistory recorded =
+        HistoryReader.of(text.getBytes(StandardCharsets.UTF_8))
+            .read(Optional.empty(), FailMeaning.STRICT)
+            .recorded();
+    return LinearizabilityChecker.check(recorded.history(), recorded.model(), Budget.UNLIMITED)
+        .verdict();
   }
 
   private static void assertLinearizable(String text) throws UnreadableHistoryException {

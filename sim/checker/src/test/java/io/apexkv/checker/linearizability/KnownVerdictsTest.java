@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.checker.history.FailMeaning;
 import io.apexkv.checker.history.HistoryReader;
 import io.apexkv.checker.history.RecordedHistory;
 import java.nio.file.Files;
@@ -48,7 +49,10 @@ class KnownVerdictsTest {
   }
 
   private static Verdict verdict(Path file) throws Exception {
-    RecordedHistory recorded = HistoryReader.of(Files.readAllBytes(file)).read(Optional.empty());
+    RecordedHistory recorded =
+        HistoryReader.of(Files.readAllBytes(file))
+            .read(Optional.empty(), FailMeaning.STRICT)
+            .recorded();
     return LinearizabilityChecker.check(recorded.history(), recorded.model(), Budget.UNLIMITED)
         .verdict();
   }

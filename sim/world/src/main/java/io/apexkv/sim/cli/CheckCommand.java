@@ -1,6 +1,10 @@
 package io.apexkv.sim.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.checker.history.FailMeaning;
 import io.apexkv.checker.history.HistoryReader;
+import io.apexkv.checker.history.HistoryReading;
 import io.apexkv.checker.history.Model;
 import io.apexkv.checker.history.RecordedHistory;
 import io.apexkv.checker.history.UnreadableHistoryException;
@@ -12,6 +16,7 @@ import io.apexkv.sim.cli.HistoryFiles.Argument;
 import io.apexkv.sim.cli.HistoryFiles.Found;
 import io.apexkv.sim.cli.shell.FileName;
 import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.sim.cli.shell.TextInput;
 import io.apexkv.sim.page.HistoryPage;
 import io.apexkv.sim.page.NemesisLines;
 import java.io.IOException;
@@ -64,12 +69,6 @@ public final class CheckCommand implements Callable<Integer> {
   static final int UNWRITABLE = 4;
   static final int WRONG_USE = 64;
 
-  /** More would not fit in memory with what is made of it. */
-  private static final long MAX_FILE_BYTES = 1L << 30;
-
-  /** Stands for standard input, as it does elsewhere. */
-  private static final Path INPUT = Path.of("-");
-
   private static final double MAX_TIME_LIMIT_SECONDS = 1e9;
   private static final int STEPS_BETWEEN_CLOCK_READINGS = 1 << 12;
 
@@ -93,6 +92,14 @@ public final class CheckCommand implements Callable<Integer> {
               + " (get, put, append; starts empty). Other operations are errors. Default: decided"
               + " by the first operation of the file.")
   private Optional<Model> model = Optional.empty();
+
+  @Option(
+      names = "--strict-fail",
+      description =
+          "In Jepsen's formats, a :fail of a cas without an error means that the register held"
+              + " another value, and a :fail with a value like :timed-out means unknown. Default:"
+              + " :fail means only that the operation did not happen, as in Jepsen.")
+  private boolean isFailStrict;
 
   @Option(names = "--json", description = "Prints a JSON object for each file, not a table.")
   private boolean json;
@@ -166,7 +173,9 @@ public final class CheckCommand implements Callable<Integer> {
     String data =
         HistoryPage.data(
             checked.name(),
-            ShellLine.apex("check", checked.name()),
+            isFailStrict
+                ? ShellLine.apex("check", "--strict-fail", checked.name())
+                : ShellLine.apex("check", checked.name()),
             checked.recorded(),
             checked.result(),
             nemesis(checked.name()));
@@ -176,7 +185,10 @@ public final class CheckCommand implements Callable<Integer> {
   /** What was done to the cluster; a page goes without it if the file is gone meanwhile. */
   private static List<NemesisLines.Mark> nemesis(String file) {
     try {
-      return NemesisLines.in(Files.readAllLines(FileName.of(file)));
+      Path path = FileName.of(file);
+      return Files.isRegularFile(path) // a pipe can't be read twice
+          ? NemesisLines.in(new String(HistoryFiles.text(path), UTF_8).lines().toList())
+          : List.of();
     } catch (IOException gone) {
       return List.of();
     }
@@ -225,19 +237,26 @@ public final class CheckCommand implements Callable<Integer> {
   private FileReport check(Found file) {
     String name = file.path().toString();
     try {
-      if (Files.exists(file.path()) && Files.size(file.path()) > MAX_FILE_BYTES) {
-        return new FileReport.Unreadable(name, "found more than 1 GiB, expected less");
+      byte[] text = HistoryFiles.text(file.path());
+      if (!file.named() && !HistoryFiles.mayBeHistory(file.path(), text)) {
+        return new FileReport.Skipped(name);
       }
-      HistoryReader reader = HistoryReader.of(bytes(file.path()));
+      HistoryReader reader = HistoryReader.of(text);
       if (!file.named() && !reader.looksLikeHistory()) {
         return new FileReport.Skipped(name);
       }
-      RecordedHistory recorded = reader.read(model);
+      HistoryReading reading =
+          reader.read(model, isFailStrict ? FailMeaning.STRICT : FailMeaning.NOT_APPLIED);
+      RecordedHistory recorded = reading.recorded();
       CheckResult result =
           LinearizabilityChecker.check(recorded.history(), recorded.model(), timeLimit());
-      return new FileReport.Checked(name, recorded, result);
+      return new FileReport.Checked(name, recorded, result, reading.notes());
     } catch (UnreadableHistoryException e) {
       return new FileReport.Unreadable(name, String.valueOf(e.getMessage()));
+    } catch (TextInput.NotText e) {
+      return file.named() || HistoryFiles.hasNameOfHistory(file.path())
+          ? new FileReport.Unreadable(name, String.valueOf(e.getMessage()))
+          : new FileReport.Skipped(name);
     } catch (IOException e) {
       return new FileReport.Unreadable(name, HistoryFiles.reason(e));
     } catch (OutOfMemoryError | StackOverflowError e) {
@@ -245,10 +264,6 @@ public final class CheckCommand implements Callable<Integer> {
           name,
           "found more than fits into memory; give it more, for example APEX_JAVA_OPTS=-Xmx8g");
     }
-  }
-
-  private static byte[] bytes(Path path) throws IOException {
-    return path.equals(INPUT) ? System.in.readAllBytes() : Files.readAllBytes(path);
   }
 
   private Budget timeLimit() {

@@ -56,6 +56,11 @@ final class CheckJson implements CheckPrinter {
     json.writeNumberProperty("operations", history.size());
     json.writeNumberProperty("keys", checked.result().keyCount());
     json.writeNumberProperty("steps", checked.result().steps());
+    if (!checked.notes().isEmpty()) {
+      json.writeArrayPropertyStart("notes");
+      checked.notes().forEach(json::writeString);
+      json.writeEndArray();
+    }
     keys(json, "brokenKeys", history, checked.result().brokenKeys());
     keys(json, "undecidedKeys", history, checked.result().undecidedKeys());
     Explanation explanation = new Explanation(history, checked.recorded().model(), "line");

@@ -6,6 +6,7 @@ import io.apexkv.sim.cli.FileReport.Checked;
 import io.apexkv.sim.cli.FileReport.Skipped;
 import io.apexkv.sim.cli.FileReport.Unreadable;
 import io.apexkv.sim.cli.HistoryFiles.Argument;
+import io.apexkv.sim.cli.shell.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,13 +101,18 @@ final class CheckTable implements CheckPrinter {
     out.flush();
     for (FileReport report : reports) {
       if (report instanceof Unreadable unreadable) {
-        err.println(unreadable.name() + ": " + unreadable.reason());
+        err.println(Printable.of(unreadable.name() + ": " + unreadable.reason()));
       }
     }
     err.flush();
   }
 
   private void explain(Checked checked) {
+    if (!checked.notes().isEmpty()) {
+      out.println();
+      out.println(Printable.of(checked.name()) + ":");
+      checked.notes().forEach(note -> out.println("  " + Printable.of(note)));
+    }
     if (checked.result().verdict() != Verdict.NOT_LINEARIZABLE) {
       return;
     }

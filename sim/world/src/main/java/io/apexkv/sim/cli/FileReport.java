@@ -2,6 +2,7 @@ package io.apexkv.sim.cli;
 
 import io.apexkv.checker.history.RecordedHistory;
 import io.apexkv.checker.linearizability.CheckResult;
+import java.util.List;
 
 /** What is known of one file. */
 sealed interface FileReport {
@@ -9,7 +10,8 @@ sealed interface FileReport {
   String name();
 
   /** It was read and checked. */
-  record Checked(String name, RecordedHistory recorded, CheckResult result) implements FileReport {}
+  record Checked(String name, RecordedHistory recorded, CheckResult result, List<String> notes)
+      implements FileReport {}
 
   /** It can't be read as a history. */
   record Unreadable(String name, String reason) implements FileReport {}

@@ -1,5 +1,10 @@
 package io.apexkv.sim.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.apexkv.sim.cli.shell.ByteText;
+import io.apexkv.sim.cli.shell.FileProblem;
+import io.apexkv.sim.cli.shell.TextInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -10,8 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the history files that the arguments of a command name. */
+/** Finds the history files that the arguments of a command name, and gets their text. */
 final class HistoryFiles {
+  /** More would not fit in memory with what is made of it. */
+  private static final int MOST_CHARS = 1 << 30;
+
+  /** Stands for standard input, as it does elsewhere. */
+  private static final Path INPUT = Path.of("-");
+
   private HistoryFiles() {}
 
   /**
@@ -54,12 +65,34 @@ final class HistoryFiles {
     }
   }
 
+  /** The text of a file in UTF-8, however it was saved. Invalid bytes stay invalid. */
+  static byte[] text(Path path) throws IOException {
+    if (Files.isRegularFile(path) && Files.size(path) > MOST_CHARS) {
+      throw new IOException("it has more than 1 GiB");
+    }
+    String text =
+        path.equals(INPUT)
+            ? TextInput.read(System.in, MOST_CHARS)
+            : TextInput.read(path, MOST_CHARS);
+    return ByteText.bytes(text);
+  }
+
+  /** The folder of a Jepsen run also has pictures, binary files and empty logs. */
+  static boolean mayBeHistory(Path path, byte[] text) {
+    String bytes = new String(text, ISO_8859_1);
+    return hasNameOfHistory(path) || (bytes.contains("invoke") && bytes.indexOf('\0') < 0);
+  }
+
+  static boolean hasNameOfHistory(Path path) {
+    return String.valueOf(path.getFileName()).matches("history.*|.*\\.(jsonl|edn)(\\.\\w+)?");
+  }
+
   /** What an exception says to a user. */
   static String reason(IOException e) {
     return switch (e) {
       case NoSuchFileException missing -> "found nothing there, expected a file or a folder";
       case AccessDeniedException denied -> "found no permission to read it";
-      default -> "can't be read: " + e.getMessage();
+      default -> "can't be read: " + FileProblem.of(e);
     };
   }
 

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,29 @@ class CheckCommandTest {
             + missing
             + ": found nothing there, expected a file or a folder\n",
         err.toString());
+  }
+
+  @Test
+  void aFailedCasIsAnAnswerOnlyIfAskedFor() throws IOException {
+    String cas =
+        "INFO  jepsen.util - 1 :invoke :cas [1 2]\nINFO  jepsen.util - 1 :fail :cas [1 2]\n";
+    Path refused = Files.writeString(folder.resolve("refused"), GOOD + cas);
+    assertEquals(0, check(refused));
+    assertEquals(1, check("--strict-fail", refused));
+  }
+
+  @Test
+  void theFolderOfAJepsenRunIsReadAsItWasSaved() throws IOException {
+    Path run = Files.createDirectories(folder.resolve("run"));
+    try (var out = new GZIPOutputStream(Files.newOutputStream(run.resolve("jepsen.log.gz")))) {
+      out.write(("INFO  jepsen.core - Run\n" + BAD).getBytes(StandardCharsets.UTF_16));
+    }
+    Files.write(run.resolve("latency.png"), new byte[] {-119, 'P', 'N', 'G', 0, -1});
+    Files.writeString(run.resolve("stderr.log"), "");
+    Files.writeString(run.resolve("results.edn"), "{:valid? false,\n :op {:process 1}}\n");
+    assertEquals(1, check(run), err::toString);
+    assertTrue(out.toString().contains("  Ignored line 1: it is no operation.\n"), out::toString);
+    assertTrue(out.toString().endsWith("\n1 not linearizable, 3 skipped\n"), out::toString);
   }
 
   @Test

@@ -100,10 +100,16 @@ public final class TextInput {
     if (Files.isDirectory(file)) {
       throw new NotText("a directory", "Give a file.");
     }
+    try (InputStream in = Files.newInputStream(file)) {
+      return read(in, mostChars);
+    }
+  }
+
+  /** The same for a stream, which it closes. */
+  public static String read(InputStream in, int mostChars) throws IOException {
     StringBuilder text = new StringBuilder();
     char[] piece = new char[HEAD_BYTES];
-    try (InputStream in = Files.newInputStream(file);
-        Reader reader = reader(in)) {
+    try (Reader reader = reader(in)) {
       for (int count = reader.read(piece); count >= 0; count = reader.read(piece)) {
         if (text.append(piece, 0, count).length() > mostChars) {
           throw new NotText("longer than " + mostChars + " characters", "Check its name.");
