@@ -4,6 +4,7 @@ import io.apexkv.checker.history.ByteString;
 import io.apexkv.checker.history.ByteStrings;
 import io.apexkv.checker.history.History;
 import io.apexkv.checker.history.HistoryBuilder;
+import io.apexkv.checker.transactions.GuidedOrder;
 import io.apexkv.checker.transactions.Submission;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
@@ -16,9 +17,11 @@ import io.apexkv.sim.client.TransactionJournal;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.StrictlySerializable;
 import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** What clients asked and what they were told, as a history for the checker. */
@@ -39,7 +42,10 @@ final class Chronicle {
 
   private final TreeSet<String> transactionKeys = new TreeSet<>();
 
+  private final AppliedSteps applied;
+
   Chronicle(World world, Journal.Listener listener) {
+    applied = new AppliedSteps(world);
     transactions = new TransactionJournal(world);
     this.listener = listener;
   }
@@ -48,15 +54,33 @@ final class Chronicle {
     return history.build();
   }
 
-  /** See {@link SimulatedCluster#verify}. */
-  void verify(StrictlySerializable serializable) {
+  List<Submission> transactions() {
+    return transactions.submissions();
+  }
+
+  /** Must see the world from its beginning. */
+  WorldObserver observer() {
+    return applied;
+  }
+
+  /** See {@link SimulatedCluster#verify}. It searches only where the servers' own order fails. */
+  void verify(StrictlySerializable serializable, boolean isGuided) {
+    SortedSet<String> open =
+        GuidedOrder.unexplainedKeys(transactions(), isGuided ? applied.steps() : List.of());
+    if (open.isEmpty()) {
+      return;
+    }
     List<Submission> submissions =
-        transactions.submissions().stream()
-            .filter(each -> transactionKeys.containsAll(each.keys()))
+        transactions().stream()
+            .filter(
+                each -> transactionKeys.containsAll(each.keys()) && open.containsAll(each.keys()))
             .toList();
-    BitSet judged = new BitSet();
-    transactionKeys.forEach(key -> judged.set(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
     History plain = history();
+    BitSet judged = new BitSet();
+    judged.set(0, plain.keyCount());
+    open.stream()
+        .filter(key -> !transactionKeys.contains(key))
+        .forEach(key -> judged.clear(id(keys, key.getBytes(StandardCharsets.ISO_8859_1))));
     boolean isDecided = serializable.check(submissions);
     if (!new Linearizable().check(plain, judged)) {
       isDecided &= Linearizable.result(plain).undecidedKeys().stream().allMatch(judged::get);

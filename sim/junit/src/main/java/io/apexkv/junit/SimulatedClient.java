@@ -58,10 +58,12 @@ final class SimulatedClient extends AbstractApexClient {
 
   @Override
   public void submit(ClientRequest request, Completion completion) {
-    synchronized (cluster) {
-      Completion noted = cluster.asked(number, request, completion);
-      core.submit(request, request.isWrite() ? lost.writing(noted) : noted);
-    }
+    Runnable send =
+        () -> {
+          Completion noted = cluster.asked(number, request, completion);
+          core.submit(request, request.isWrite() ? lost.writing(noted) : noted);
+        };
+    cluster.standIn().send(send, completion);
   }
 
   @Override

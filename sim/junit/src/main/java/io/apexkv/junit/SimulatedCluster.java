@@ -1,6 +1,7 @@
 package io.apexkv.junit;
 
 import io.apexkv.checker.history.History;
+import io.apexkv.checker.transactions.Submission;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.ClientSettings;
@@ -58,8 +59,8 @@ public final class SimulatedCluster implements AutoCloseable {
     world = World.idle(TestPlan.of(seed, servers, groups), KernelSubject.FACTORY);
     chronicle = new Chronicle(world, recorder);
     recorder.begins(world);
-    world.observe(
-        new BothObservers(recorder, new Oracles(world.plan(), TestPlan.disks(world), Set.of())));
+    Oracles oracles = new Oracles(world.plan(), TestPlan.disks(world), Set.of());
+    world.observe(new BothObservers(new BothObservers(recorder, chronicle.observer()), oracles));
     world.observeFrames(recorder);
     time = new SimulatedTime(this, world.queue());
     standIn = new StandIn(this, time);
@@ -245,12 +246,21 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * The gets, puts, deletes and compare-and-sets by value of all clients so far. Requests with
-   * versions, transactions, locks and leases do not fit into it, but {@link #verify} judges them
-   * too.
+   * The gets, puts, deletes and compare-and-sets by value of all clients so far. Each has one key
+   * and no version. {@link #transactions} has the whole history.
    */
   public synchronized History history() {
     return chronicle.history();
+  }
+
+  /**
+   * The whole history of all clients so far, in the order in which they asked: transactions,
+   * requests with versions, those of locks and leases, and plain ones as transactions of one key.
+   * Those that have certainly failed are left out, and so are scans, watches and stale reads. Keys
+   * and values have one character for each byte.
+   */
+  public synchronized List<Submission> transactions() {
+    return chronicle.transactions();
   }
 
   /**
@@ -261,12 +271,15 @@ public final class SimulatedCluster implements AutoCloseable {
    * @throws AssertionError if the checker can't decide, or if the simulation has failed before
    */
   public void verify() {
-    verify(new StrictlySerializable());
+    verify(new StrictlySerializable(), true);
   }
 
-  synchronized void verify(StrictlySerializable serializable) {
+  /**
+   * @param isGuided false leaves everything to the search
+   */
+  synchronized void verify(StrictlySerializable serializable, boolean isGuided) {
     time.requireNoFailure();
-    chronicle.verify(serializable);
+    chronicle.verify(serializable, isGuided);
   }
 
   /** A page for the browser that shows servers, faults, messages and clients on one time line. */
@@ -289,6 +302,10 @@ public final class SimulatedCluster implements AutoCloseable {
     time.requireNoFailure();
     trouble.mayStrike(clients.get(client).lostAnswers(), request.isWrite());
     return standIn.asked(chronicle.noted(client, request, completion));
+  }
+
+  StandIn standIn() {
+    return standIn;
   }
 
   SimulatedTime time() {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +42,52 @@ class SimulatedTimeTest {
       }
       own.verify();
       return own.traceHash();
+    }
+  }
+
+  @Test
+  void aMonitorLetsTimePassAlikeInEachRun() throws InterruptedException {
+    assertEquals(window(), window());
+  }
+
+  /** It sends while it holds the monitor, and each answer runs two callbacks that need it. */
+  private static long window() throws InterruptedException {
+    try (SimulatedCluster own = SimulatedCluster.start(1, 3, Faults.NONE)) {
+      ApexClient one = own.newClient();
+      int[] callbacksToCome = {0};
+      Runnable callback =
+          () -> {
+            synchronized (callbacksToCome) {
+              callbacksToCome[0]--;
+              callbacksToCome.notifyAll();
+            }
+            LockSupport.parkNanos(200_000); // the thread gets ahead of the next callback
+          };
+      synchronized (callbacksToCome) {
+        for (int i = 0; i < 30; i++) {
+          while (callbacksToCome[0] >= 8) {
+            callbacksToCome.wait();
+          }
+          callbacksToCome[0] += 2;
+          var _ = one.putAsync("k", "v" + i).thenRun(callback).thenRun(callback);
+        }
+        while (callbacksToCome[0] > 0) {
+          callbacksToCome.wait(60_000);
+        }
+        assertTrue(one.get("k").isPresent());
+      }
+      own.verify();
+      return own.traceHash();
+    }
+  }
+
+  @Test
+  void aThreadThatPollsGetsItsAnswerButAShortSleepMovesNoTime() throws InterruptedException {
+    CompletableFuture<Boolean> put = client.putAsync("k", "v");
+    Thread.sleep(5);
+    assertFalse(put.isDone());
+    while (!put.isDone()) {
+      Thread.sleep(5);
     }
   }
 

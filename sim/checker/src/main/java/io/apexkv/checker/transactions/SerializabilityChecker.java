@@ -105,7 +105,7 @@ public final class SerializabilityChecker {
     return worst;
   }
 
-  private static List<List<Submission>> connected(List<Submission> submissions) {
+  static List<List<Submission>> connected(List<Submission> submissions) {
     SortedMap<String, TreeSet<String>> setOfKey = new TreeMap<>();
     for (Submission submission : submissions) {
       TreeSet<String> first = setOf(submission.keys().getFirst(), setOfKey);

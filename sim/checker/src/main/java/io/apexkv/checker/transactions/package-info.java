@@ -11,6 +11,8 @@
  *       gone, and when it must.
  *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.
  *   <li>{@code Position}, {@code PlainValues}: where it stands, and which orders it leaves out.
+ *   <li>{@link io.apexkv.checker.transactions.GuidedOrder}: an order without a search, if the store
+ *       tells its {@link io.apexkv.checker.transactions.Step}s.
  * </ul>
  */
 package io.apexkv.checker.transactions;

@@ -1,0 +1,217 @@
+package io.apexkv.checker.transactions;
+
+import io.apexkv.checker.transactions.Submission.Ending;
+import io.apexkv.checker.transactions.Submission.Kind;
+import io.apexkv.checker.transactions.Submission.Term;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds an order without a search, by following the {@link Step}s of the store. So any number of
+ * submissions may overlap.
+ *
+ * <p>The steps are only a hint. Each submission must pass the same specification as in the {@link
+ * SerializabilityChecker}, in an order that respects real time and versions. So a wrong hint can't
+ * hide a violation. If the hint leads nowhere, nothing is known.
+ *
+ * <p>A submission that changes no value is placed as soon as it fits. A step goes to the submission
+ * that fits it and is answered first, because the others can wait longer. In the first of two
+ * tries, those with comparisons come before all others, because they fit fewer steps.
+ */
+public final class GuidedOrder {
+
+  private record Stored(String value, long version) {}
+
+  /** Answered ones that can't come next yet, by their invocations. */
+  private final ArrayDeque<Submission> later;
+
+  /** Answered ones that may come next, by their answers. */
+  private final TreeSet<Submission> next =
+      new TreeSet<>(
+          Comparator.<Submission>comparingLong(each -> each.returned().order())
+              .thenComparingLong(each -> each.invoked().order()));
+
+  /** Those of them that change no value. */
+  private final TreeSet<Submission> quiet = new TreeSet<>(next.comparator());
+
+  /** Those of the others that are tried first for a step. */
+  private final TreeSet<Submission> preferred = new TreeSet<>(next.comparator());
+
+  private final boolean prefersConditions;
+  private final List<Submission> unknown = new ArrayList<>();
+
+  /** The versions that submissions were told. No other one can have made those steps. */
+  private final TreeSet<Long> toldVersions = new TreeSet<>();
+
+  /** By the steps so far. */
+  private final SortedMap<String, Stored> stored = new TreeMap<>();
+
+  /** By the submissions that are placed. */
+  private SortedMap<String, KeyState> keys = new TreeMap<>();
+
+  private GuidedOrder(List<Submission> submissions, boolean prefersConditions) {
+    this.prefersConditions = prefersConditions;
+    later = new ArrayDeque<>();
+    submissions.stream()
+        .sorted(Comparator.comparingLong(each -> each.invoked().order()))
+        .forEach(each -> (each.ending() == Ending.UNKNOWN ? unknown : later).add(each));
+    later.forEach(each -> toldVersions.add(each.version()));
+    admit();
+  }
+
+  /**
+   * The keys for whose submissions this has found no order. All others are strictly serializable.
+   *
+   * @param submissions a history that begins without keys
+   * @param steps those that change one key have distinct versions
+   */
+  public static SortedSet<String> unexplainedKeys(List<Submission> submissions, List<Step> steps) {
+    SortedMap<String, List<Step>> stepsOfKey = new TreeMap<>();
+    for (Step step : steps) {
+      for (String key : step.values().keySet()) {
+        stepsOfKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(step);
+      }
+    }
+    SortedSet<String> unexplained = new TreeSet<>();
+    for (List<Submission> part : SerializabilityChecker.connected(submissions)) {
+      SortedSet<String> names = new TreeSet<>();
+      part.forEach(each -> names.addAll(each.keys()));
+      SortedMap<Long, Step> own = new TreeMap<>();
+      for (String name : names) {
+        stepsOfKey.getOrDefault(name, List.of()).forEach(step -> own.put(step.version(), step));
+      }
+      List<Step> guide = List.copyOf(own.values());
+      if (!new GuidedOrder(part, true).follow(guide)
+          && !new GuidedOrder(part, false).follow(guide)) {
+        unexplained.addAll(names);
+      }
+    }
+    return unexplained;
+  }
+
+  /** Versions grow in this order, because only its own step takes a submission that has one. */
+  private boolean follow(List<Step> steps) {
+    placeQuietOnes();
+    for (int i = 0; i < steps.size() && !next.isEmpty(); i++) {
+      Step step = steps.get(i);
+      step.values()
+          .forEach(
+              (key, value) ->
+                  value.ifPresentOrElse(
+                      text -> stored.put(key, new Stored(text, step.version())),
+                      () -> stored.remove(key)));
+      placeAuthorOf(step);
+      placeQuietOnes();
+    }
+    return next.isEmpty();
+  }
+
+  /** Those that were invoked before the first answer of all that are not placed may come next. */
+  private void admit() {
+    while (!later.isEmpty()
+        && (next.isEmpty()
+            || later.getFirst().invoked().order() < next.first().returned().order())) {
+      Submission one = later.removeFirst();
+      next.add(one);
+      if (isQuiet(one)) {
+        quiet.add(one);
+      } else if (prefersConditions && !one.comparisons().isEmpty()) {
+        preferred.add(one);
+      }
+    }
+  }
+
+  private static boolean isQuiet(Submission submission) {
+    List<Term> ran = submission.ran();
+    for (int i = 0; i < Math.min(ran.size(), submission.results().size()); i++) {
+      boolean changes =
+          switch (ran.get(i).kind()) {
+            case GET, TTL, EXPIRE, PERSIST, RENEW -> false;
+            case DEL, REVOKE, RENEW_LOCK, UNLOCK -> submission.results().get(i).found();
+            default -> true;
+          };
+      if (changes) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** To place one may admit others, and those are answered later than it. */
+  private void placeQuietOnes() {
+    for (Submission one = quiet.isEmpty() ? null : quiet.first(); one != null; ) {
+      if (hasReadWhatIsStored(one) && place(one)) {
+        quiet.remove(one);
+      }
+      one = quiet.higher(one);
+    }
+  }
+
+  /** Much cheaper than the specification, and thousands of reads may wait for their step. */
+  private boolean hasReadWhatIsStored(Submission one) {
+    List<Term> ran = one.ran();
+    if (ran.isEmpty() || ran.getFirst().kind() != Kind.GET || one.results().isEmpty()) {
+      return true;
+    }
+    Stored now = stored.get(ran.getFirst().key());
+    Submission.Seen seen = one.results().getFirst();
+    return now == null ? !seen.found() : now.value().equals(seen.value());
+  }
+
+  /** If none fits, something has expired. */
+  private void placeAuthorOf(Step step) {
+    for (SortedSet<Submission> candidates : List.of(preferred, next)) {
+      for (Submission one : candidates) {
+        if (mayBeAuthor(one, step) && !isQuiet(one) && place(one)) {
+          return;
+        }
+      }
+    }
+    long firstAnswer = next.first().returned().order();
+    for (int i = 0; i < unknown.size() && unknown.get(i).invoked().order() < firstAnswer; i++) {
+      if (mayBeAuthor(unknown.get(i), step) && place(unknown.get(i))) {
+        unknown.remove(i);
+        return;
+      }
+    }
+  }
+
+  private boolean mayBeAuthor(Submission one, Step step) {
+    return one.invoked().nanos() <= step.nanos()
+        && one.version() == (toldVersions.contains(step.version()) ? step.version() : 0)
+        && one.terms().anyMatch(term -> step.values().containsKey(term.key()));
+  }
+
+  /** Places it, if it can run now, and then leaves its keys as the store has them. */
+  private boolean place(Submission one) {
+    long nowNanos = next.first().returned().nanos();
+    for (var after : TransactionSpecification.after(keys, one, nowNanos)) {
+      if (one.keys().stream().allMatch(key -> isAsStored(key, after))
+          && (one.ending() != Ending.UNKNOWN || !after.equals(keys))) {
+        keys = after;
+        next.remove(one);
+        preferred.remove(one);
+        admit();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isAsStored(String name, SortedMap<String, KeyState> state) {
+    KeyState key = state.get(name);
+    Stored truth = stored.get(name);
+    if (key == null || truth == null) {
+      return key == null && truth == null;
+    }
+    return key.isLock()
+        || (key.value().equals(truth.value())
+            && (key.version() == 0 || key.version() == truth.version()));
+  }
+}
