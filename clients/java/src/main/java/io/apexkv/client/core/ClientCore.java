@@ -66,7 +66,7 @@ public final class ClientCore {
    * answers, and does not ask the other seeds.
    */
   public void expect(long clusterHigh, long clusterLow) {
-    rollCall.expect(new Identity(clusterHigh, clusterLow, 0, false));
+    rollCall.expect(new ToldIdentity(clusterHigh, clusterLow, 0, false));
   }
 
   /** Submits a request with the usual timeout; the completion is told its outcome exactly once. */

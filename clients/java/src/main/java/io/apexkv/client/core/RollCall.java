@@ -51,14 +51,14 @@ final class RollCall {
     void describeAgain();
   }
 
-  private record Held(NodeLink link, ClusterDescription description, Identity identity) {}
+  private record Held(NodeLink link, ClusterDescription description, ToldIdentity identity) {}
 
   private final NodeLinks links;
   private final Topology topology;
   private final Core core;
   private final List<NodeLink> awaited = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
-  private @Nullable Identity known;
+  private @Nullable ToldIdentity known;
   private Era era = new Era();
   private long graceEndsNanos = TimerQueue.NONE;
   private long settledAtNanos = TimerQueue.NONE;
@@ -73,7 +73,7 @@ final class RollCall {
     return era;
   }
 
-  void expect(Identity cluster) {
+  void expect(ToldIdentity cluster) {
     known = cluster;
   }
 
@@ -86,7 +86,7 @@ final class RollCall {
 
   /** A node has described itself on an open connection. False if its cluster was refounded. */
   boolean described(NodeLink link, ClusterDescription description, long nowNanos) {
-    Identity told = Identity.of(description);
+    ToldIdentity told = ToldIdentity.of(description);
     if (known != null && known.excludes(told)) {
       links.dismiss(link, 0, nowNanos);
       return false;
@@ -97,7 +97,7 @@ final class RollCall {
 
   /** A node has described itself on a new connection. */
   void greeted(NodeLink link, ClusterDescription description, long nowNanos) {
-    Held answer = new Held(link, description, Identity.of(description));
+    Held answer = new Held(link, description, ToldIdentity.of(description));
     if (known != null && known.admits(answer.identity)) {
       known = known.with(answer.identity);
       List<Held> others = end();

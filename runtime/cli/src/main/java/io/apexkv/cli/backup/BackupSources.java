@@ -4,7 +4,7 @@ import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.Identity;
+import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
 import io.apexkv.kernel.base.Nullable;
@@ -168,9 +168,9 @@ final class BackupSources implements AutoCloseable {
           addresses.add(member.address());
         }
       }
-    } else if (!Identity.of(first).admits(Identity.of(told))) {
+    } else if (!ToldIdentity.of(first).admits(ToldIdentity.of(told))) {
       throw new SourceFailed("a node of another cluster answers there");
-    } else if (!Identity.of(first).isSure()) {
+    } else if (!ToldIdentity.of(first).isSure()) {
       first = told;
     }
   }

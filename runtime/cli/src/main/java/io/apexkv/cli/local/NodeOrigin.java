@@ -2,7 +2,7 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.UserMistake;
 import io.apexkv.client.core.ClusterDescription;
-import io.apexkv.client.core.Identity;
+import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
@@ -23,7 +23,7 @@ public final class NodeOrigin {
 
   private final String address;
   private final ClusterDescription told;
-  private final Identity identity;
+  private final ToldIdentity identity;
 
   /** Asked only if the incarnations differ; 0 if it is not known. */
   private final LongSupplier lineage;
@@ -31,7 +31,7 @@ public final class NodeOrigin {
   private NodeOrigin(String address, ClusterDescription told, LongSupplier lineage) {
     this.address = address;
     this.told = told;
-    this.identity = Identity.of(told);
+    this.identity = ToldIdentity.of(told);
     this.lineage = lineage;
   }
 

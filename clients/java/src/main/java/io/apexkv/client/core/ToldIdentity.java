@@ -7,41 +7,41 @@ package io.apexkv.client.core;
  * @param incarnation 0 if the cluster has none, or if the node does not know it yet
  * @param isSure false if it may be the latter
  */
-public record Identity(long high, long low, long incarnation, boolean isSure) {
+public record ToldIdentity(long high, long low, long incarnation, boolean isSure) {
 
   /** What a node has told of itself. */
-  public static Identity of(ClusterDescription told) {
+  public static ToldIdentity of(ClusterDescription told) {
     if (told.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
-      return new Identity(told.clusterHigh(), told.clusterLow(), 0, false);
+      return new ToldIdentity(told.clusterHigh(), told.clusterLow(), 0, false);
     }
     boolean isSure = told.incarnation() != 0;
     for (ClusterDescription.GroupStatus group : told.groups()) {
       isSure |= group.leader() != 0;
     }
-    return new Identity(told.clusterHigh(), told.clusterLow(), told.incarnation(), isSure);
+    return new ToldIdentity(told.clusterHigh(), told.clusterLow(), told.incarnation(), isSure);
   }
 
   /** Whether a client of this cluster may use a node that tells the other identity. */
-  public boolean admits(Identity other) {
+  public boolean admits(ToldIdentity other) {
     return hasIdOf(other) && (!isSure || incarnation == other.incarnation);
   }
 
   /** Whether the two can't be of one cluster, now or later. */
-  public boolean excludes(Identity other) {
+  public boolean excludes(ToldIdentity other) {
     return !mayBecome(other) && !other.mayBecome(this) && !admits(other);
   }
 
   /** Whether this may be the same cluster, before it got the other one's incarnation. */
-  boolean mayBecome(Identity other) {
+  boolean mayBecome(ToldIdentity other) {
     return hasIdOf(other) && incarnation == 0;
   }
 
   /** What is known after a node of this cluster has told the other identity. */
-  Identity with(Identity other) {
+  ToldIdentity with(ToldIdentity other) {
     return mayBecome(other) && other.isSure ? other : this;
   }
 
-  boolean hasIdOf(Identity other) {
+  boolean hasIdOf(ToldIdentity other) {
     return high == other.high && low == other.low;
   }
 }
