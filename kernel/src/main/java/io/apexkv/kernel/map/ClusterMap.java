@@ -207,7 +207,7 @@ public record ClusterMap(
   }
 
   /**
-   * Whether nothing but level and identity has changed since the cluster was founded. Then the
+   * Whether nothing but level, identity and addresses has changed since the cluster was founded. Then the
    * cluster moves neither replicas nor leaders by itself.
    */
   public boolean isAsFounded() {
@@ -215,10 +215,13 @@ public record ClusterMap(
       return false;
     }
     List<Member> founders = new ArrayList<>();
+    ClusterMap unmoved = this;
     for (ServerRow server : servers) {
       founders.add(new Member(server.id(), server.address()));
+      unmoved = server.hasMoved() ? unmoved.with(server.at(server.address(), false)) : unmoved;
     }
-    return equals(ofFounders(founders, partitions().size()).withLevel(level).with(identity));
+    return unmoved.equals(
+        ofFounders(founders, partitions().size()).withLevel(level).with(identity));
   }
 
   public ClusterMap withLevel(int newLevel) {

@@ -41,6 +41,13 @@ public sealed interface MapChange {
   /** Gives a server another zone or weight. */
   record Relabel(int server, String zone, int virtualNodes) implements MapChange {}
 
+  /** Gives a server another address. It asks for that itself. */
+  record Move(int server, String address) implements MapChange {
+
+    /** The least level of the cluster. */
+    public static final int LEVEL = 2;
+  }
+
   /** Sets what the cluster does by itself. */
   record SetPolicy(ClusterMap.Policy policy) implements MapChange {}
 

@@ -33,6 +33,7 @@ public final class MapCodec {
   private static final int GIVE_UP = 7;
   private static final int CREATE_KEYSPACE = 8;
   private static final int DROP_KEYSPACE = 9;
+  private static final int MOVE = 10;
 
   /** By their codes, which MapCodecTest holds fixed. */
   private static final ServerRow.State[] STATES = ServerRow.State.values();
@@ -67,6 +68,7 @@ public final class MapCodec {
                   .number(relabel.server())
                   .text(relabel.zone())
                   .number(relabel.virtualNodes());
+          case MapChange.Move move -> out.number(MOVE).number(move.server()).text(move.address());
           case MapChange.SetPolicy set -> out.number(SET_POLICY).row(fieldsOf(set.policy()));
           case MapChange.CreateKeyspace create ->
               out.number(CREATE_KEYSPACE).row(KeyspaceCodec.fieldsOf(create.settings()));
@@ -169,7 +171,8 @@ public final class MapCodec {
         .text(server.zone())
         .number(server.virtualNodes())
         .number(server.state().ordinal())
-        .number(server.token());
+        .number(server.token())
+        .lastNumber(server.hasMoved() ? 1 : 0);
   }
 
   private static FieldWriter fieldsOf(Assignment assignment) {
@@ -231,6 +234,7 @@ public final class MapCodec {
       case STAY -> new MapChange.Stay(in.intUpTo(any));
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));
+      case MOVE -> new MapChange.Move(in.intUpTo(any), in.text());
       case SET_POLICY -> new MapChange.SetPolicy(policy(in.row()));
       case CREATE_KEYSPACE -> new MapChange.CreateKeyspace(KeyspaceCodec.settings(in.row()));
       case DROP_KEYSPACE -> new MapChange.DropKeyspace(in.intUpTo(any));
@@ -280,7 +284,7 @@ public final class MapCodec {
     int virtualNodes = in.intUpTo(ServerRow.MAX_VIRTUAL_NODES);
     require(virtualNodes > 0);
     ServerRow.State state = STATES[in.intUpTo(STATES.length - 1)];
-    return new ServerRow(id, address, zone, virtualNodes, state, in.bits());
+    return new ServerRow(id, address, zone, virtualNodes, state, in.bits(), in.optionalInt() != 0);
   }
 
   private static Assignment assignment(long group, FieldReader in) {

@@ -47,6 +47,7 @@ public final class MapRules {
       case MapChange.Replace replace -> replace(map, replace.server(), seen);
       case MapChange.GiveUp giveUp -> giveUp(map, giveUp, seen);
       case MapChange.Relabel relabel -> relabel(map, relabel);
+      case MapChange.Move move -> move(map, move);
       case MapChange.SetPolicy set -> setPolicy(map, set.policy());
       case MapChange.CreateKeyspace create -> KeyspaceRules.create(map, create.settings(), seen);
       case MapChange.DropKeyspace drop -> KeyspaceRules.drop(map, drop.id());
@@ -76,16 +77,41 @@ public final class MapRules {
     return granted(map.with(server).with(mapGroup.withTarget(target, Assignment.Reason.COPIES)));
   }
 
-  private static String problemOfJoin(ClusterMap map, MapChange.Join join) {
-    if (!isAddress(join.address())) {
+  /** Another server may still have the address in the map: two can swap theirs. */
+  private static Verdict move(ClusterMap map, MapChange.Move move) {
+    ServerRow server = map.server(move.server());
+    if (server == null) {
+      return noSuchServer(map, move.server());
+    }
+    String problem = problemOfAddress(move.address());
+    if (map.level() < MapChange.Move.LEVEL) {
+      problem = "addresses can change from level 2 on; upgrade all servers";
+    } else if (server.state() == State.LOST) {
+      problem = "server " + server.id() + " was declared lost; let it join as a new server";
+    }
+    return !problem.isEmpty() || server.address().equals(move.address())
+        ? new Verdict(map, problem)
+        : granted(map.with(server.at(move.address(), true)));
+  }
+
+  private static String problemOfAddress(String address) {
+    if (!isAddress(address)) {
       return "the address is invalid; expected host:port in at most "
           + ServerRow.MAX_ADDRESS_LENGTH
           + " ASCII characters, for example 10.0.0.4:7001";
     }
-    if (join.address().startsWith("0.0.0.0:") || join.address().startsWith("[::]:")) {
+    if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
       return "nobody can connect to "
-          + join.address()
+          + address
           + "; give the address at which others reach the server";
+    }
+    return "";
+  }
+
+  private static String problemOfJoin(ClusterMap map, MapChange.Join join) {
+    String problem = problemOfAddress(join.address());
+    if (!problem.isEmpty()) {
+      return problem;
     }
     for (ServerRow server : map.servers()) {
       if (server.state() != State.LOST && server.address().equals(join.address())) {
@@ -223,7 +249,8 @@ public final class MapRules {
             relabel.zone(),
             relabel.virtualNodes(),
             old.state(),
-            old.token());
+            old.token(),
+            old.hasMoved());
     return granted(server.equals(old) ? map : map.with(server));
   }
 

@@ -10,9 +10,22 @@ package io.apexkv.kernel.map;
  * @param virtualNodes its points on the ring, and so its weight
  * @param token chosen by whoever made it join, so that a repeated request adds no second server; 0
  *     for a founder
+ * @param hasMoved whether it has told a new address. That one counts more than what others were
+ *     given
  */
 public record ServerRow(
-    int id, String address, String zone, int virtualNodes, State state, long token) {
+    int id,
+    String address,
+    String zone,
+    int virtualNodes,
+    State state,
+    long token,
+    boolean hasMoved) {
+
+  /** A server that has not moved. */
+  public ServerRow(int id, String address, String zone, int virtualNodes, State state, long token) {
+    this(id, address, zone, virtualNodes, state, token, false);
+  }
 
   /** What a server is to the cluster. */
   public enum State {
@@ -43,6 +56,10 @@ public record ServerRow(
   }
 
   public ServerRow with(State newState) {
-    return new ServerRow(id, address, zone, virtualNodes, newState, token);
+    return new ServerRow(id, address, zone, virtualNodes, newState, token, hasMoved);
+  }
+
+  ServerRow at(String newAddress, boolean isMove) {
+    return new ServerRow(id, newAddress, zone, virtualNodes, state, token, isMove);
   }
 }

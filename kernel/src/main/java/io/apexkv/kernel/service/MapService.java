@@ -121,7 +121,7 @@ public final class MapService {
     return map.highestServer() >= context.config.node();
   }
 
-  /** The servers, each with the address that this node was given, or else with the map's. */
+  /** The servers, each with its {@link #address}. */
   public List<Member> members() {
     if (version == 0 || !knowsThisServer()) {
       return context.config.members();
@@ -133,14 +133,20 @@ public final class MapService {
     return members;
   }
 
-  /** The address of a server; empty if it is not known. */
+  /**
+   * The address that a server has moved to, else the one that this node was given, else the map's.
+   * Empty if it is not known.
+   */
   String address(int node) {
+    ServerRow server = map.server(node);
+    if (server != null && server.hasMoved()) {
+      return server.address();
+    }
     for (Member member : context.config.members()) {
       if (member.node() == node) {
         return member.address();
       }
     }
-    ServerRow server = map.server(node);
     return server == null ? "" : server.address();
   }
 

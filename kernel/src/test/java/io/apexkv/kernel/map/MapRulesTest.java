@@ -49,6 +49,23 @@ class MapRulesTest {
   }
 
   @Test
+  void twoServersCanSwapTheirAddressesFromLevel2On() {
+    refused(new MapChange.Move(1, "h:2"), "from level 2 on");
+    map = map.withLevel(2);
+    refused(new MapChange.Move(1, "0.0.0.0:1"), "nobody can connect");
+    refused(new MapChange.Move(9, "h:9"), "no server 9");
+    granted(new MapChange.Move(1, "h:2"));
+    granted(new MapChange.Move(2, "h:1"));
+    granted(new MapChange.Move(3, "h:3"));
+    assertTrue(map.isAsFounded());
+    granted(new MapChange.Relabel(1, "a", 150));
+    granted(new MapChange.Move(3, "h:3"));
+    assertEquals(
+        List.of("h:2 true", "h:1 true", "h:3 false"),
+        map.servers().stream().map(row -> row.address() + " " + row.hasMoved()).toList());
+  }
+
+  @Test
   void whatCanNeverWorkIsRefused() {
     refused(new Join("0.0.0.0:7004", "", 150, 4), "nobody can connect");
     List<Row> alone = List.of(Row.voter(2, 2), Row.learner(3, 3));

@@ -3,6 +3,8 @@ package io.apexkv.cli;
 import io.apexkv.cli.LabelOptions.Labels;
 import io.apexkv.cli.local.MapClient;
 import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;
@@ -20,6 +22,7 @@ import java.util.Optional;
 /** Adds a server to a cluster's map, and makes its data directory. It can be repeated. */
 public final class Joining {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(2);
 
   private Joining() {}
 
@@ -50,11 +53,29 @@ public final class Joining {
           first,
           map.servers().stream()
               .filter(server -> server.id() <= row.id()) // later ones dial this one
-              .map(server -> new Member(server.id(), server.address()))
+              .map(server -> new Member(server.id(), addressOf(server, told)))
               .toList());
       return first;
     } catch (StartRefused refused) {
       throw new UserMistake(refused.problem(), refused.remedy());
+    }
+  }
+
+  /** A node may have been given a newer address than the map has, as below level 2. */
+  private static String addressOf(ServerRow server, ClusterDescription told) {
+    String given = told.addressOf(server.id());
+    return given == null || given.equals(server.address()) || answers(server, told)
+        ? server.address()
+        : given;
+  }
+
+  private static boolean answers(ServerRow server, ClusterDescription ofCluster) {
+    try (NodeConnection node = new NodeConnection(server.address(), ANSWER_TIME)) {
+      ClusterDescription told = node.describe();
+      return told.node() == server.id()
+          && !ToldIdentity.of(ofCluster).excludes(ToldIdentity.of(told));
+    } catch (IOException silent) {
+      return false;
     }
   }
 

@@ -129,7 +129,7 @@ final class NodeCommand implements Callable<Integer> {
       description =
           "The other founders, separated by commas; always the same ids, also after some have left."
               + " You may list this one too, with the address that clients can reach. For a server"
-              + " that joined: new addresses of older servers.")
+              + " that joined: new addresses of itself and of older servers.")
   private List<Member> peers = new ArrayList<>();
 
   @Option(
@@ -220,6 +220,8 @@ final class NodeCommand implements Callable<Integer> {
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.
     System.gc();
+    boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
+    new OwnAddress(settings, isAsJoined).announce();
     Ending ending = running.run();
     front.ifPresent(HttpFront::close);
     int code = exitCode(ending);

@@ -5,12 +5,14 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DiskHost;
 import io.apexkv.server.meter.DiskTimes;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.ServerTransport;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /** Carries out the kernel's effects on a real machine: sockets, files, logs. */
 public final class RuntimeHost extends DiskHost {
@@ -27,6 +29,7 @@ public final class RuntimeHost extends DiskHost {
   private final NodeMeters meters;
   private Ending.@Nullable Halted halted;
   private boolean drained;
+  private Supplier<ClusterMap> map = () -> ClusterMap.UNKNOWN;
 
   /** The host of one kernel. */
   public RuntimeHost(ServerTransport transport, AsyncDisk disk, Traces traces, NodeMeters meters) {
@@ -34,6 +37,11 @@ public final class RuntimeHost extends DiskHost {
     this.transport = transport;
     this.traces = traces;
     this.meters = meters;
+  }
+
+  /** Lets the transport follow the addresses in the kernel's map. */
+  public void follow(Supplier<ClusterMap> kernelsMap) {
+    map = kernelsMap;
   }
 
   /** What the kernel halted with, or null. */
@@ -111,6 +119,9 @@ public final class RuntimeHost extends DiskHost {
     }
     if (event == Trace.SERVER_GONE) {
       transport.serverGone((int) first);
+    }
+    if (event == Trace.MAP_CHANGED) {
+      transport.mapChanged(map.get());
     }
     meters.traced(event, group);
     traces.trace(event, group, first, second);

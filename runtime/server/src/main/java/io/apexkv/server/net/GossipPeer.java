@@ -29,6 +29,13 @@ final class GossipPeer {
     this.configured = configured;
   }
 
+  /** The map has a new address of the server. */
+  void movedTo(String address) {
+    if (configured != null) {
+      configured.movedTo(address);
+    }
+  }
+
   /** Notes an authentic datagram, unless it is a replay or was overtaken. */
   boolean admits(long nowNanos, int itsBoot, long itsNumber, SocketAddress itsSource) {
     boolean isNewer = itsBoot > boot || (itsBoot == boot && itsNumber > number);

@@ -3,6 +3,7 @@ package io.apexkv.server.net;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,11 +56,9 @@ public final class GossipPort implements Closeable {
       received[i] = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
     }
     for (Member member : members) {
-      int colon = member.address().lastIndexOf(':');
-      int port = Integer.parseInt(member.address().substring(colon + 1)) + PORT_OFFSET;
-      if (member.node() != node && port <= MAX_PORT) {
-        String host = member.address().substring(0, colon);
-        peers.put(member.node(), new GossipPeer(new PeerAddress(host + ":" + port)));
+      String address = udpOf(member.address());
+      if (member.node() != node && address != null) {
+        peers.put(member.node(), new GossipPeer(new PeerAddress(address)));
       }
     }
     seal.seal(node, opened, 0, 0, sealed); // loads the ciphers now, and not in the event loop
@@ -106,6 +105,22 @@ public final class GossipPort implements Closeable {
     }
     return new GossipPort(
         channel, new DatagramSeal(keys, cluster, node, bootCounter), node, members);
+  }
+
+  /** The UDP address that belongs to a TCP address; null if there is no such port. */
+  private static @Nullable String udpOf(String tcp) {
+    int colon = tcp.lastIndexOf(':');
+    int port = Integer.parseInt(tcp.substring(colon + 1)) + PORT_OFFSET;
+    return port <= MAX_PORT ? tcp.substring(0, colon) + ":" + port : null;
+  }
+
+  /** The map has a new TCP address of a server. */
+  void moved(int server, String tcp) {
+    GossipPeer peer = peers.get(server);
+    String address = udpOf(tcp);
+    if (peer != null && address != null) {
+      peer.movedTo(address);
+    }
   }
 
   void register(Selector selector) throws IOException {

@@ -31,6 +31,12 @@ final class PeerAddress {
   private final boolean literal;
   private volatile @Nullable InetSocketAddress resolved;
 
+  /** Where the server has moved to, by the map. */
+  private @Nullable PeerAddress moved;
+
+  /** Both are tried in turn: the map may be older than what this node was given. */
+  private boolean usesMoved;
+
   /**
    * @param address "host:port", the host a name or an address (IPv6 in brackets)
    * @throws IllegalArgumentException saying what is wrong with it
@@ -59,11 +65,25 @@ final class PeerAddress {
   /** The address as far as it is known by now, or null. */
   @Nullable
   InetSocketAddress current() {
-    return resolved;
+    return usesMoved && moved != null ? moved.current() : resolved;
   }
 
-  /** Asks for the name again, without waiting. */
+  /** The map says that the server has moved to this address. */
+  void movedTo(String address) {
+    if (address.equals(host + ":" + port)) {
+      moved = null;
+    } else if (moved == null || !address.equals(moved.toString())) {
+      moved = new PeerAddress(address, names);
+      usesMoved = true;
+    }
+  }
+
+  /** The present address has not helped. Asks for the name again, without waiting. */
   void refresh() {
+    if (moved != null) {
+      usesMoved = !usesMoved;
+      moved.refresh();
+    }
     if (!literal && isResolving.compareAndSet(false, true)) {
       RESOLVERS.execute(this::resolve);
     }
@@ -89,6 +109,6 @@ final class PeerAddress {
 
   @Override
   public String toString() {
-    return host + ":" + port;
+    return usesMoved && moved != null ? moved.toString() : host + ":" + port;
   }
 }

@@ -85,6 +85,14 @@ final class Peers {
     }
   }
 
+  /** The map has a new address of a server. */
+  void moved(int node, String address) {
+    Peer peer = byNode(node);
+    if (peer != null && peer.address != null) {
+      peer.address.movedTo(address);
+    }
+  }
+
   /** A newcomer's first byte was a peer's. It is not answered before we have recovered. */
   void greet(Link link, Inputs kernel, long nowNanos) {
     bootId = kernel.bootId();

@@ -5,6 +5,8 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.protocol.Protocols;
 import java.io.IOException;
@@ -213,6 +215,18 @@ public final class ServerTransport implements AutoCloseable {
   /** A server has left the cluster for good: it is dialled no more. */
   public void serverGone(int server) {
     peers.gone(server);
+  }
+
+  /** The kernel has a new map: servers may have moved. */
+  public void mapChanged(ClusterMap map) {
+    for (ServerRow server : map.servers()) {
+      if (server.hasMoved()) {
+        peers.moved(server.id(), server.address());
+        if (gossip != null) {
+          gossip.moved(server.id(), server.address());
+        }
+      }
+    }
   }
 
   /** Effect: a datagram for a peer. */

@@ -196,11 +196,14 @@ public final class Node {
     Recorder recorder = null;
     Inputs kernel;
     if (file == null) {
-      kernel = new Kernel(config, seed, host, EngineFactory.MEMORY);
+      Kernel plain = new Kernel(config, seed, host, EngineFactory.MEMORY);
+      host.follow(plain::map);
+      kernel = plain;
     } else {
       recorder = new Recorder(file, Recording.head(config, seed), settings.recordBytes());
       EffectHash effects = new EffectHash(host);
       Kernel recorded = new Kernel(config, seed, effects, EngineFactory.MEMORY);
+      host.follow(recorded::map);
       kernel = new InputEncoder(recorded, effects, recorder);
     }
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
