@@ -207,8 +207,8 @@ public record ClusterMap(
   }
 
   /**
-   * Whether nothing but level, identity and addresses has changed since the cluster was founded. Then the
-   * cluster moves neither replicas nor leaders by itself.
+   * Whether nothing but level, identity and addresses has changed since the cluster was founded.
+   * Then the cluster moves neither replicas nor leaders by itself.
    */
   public boolean isAsFounded() {
     if (servers.isEmpty() || servers.size() != assignment(GROUP).target().size()) {

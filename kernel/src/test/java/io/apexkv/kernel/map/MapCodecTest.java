@@ -102,7 +102,7 @@ class MapCodecTest {
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
             "01 01 ffff03 0503e0a71277 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
-                + " 0100 03000077 0177"));
+                + " 0100 03000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
 

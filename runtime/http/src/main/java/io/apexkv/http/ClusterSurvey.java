@@ -4,6 +4,9 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +51,31 @@ final class ClusterSurvey {
   List<ClusterDescription> of(List<ClusterDescription.Member> servers) {
     var answers = servers.stream().map(server -> ask(server.node(), server.address())).toList();
     return answers.stream().flatMap(answer -> answer.join().stream()).toList();
+  }
+
+  /** How far the leader of a replica has committed, asked over the connection between servers. */
+  Optional<GroupStatus> leaderThroughOwnNode(GroupStatus replica) {
+    try (NodeConnection own = new NodeConnection(node.localAddress(), PATIENCE)) {
+      NodeConnection.AnswerFrame answer = own.ask(ClientCommand.READ_INDEX, replica.group());
+      if (answer.code() != ClientAnswer.INDEX) {
+        return Optional.empty();
+      }
+      long index = answer.payload().getLong(0);
+      return Optional.of(
+          new GroupStatus(
+              replica.group(),
+              ClusterDescription.Role.LEADER,
+              replica.leader(),
+              replica.term(),
+              index,
+              index,
+              index,
+              false,
+              false,
+              false));
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
   }
 
   /** The servers in this node's map. If it does not answer, those that it was started with. */

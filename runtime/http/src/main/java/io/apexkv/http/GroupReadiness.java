@@ -34,7 +34,15 @@ final class GroupReadiness {
    * @param others what the leaders said just before; all servers if one of the leaders is unknown
    */
   Verdict judge(long nowNanos, ClusterDescription own, List<ClusterDescription> others) {
-    Map<Long, GroupStatus> leaders = leaders(others);
+    return judge(nowNanos, own, leaders(others));
+  }
+
+  /**
+   * The same.
+   *
+   * @param leaders by group: what its leader said just before
+   */
+  Verdict judge(long nowNanos, ClusterDescription own, Map<Long, GroupStatus> leaders) {
     List<Long> leaderless = new ArrayList<>();
     String first = null;
     for (GroupStatus group : own.groups()) {
@@ -56,7 +64,13 @@ final class GroupReadiness {
     return new Verdict(first, leaderless);
   }
 
-  private static Map<Long, GroupStatus> leaders(List<ClusterDescription> servers) {
+  /** Whether a replica has to show that it has caught up. */
+  boolean isBehind(long group) {
+    ReplicaLag lag = lags.get(group);
+    return lag == null || !lag.hasCaughtUp();
+  }
+
+  static Map<Long, GroupStatus> leaders(List<ClusterDescription> servers) {
     Map<Long, GroupStatus> leaders = new HashMap<>();
     for (ClusterDescription server : servers) {
       for (GroupStatus group : server.groups()) {

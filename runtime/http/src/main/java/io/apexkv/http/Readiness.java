@@ -2,12 +2,14 @@ package io.apexkv.http;
 
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.http.GroupReadiness.Verdict;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -53,18 +55,35 @@ final class Readiness {
       return Verdict.no(obstacle.get());
     }
     List<ClusterDescription> others = survey.of(possibleLeaders(before.orElseThrow()));
-    Verdict first = compareWith(others);
+    Map<Long, GroupStatus> leaders = GroupReadiness.leaders(others);
+    for (GroupStatus group : before.orElseThrow().groups()) {
+      if (isFollowedUnheard(group, leaders) && groups.isBehind(group.group())) {
+        Optional<GroupStatus> leader = survey.leaderThroughOwnNode(group);
+        if (leader.isEmpty()) {
+          break; // each further one could take as long
+        }
+        leaders.put(group.group(), leader.get());
+      }
+    }
+    Verdict first = compareWith(leaders);
     if (first.obstacle() == null) {
       return first;
     }
     LockSupport.parkNanos(SECOND_LOOK_NANOS);
-    return compareWith(others);
+    return compareWith(leaders);
   }
 
-  private Verdict compareWith(List<ClusterDescription> others) {
+  /** The leader may have connected to this node, whose name server is down. */
+  private static boolean isFollowedUnheard(GroupStatus group, Map<Long, GroupStatus> leaders) {
+    return group.leader() != 0
+        && (group.role() == Role.FOLLOWER || group.role() == Role.LEARNER)
+        && !leaders.containsKey(group.group());
+  }
+
+  private Verdict compareWith(Map<Long, GroupStatus> leaders) {
     return survey
         .ownNow()
-        .map(own -> groups.judge(System.nanoTime(), own, others))
+        .map(own -> groups.judge(System.nanoTime(), own, leaders))
         .orElse(Verdict.no(SILENT));
   }
 

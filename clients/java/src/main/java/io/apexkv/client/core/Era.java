@@ -1,9 +1,7 @@
 package io.apexkv.client.core;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The time that a client spends with one cluster. Another cluster may give out the same tokens and
@@ -14,7 +12,7 @@ public final class Era {
   /** The outcome of a request whose era is over. */
   static final String OVER = "FENCED: the lock or lease is of a cluster that has been replaced";
 
-  private final Set<Runnable> listeners = new LinkedHashSet<>();
+  private final List<Runnable> listeners = new ArrayList<>();
   private boolean isOver;
 
   /** An era that has just begun. */
