@@ -20,8 +20,15 @@ final class FrameNumbers {
   /** By peer: bit n says that the number n below the highest has come. */
   private final LongLongMap window = new LongLongMap(0);
 
+  private long first = 1;
+
+  /** Numbers are above those of earlier boots. */
+  void booted(long bootCounter) {
+    first = bootCounter << 40;
+  }
+
   long next(int peer) {
-    long number = sent.get(peer) + 1;
+    long number = Math.max(first, sent.get(peer) + 1);
     sent.put(peer, number);
     return number;
   }
@@ -45,7 +52,7 @@ final class FrameNumbers {
     return true;
   }
 
-  /** No frame outlives its connection, and a peer that restarts counts from 1. */
+  /** No frame outlives its connection, and a peer may come back with an older disk. */
   void peerDown(int peer) {
     highest.remove(peer);
     window.remove(peer);

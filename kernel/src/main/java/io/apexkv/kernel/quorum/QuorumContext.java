@@ -64,6 +64,7 @@ final class QuorumContext {
 
   void booted(long bootCounter) {
     clock.booted(bootCounter);
+    out.numbers.booted(bootCounter);
     lastId = bootCounter << 40;
   }
 

@@ -33,6 +33,7 @@ public enum Checker {
   PLACEMENT("placement", false, Set.of(), Set.of()),
   FALSE_DEATH("false-death", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of()),
+  NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   NEWEST("newest", true),
   NO_GOING_BACK("no-going-back", true),
   WRITTEN("written", true),

@@ -60,7 +60,7 @@ public enum FaultFamily {
   HOARD("H", FaultKind.HOARD_SESSIONS),
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
-  BACKUP("B", FaultKind.OLD_DISK),
+  BACKUP("B", FaultKind.RESTORE, FaultKind.OLD_DISK),
   /** Servers that come and go, and replicas that move. */
   SERVERS(
       "S", Arrays.stream(FaultKind.values()).filter(FaultKind::isChange).toArray(FaultKind[]::new));

@@ -33,6 +33,7 @@ public final class Mutants {
               ScanMutants.ALL,
               WatchMutants.ALL,
               ExpiryMutants.ALL,
+              RestoreMutants.ALL,
               QuorumMutants.ALL)
           .flatMap(List::stream)
           .sorted(Comparator.comparingInt(Mutant::number))

@@ -26,6 +26,7 @@ public final class Checks {
           "linearizable",
           "log-matching",
           "never-back",
+          "new-numbers",
           "newest",
           "no-going-back",
           "no-return",

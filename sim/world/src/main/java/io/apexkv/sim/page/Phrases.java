@@ -94,6 +94,7 @@ final class Phrases {
                   : " is " + fault.magnitude() + " times slower");
       case DISK_FULL -> who + (plural ? " have" : " has") + " a full disk for " + lasts;
       case TRANSFER -> who + (plural ? " are" : " is") + " asked to take the lead, for " + lasts;
+      case RESTORE -> "a backup begins, which is restored after the run";
       case HOARD_SESSIONS ->
           "a client opens sessions for "
               + lasts

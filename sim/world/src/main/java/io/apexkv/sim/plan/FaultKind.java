@@ -96,18 +96,23 @@ public enum FaultKind {
   /** Each partition shall have another number of replicas. */
   COPIES,
   /** Replicas of a dead server shall be rebuilt after another time. */
-  DEAD_AFTER;
+  DEAD_AFTER,
+  /**
+   * A backup is taken. When the run is over it is restored, for clients that remember the numbers
+   * that they were given since.
+   */
+  RESTORE;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {
-    return compareTo(JOIN) >= 0;
+    return compareTo(JOIN) >= 0 && compareTo(DEAD_AFTER) <= 0;
   }
 
   /** Whether it makes things slow or unreliable for a while, and nobody has to recover from it. */
   public boolean isWeather() {
     return switch (this) {
       case DROP, DUPLICATE, REORDER, BIT_FLIP, DELAY -> true;
-      case CLOCK_DRIFT, CLOCK_STEP, SLOW_DISK, LATE_ENGINE, DISK_FULL, TRANSFER -> true;
+      case CLOCK_DRIFT, CLOCK_STEP, SLOW_DISK, LATE_ENGINE, DISK_FULL, TRANSFER, RESTORE -> true;
       default -> false;
     };
   }

@@ -208,6 +208,10 @@ final class FaultPlanner {
           WEIGHT,
           COPIES,
           DEAD_AFTER -> {} // see ChangePlanner
+      case RESTORE -> {
+        long at = moment();
+        faults.add(new Fault(kind, at, at, cluster.everyNode(), 0, 0, 0));
+      }
       case HOARD_SESSIONS -> {
         for (int left = count(1, 3); left > 0; left--) {
           long at = moment();

@@ -121,6 +121,7 @@ public final class Planner {
     List<Fault> faults = new ArrayList<>();
     for (FaultKind kind : FaultKind.values()) {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
+      isOn &= kind != FaultKind.RESTORE || (cluster.level() >= 2 && !cluster.hasFewChunks());
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
         if (story.stream().anyMatch(fault -> fault.kind() == kind)) {
           enabled.add(kind);

@@ -30,6 +30,7 @@ import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.world.BothObservers;
 import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Restores;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
@@ -167,6 +168,7 @@ public final class Run {
     try {
       live();
       judge();
+      Restores.judge(world, off, line -> {});
       new RightOpinions(world, off).judge();
     } catch (Violation violation) {
       failure = failure(violation.check(), String.valueOf(violation.getMessage()));

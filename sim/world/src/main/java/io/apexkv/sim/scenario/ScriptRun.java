@@ -15,6 +15,7 @@ import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.Administrator;
+import io.apexkv.sim.world.Restores;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -90,6 +91,7 @@ final class ScriptRun {
         stage.show(text);
       }
       judgeHistory();
+      Restores.judge(world, off, text::state);
     } catch (Violation violation) {
       failure = failure(violation.check(), String.valueOf(violation.getMessage()), current);
     } catch (EndlessRun endless) {

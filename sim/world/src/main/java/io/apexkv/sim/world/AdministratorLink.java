@@ -107,9 +107,25 @@ final class AdministratorLink implements ClientPort {
         });
   }
 
+  /** Asks any node until an answer is wanted. */
+  void askUntil(int command, ByteBuffer payload, Predicate<ByteBuffer> isWanted, Consumer<ByteBuffer> then) {
+    ask(
+        0,
+        command,
+        payload,
+        answer -> {
+          boolean wanted = isWanted.test(answer);
+          if (wanted) {
+            later(() -> then.accept(answer));
+          }
+          return wanted;
+        });
+  }
+
   private void ask(int node, int command, ByteBuffer payload, Predicate<ByteBuffer> isLast) {
     ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.remaining());
-    ClientFrame.header(frame, 0, command, 0, 0, payload.remaining(), 1);
+    int flags = command == ClientCommand.WATCH ? ClientFrame.FLAG_REDIRECT : 0;
+    ClientFrame.header(frame, 0, command, flags, 0, payload.remaining(), 1);
     request = frame.position(ClientFrame.HEADER_BYTES).put(payload).array();
     ends = isLast;
     onlyNode = node;

@@ -38,6 +38,7 @@ public final class FaultDirector {
   private final List<Deposition> depositions = new ArrayList<>();
 
   private @Nullable LuckRecord record;
+  private @Nullable Backup backup;
 
   /** The latest time that a wall clock showed before it was set. */
   private long latestWallMillis;
@@ -54,6 +55,12 @@ public final class FaultDirector {
 
   Administrator administrator() {
     return administrator;
+  }
+
+  /** The last one that was begun. */
+  @Nullable
+  Backup backup() {
+    return backup;
   }
 
   /** How often a kind was injected; for kinds that strike single frames: how many. */
@@ -137,6 +144,7 @@ public final class FaultDirector {
       case JOIN, LEAVE, DESTROY, REPLACE, WIPE, ZONE, WEIGHT ->
           each(struck, node -> administrator.order(fault.kind(), node.id(), fault.magnitude()));
       case COPIES, DEAD_AFTER -> administrator.order(fault.kind(), 0, fault.magnitude());
+      case RESTORE -> backup = new Backup(world, agenda);
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
