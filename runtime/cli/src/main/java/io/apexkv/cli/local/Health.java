@@ -179,7 +179,8 @@ public record Health(
     if (!isAvailable() || survey.isWell()) {
       return this;
     }
-    Level worse = survey.withoutQuorum().isEmpty() ? Level.DEGRADED : Level.UNAVAILABLE;
+    boolean servesAll = survey.withoutQuorum().isEmpty() && survey.stampsAhead().isEmpty();
+    Level worse = servesAll ? Level.DEGRADED : Level.UNAVAILABLE;
     return new Health(worse, members, serving, whole, shortage, refusing, leaderless);
   }
 

@@ -40,7 +40,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
 
   /** Whether all servers that answered serve each keyspace, and each key has a quorum. */
   public boolean isWell() {
-    return states().stream().allMatch(KeyspaceState::isWell);
+    return states().stream().allMatch(KeyspaceState::isWell) && stampsAhead().isEmpty();
   }
 
   /** The names of the keyspaces in which some keys can't be read, or can't be written. */
@@ -112,9 +112,15 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
     return remarks;
   }
 
-  /** The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. */
+  /**
+   * The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. A server
+   * whose clock is behind the others does not count.
+   */
   public OptionalLong stampsAhead() {
-    return reports.values().stream()
+    Map<Integer, Long> skews = skews();
+    return reports.entrySet().stream()
+        .filter(one -> skews.getOrDefault(one.getKey(), 0L) > -Stamp.MAX_AHEAD_MILLIS)
+        .map(Map.Entry::getValue)
         .filter(report -> report.lead().stampAhead() != 0)
         .mapToLong(report -> Stamp.millis(report.lead().stampAhead()) - report.stampMillis())
         .max();
@@ -126,7 +132,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
         ? facts
         : facts
             .add("keyspaces", states().stream().map(KeyspaceState::facts).toList())
-            .add("skewedClocks", clockFacts());
+            .add("skewedClocks", clockFacts()).add("stampsAheadMillis", stampsAhead().orElse(0));
   }
 
   /** The wrong clocks, for programs. */
