@@ -113,8 +113,8 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
   }
 
   /**
-   * The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. A server
-   * whose clock is behind the others does not count.
+   * The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. A
+   * server whose clock is behind the others does not count.
    */
   public OptionalLong stampsAhead() {
     Map<Integer, Long> skews = skews();
@@ -132,7 +132,8 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
         ? facts
         : facts
             .add("keyspaces", states().stream().map(KeyspaceState::facts).toList())
-            .add("skewedClocks", clockFacts()).add("stampsAheadMillis", stampsAhead().orElse(0));
+            .add("skewedClocks", clockFacts())
+            .add("stampsAheadMillis", stampsAhead().orElse(0));
   }
 
   /** The wrong clocks, for programs. */

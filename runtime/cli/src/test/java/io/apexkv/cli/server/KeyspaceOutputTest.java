@@ -98,7 +98,16 @@ class KeyspaceOutputTest {
     Health raft = new Health(Health.Level.HEALTHY, 4, 4, true, null, List.of(), List.of());
     KeyspaceSurvey survey = new KeyspaceSurvey(List.of(state(false).keyspace()), reports);
     KeyspaceReport.Lead lead = new KeyspaceReport.Lead(0, Stamp.time(NOW_MILLIS + 125_000));
-    reports.put(1, new KeyspaceReport(NOW_MILLIS, 0, List.of(holding(0, 0, 0)), KeyspaceReport.Counts.NONE, List.of(), lead, 0));
+    reports.put(
+        1,
+        new KeyspaceReport(
+            NOW_MILLIS,
+            0,
+            List.of(holding(0, 0, 0)),
+            KeyspaceReport.Counts.NONE,
+            List.of(),
+            lead,
+            0));
     assertEquals(Health.Level.UNAVAILABLE, raft.with(survey).level());
     assertTrue(survey.clockRemarks("node").getFirst().contains("stamps are 2m5s ahead"));
     report(2, holding(0, 0, 0), new Clock(1, -125_000));

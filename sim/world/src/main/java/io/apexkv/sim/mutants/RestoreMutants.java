@@ -14,7 +14,11 @@ final class RestoreMutants {
               "numbers-repeat-after-restore",
               "A restored cluster counts on from its backup.",
               "It gives no number that the old cluster gave (backup.md).",
-              List.of(new Edit("io.apexkv.kernel.raft.RaftLog", "return lastIndex == restoredIndex;", "return false;")),
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.raft.RaftLog",
+                      "return lastIndex == restoredIndex;",
+                      "return false;")),
               Set.of(FaultFamily.BACKUP),
               Checker.NEW_NUMBERS)
           .alsoIn(SCENARIO);

@@ -108,7 +108,8 @@ final class AdministratorLink implements ClientPort {
   }
 
   /** Asks any node until an answer is wanted. */
-  void askUntil(int command, ByteBuffer payload, Predicate<ByteBuffer> isWanted, Consumer<ByteBuffer> then) {
+  void askUntil(
+      int command, ByteBuffer payload, Predicate<ByteBuffer> isWanted, Consumer<ByteBuffer> then) {
     ask(
         0,
         command,

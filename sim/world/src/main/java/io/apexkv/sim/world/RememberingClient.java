@@ -80,7 +80,8 @@ final class RememberingClient {
     long bound = world.nowNanos() + PATIENCE_NANOS;
     while (answered == null) {
       if (!world.queue().stepUntil(bound)) {
-        throw new Violation("convergence", "around a restore, command " + command + " is not served");
+        throw new Violation(
+            "convergence", "around a restore, command " + command + " is not served");
       }
     }
     return answered;

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * The end of the fault {@link FaultKind#RESTORE}, and its check. When a run is over, its backup is
- * restored twice, and then a backup of the second new cluster. Each has a world of its own, in which
- * the first leader crashes. A client remembers the numbers of all clusters before:
+ * restored twice, and then a backup of the second new cluster. Each has a world of its own, in
+ * which the first leader crashes. A client remembers the numbers of all clusters before:
  *
  * <ul>
  *   <li>Each new token, version and lease is above all of these, and below 2^53.
@@ -35,7 +35,8 @@ public final class Restores {
 
   private static final long BACKUP_NANOS = 30_000 * MILLI;
 
-  private static final List<ClauseKind> KINDS = List.of(ClauseKind.LOCK, ClauseKind.PUT, ClauseKind.GRANT);
+  private static final List<ClauseKind> KINDS =
+      List.of(ClauseKind.LOCK, ClauseKind.PUT, ClauseKind.GRANT);
 
   private final Consumer<String> story;
 
@@ -97,8 +98,18 @@ public final class Restores {
   private void begin(Backup backup) {
     Plan plan = world.plan();
     Cluster cluster = plan.cluster().withServers(plan.cluster().founders(), 0);
-    Plan calm = new Plan(plan.seed(), cluster.with(DurabilityMode.DURABLE), plan.shapes(), plan.workload(), List.of(), List.of(),
-        plan.safetyNanos(), plan.livenessNanos(), cluster.everyNode(), plan.outsiders());
+    Plan calm =
+        new Plan(
+            plan.seed(),
+            cluster.with(DurabilityMode.DURABLE),
+            plan.shapes(),
+            plan.workload(),
+            List.of(),
+            List.of(),
+            plan.safetyNanos(),
+            plan.livenessNanos(),
+            cluster.everyNode(),
+            plan.outsiders());
     long beginNanos = world.nowNanos() + PAUSE_NANOS;
     world = World.idle(calm, world.factory());
     world.runUntil(beginNanos);
@@ -129,7 +140,11 @@ public final class Restores {
     }
     require(
         client.isHistoryGone(group, old, number),
-        "a watch of group " + group + " goes on after " + old + ", a place from before the restore");
+        "a watch of group "
+            + group
+            + " goes on after "
+            + old
+            + ", a place from before the restore");
   }
 
   private static void require(boolean holds, String otherwise) {
