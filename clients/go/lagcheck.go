@@ -51,6 +51,9 @@ func (c *cluster) runLagCheck(life context.Context, group uint64, check *lagChec
 		index, err := c.readIndex(life, group)
 		isIdle := err == nil && index == lastIndex
 		for s, version := range versions {
+			s.watch.mu.Lock()
+			s.isCutOff = err != nil
+			s.watch.mu.Unlock()
 			offer(s.reports, progress{version, index, err == nil})
 			isIdle = isIdle && version >= index
 		}

@@ -20,6 +20,7 @@ type stream struct {
 	// The watch's mutex guards these. Only the stream writes its place.
 	place        place // behind the last change that came
 	waitingBytes int   // of its events that the reader has not taken
+	isCutOff     bool  // the leader has left the last lag check unanswered; the lag check writes it
 
 	tried     map[string]bool // the addresses of this round
 	goneFloor *uint64         // the lowest floor that a node has told in this round

@@ -2,7 +2,15 @@ package apexkv
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"time"
+)
+
+const (
+	cutOff = "NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on"
+
+	deadlineSlack = 10 * time.Millisecond // a context's time begins a moment before the call
 )
 
 // A Watch has the changes of a key or prefix. Each comes once, and those of one group come in the order of their versions.
@@ -86,18 +94,37 @@ func (w *Watch) awaitBeginning(ctx context.Context) error {
 }
 
 // Next waits for the next event. If the context ends first, it returns the context's error, and the watch goes on.
+// If it has waited for twice the client's timeout until a deadline, and IsCutOff, a *FailedError with NO_LEADER
+// wraps that error.
 //
 // Other errors are final: a *HistoryGoneError after all events before the gap, or ErrClosed.
 func (w *Watch) Next(ctx context.Context) (WatchEvent, error) {
-	for {
+	for began := time.Now(); ; {
 		if event, found, err := w.take(); found || err != nil {
 			return event, err
 		}
-		if ctx.Err() != nil {
-			return WatchEvent{}, ctx.Err()
+		if err := ctx.Err(); err != nil {
+			isLong := time.Since(began)+deadlineSlack >= 2*w.cluster.timeout
+			if errors.Is(err, context.DeadlineExceeded) && isLong && w.IsCutOff() {
+				return WatchEvent{}, &FailedError{cutOff, err}
+			}
+			return WatchEvent{}, err
 		}
 		w.awaitNews(ctx)
 	}
+}
+
+// IsCutOff tells whether the leader of a watched group has not answered within the client's timeout. Then no events come,
+// although keys may change. It is false again when the leader answers. Any goroutine may call it.
+func (w *Watch) IsCutOff() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, s := range w.streams {
+		if s.isCutOff {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *Watch) awaitNews(ctx context.Context) {

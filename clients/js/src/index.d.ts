@@ -325,9 +325,13 @@ export type WatchRequest = ({ key: Bytes; prefix?: undefined } | { prefix: Bytes
 export interface Watch extends AsyncIterable<WatchEvent> {
   /**
    * The next event, or null if none came in time. Default: no timeout. It is rejected with HistoryGoneError after all
-   * events before a gap, and with FailedError if the watch is closed or aborted.
+   * events before a gap, and with FailedError if the watch is closed or aborted. Also with the code NO_LEADER, if it
+   * has waited for twice the client's timeout and `isCutOff`; then the watch goes on.
    */
   next(options?: { timeoutMillis?: number }): Promise<WatchEvent | null>;
+
+  /** Whether the leader of a watched group has not answered within the client's timeout. Then no events come. */
+  readonly isCutOff: boolean;
 
   /** Behind the last event that was read, also after close. Save it, and give it to a new watch as `after`. */
   readonly position: string;

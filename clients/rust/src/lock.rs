@@ -144,7 +144,11 @@ impl Lock {
             if self.is_lost() || until(deadline).is_zero() {
                 return Ok(false);
             }
-            if let Some(event) = watch.next(until(ask_at.min(deadline)).min(time_to_live / 3))? {
+            let event = match watch.next(until(ask_at.min(deadline)).min(time_to_live / 3)) {
+                Err(error) if error.word() == "NO_LEADER" => None,
+                other => other?,
+            };
+            if let Some(event) = event {
                 match expiries_before(self.token, &event.value).map(|before| before.into_iter().max()) {
                     Some(None) => return Ok(true),
                     Some(Some(end)) if end >= known_end => known_end = end,

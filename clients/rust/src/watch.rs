@@ -20,6 +20,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+const CUT_OFF: &str =
+    "NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on";
+
 /// Watches.
 impl ApexClient {
     /// Begins a watch, and returns when all its groups have taken it. A `&str` converts into the watch of that key.
@@ -36,7 +39,8 @@ impl ApexClient {
             Some(places) => places,
             None => self.with_timeout(until(deadline)).present_places(&groups)?,
         };
-        let watch = Watch { client: self.clone(), inbox: Arc::new(Inbox::new(request, description.cluster, places)) };
+        let inbox = Arc::new(Inbox::new(request, description.cluster, self.timeout, places));
+        let watch = Watch { client: self.clone(), inbox };
         if !self.core.send(Event::Watch(Arc::clone(&watch.inbox))) {
             return Err(Error::Failed(CLOSED.into()));
         }
@@ -65,14 +69,25 @@ impl Watch {
     /// Waits for the next event; None if none came in time.
     ///
     /// After all events before a gap, the error is [`Error::HistoryGone`]. If the watch or its client is closed, it is
-    /// [`Error::Failed`].
+    /// [`Error::Failed`]. It is also that, with `NO_LEADER`, if it has waited for twice the client's timeout and
+    /// [`Watch::is_cut_off`]. Then the watch goes on.
     pub fn next(&self, timeout: Duration) -> Result<Option<WatchEvent>> {
-        Ok(self.inbox.take(after(timeout))?.map(|(event, is_time_for_credit)| {
+        let taken = self.inbox.take(after(timeout))?;
+        if taken.is_none() && timeout / 2 >= self.inbox.timeout && self.is_cut_off() {
+            return Err(Error::Failed(CUT_OFF.into()));
+        }
+        Ok(taken.map(|(event, is_time_for_credit)| {
             if is_time_for_credit {
                 self.client.core.send(Event::Taken(self.inbox.id));
             }
             event
         }))
+    }
+
+    /// Whether the leader of a watched group has not answered within the client's timeout, or within 5 s. Then no
+    /// events come, although keys may change. It is false again when the leader answers.
+    pub fn is_cut_off(&self) -> bool {
+        self.inbox.is_cut_off()
     }
 
     /// The events, until the watch or its client is closed. [`Error::HistoryGone`] can be the last item.

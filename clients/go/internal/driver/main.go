@@ -246,7 +246,8 @@ func (d *driver) next(patience time.Duration) (string, error) {
 	wait, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	e, err := d.watch.Next(wait)
-	if errors.Is(err, context.DeadlineExceeded) {
+	var failed *apexkv.FailedError
+	if errors.Is(err, context.DeadlineExceeded) && !errors.As(err, &failed) {
 		return "NONE", nil
 	}
 	value, previous := either(e.Kind == apexkv.EventPut, word(e.Value), "-"), either(e.PreviousVersion != 0, word(e.Previous), "-")

@@ -16,6 +16,9 @@ class Stream {
   /** Whether a node has ever taken it. */
   hasBegun = false;
 
+  /** Whether the leader has left the last check unanswered. */
+  isCutOff = false;
+
   #core;
   #request;
   #watch;
@@ -62,6 +65,7 @@ class Stream {
    * @return whether the stream is up to date
    */
   check(index, version) {
+    this.isCutOff = index === null;
     if (index !== null && index < version) {
       const why = `version ${version} is not of this cluster: group ${this.group} is only at ${index}`;
       this.#watch.end(new HistoryGoneError(why, this.group, index));

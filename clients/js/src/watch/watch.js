@@ -10,10 +10,14 @@ const { FailedError, HistoryGoneError, CLOSED, ABORTED } = require('../errors');
 const { clusterDigest, formatPosition } = require('./position');
 const { Stream } = require('./stream');
 
+const CUT_OFF =
+  'NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on';
+
 /** index.d.ts describes each public method. If one of its streams fails, all end. */
 class Watch {
   #streams = [];
   #digest;
+  #clientTimeoutMillis;
   #trouble = null; // why a stream has last left a node
 
   // The events that wait are in two stacks, because shift() is slow on a long array.
@@ -49,6 +53,7 @@ class Watch {
 
   async #begin(core, lagChecks, request) {
     const ended = this.#ending.signal;
+    this.#clientTimeoutMillis = core.settings.timeoutMillis;
     const groups = request.groups(core.topology.placement ?? (await core.submit(requests.describe(), ended)).placement);
     ended.throwIfAborted();
     this.#digest = clusterDigest(core.topology.cluster);
@@ -91,6 +96,10 @@ class Watch {
     );
   }
 
+  get isCutOff() {
+    return this.#streams.some((stream) => stream.isCutOff);
+  }
+
   async next(options) {
     const { timeoutMillis = Infinity } = check.options(options, 'timeoutMillis');
     const deadline = now() + check.number(timeoutMillis, 'a timeout', '0 ms or more', (n) => n >= 0);
@@ -102,7 +111,10 @@ class Watch {
         return event;
       }
       this.#ending.signal.throwIfAborted();
-      if (now() >= deadline) return null;
+      if (now() >= deadline) {
+        if (this.isCutOff && timeoutMillis >= 2 * this.#clientTimeoutMillis) throw new FailedError(CUT_OFF);
+        return null;
+      }
       await this.#news(deadline);
     }
   }

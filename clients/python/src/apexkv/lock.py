@@ -83,7 +83,12 @@ class Lock:
                     if word_of(error) in ("CLOSED", "FENCED", "NOT_A_LOCK"):
                         raise
                     ask_at = time.monotonic() + min(1, time_to_live / 20)
-            event = watch.next(min(min(ask_at, give_up_at) - time.monotonic(), time_to_live / 3))
+            try:
+                event = watch.next(min(min(ask_at, give_up_at) - time.monotonic(), time_to_live / 3))
+            except ApexError as error:
+                if word_of(error) != "NO_LEADER":
+                    raise
+                continue
             if event is not None:
                 tokens = _tokens(event.value)
                 if tokens[:1] == [self.token]:

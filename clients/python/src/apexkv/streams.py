@@ -237,6 +237,7 @@ class Stream:
         """
         at = self._visit
         assert self.place is not None
+        self._inbox.checked(self.group, index is not None)
         if index is not None and index < version_before:
             self._gone(
                 "version %d is not of this cluster: group %d is at %d" % (version_before, self.group, index), index

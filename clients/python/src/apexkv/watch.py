@@ -6,7 +6,7 @@ import collections
 import enum
 import re
 import threading
-from typing import TYPE_CHECKING, Deque, Dict, Iterator, List, NamedTuple, Optional, Tuple, Union
+from typing import TYPE_CHECKING, Deque, Dict, Iterator, List, NamedTuple, Optional, Set, Tuple, Union
 
 from . import arguments, wire
 from .errors import ApexError, FailedError, HistoryGoneError
@@ -16,6 +16,8 @@ if TYPE_CHECKING:
 
 # Options of WATCH.
 PREFIX, PREVIOUS, FROM_NOW = 1, 2, 4
+
+CUT_OFF = "NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on"
 
 
 class EventKind(enum.Enum):
@@ -75,6 +77,7 @@ class Inbox:
         self.news = threading.Condition()  # guards all of the following
         self.unbegun = len(groups)
         self.end: Optional[ApexError] = None
+        self.cut_off: Set[int] = set()  # the groups whose leader has left the last question unanswered
         self.waiting: Deque[Tuple[WatchEvent, Place, int]] = collections.deque()  # with the place behind, and bytes
         self.waiting_bytes = dict.fromkeys(groups, 0)
         self.received: Dict[int, Place] = {}
@@ -93,6 +96,13 @@ class Inbox:
         """A group has no further changes up to a place."""
         with self.news:
             self.received[group] = place
+
+    def checked(self, group: int, is_answered: bool) -> None:
+        with self.news:
+            if is_answered:
+                self.cut_off.discard(group)
+            else:
+                self.cut_off.add(group)
 
     def room(self, group: int) -> int:
         with self.news:
@@ -113,7 +123,8 @@ class Watch:
     """The changes of a key or prefix; see :meth:`ApexClient.watch`. To iterate waits for them, until it is closed.
 
     Each change comes once, and those of one group come in the order of their versions. After a lost connection the
-    watch goes on at another node. While no node can serve it, no events come. Any thread may close it.
+    watch goes on at another node. While no node can serve it, no events come: see :meth:`is_cut_off`. Any thread may
+    close it.
     """
 
     def __init__(self, runner: Runner, inbox: Inbox, after: Union[int, str, None]) -> None:
@@ -153,7 +164,8 @@ class Watch:
         """The next event; None if none comes within ``timeout`` seconds. Default: it waits for ever.
 
         :raises HistoryGoneError: after all events before the gap
-        :raises FailedError: if the watch or its client is closed
+        :raises FailedError: if the watch or its client is closed. Also with NO_LEADER, if it has waited for twice the
+            client's timeout and :meth:`is_cut_off`; then the watch goes on
         """
         self._loop.require_other_thread()
         inbox = self._inbox
@@ -163,6 +175,8 @@ class Watch:
             if inbox.end is not None and (self._is_closed or not inbox.waiting):
                 raise inbox.end
             if not inbox.waiting:
+                if inbox.cut_off and (timeout or 0) >= 2 * self._runner.settings.timeout:
+                    raise FailedError(CUT_OFF)
                 return None
             event, behind, size = inbox.waiting.popleft()
             inbox.taken[event.group] = behind
@@ -173,6 +187,14 @@ class Watch:
             self._freed_bytes = 0
         self._loop.tell(lambda core: core.streams.renew_credit(inbox))
         return event
+
+    def is_cut_off(self) -> bool:
+        """Whether the leader of a watched group has not answered within the client's timeout.
+
+        Then no events come, although keys may change. It is false again when the leader answers.
+        """
+        with self._inbox.news:
+            return bool(self._inbox.cut_off)
 
     def position(self) -> str:
         """Where the watch is: behind the last event that was taken. It also works after :meth:`close`.

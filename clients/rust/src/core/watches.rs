@@ -16,7 +16,7 @@ use std::time::Duration;
 const CHECK_TIME: Duration = Duration::from_millis(250);
 /// The same while nothing happens in the group.
 const IDLE_CHECK_TIME: Duration = Duration::from_secs(1);
-/// How long the leader may take to tell its index.
+/// How long the leader may take to tell its index, unless a client's timeout is shorter.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Core {
@@ -212,14 +212,15 @@ impl Core {
     }
 
     pub(super) fn check_lag(&mut self, group: u64) {
-        let mut is_watched = false;
+        let (mut is_watched, mut timeout) = (false, CHECK_TIMEOUT);
         for (_, stream) in self.streams.iter_mut().filter(|(id, _)| id.group == group) {
             stream.checked_version = Some(stream.place.version);
             is_watched = true;
+            timeout = timeout.min(stream.inbox.timeout);
         }
         if is_watched {
             let call = self.add(Request::read_index(group), Owner::LagCheck(group));
-            self.timers.set(Timer::Deadline(call), self.now + CHECK_TIMEOUT);
+            self.timers.set(Timer::Deadline(call), self.now + timeout);
             self.route(call);
         } else {
             self.lag_checks.remove(&group);
@@ -239,6 +240,7 @@ impl Core {
                     self.history_gone(id, &why, index);
                 }
                 (Some(_), _) => {
+                    self.stream(id).inbox.checked(group, index.is_some());
                     if self.stream(id).is_behind(index, now) {
                         self.ask_for_more(id, 0);
                         is_idle = false;

@@ -3,7 +3,7 @@ use crate::monitor::Monitor;
 use crate::{Error, Result, WatchEvent, WatchPosition, WatchRequest};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// The events of one watch between the core and their reader. It holds at most a window and one event for each group.
 pub struct Inbox {
@@ -11,6 +11,8 @@ pub struct Inbox {
     pub request: WatchRequest,
     /// The cluster whose versions its places have.
     pub cluster: u128,
+    /// Of the client that began it.
+    pub timeout: Duration,
     state: Monitor<State>,
 }
 
@@ -35,6 +37,8 @@ struct Progress {
     /// Where the reader is, while events wait.
     taken: Place,
     waiting_bytes: usize,
+    /// Whether the leader has left the last check unanswered.
+    is_cut_off: bool,
 }
 
 impl Progress {
@@ -54,9 +58,10 @@ impl State {
 }
 
 impl Inbox {
-    pub fn new(request: WatchRequest, cluster: u128, places: BTreeMap<u64, Place>) -> Inbox {
+    pub fn new(request: WatchRequest, cluster: u128, timeout: Duration, places: BTreeMap<u64, Place>) -> Inbox {
         static NEXT_ID: AtomicU64 = AtomicU64::new(0);
-        let start = |(&group, &place)| (group, Progress { received: place, taken: place, waiting_bytes: 0 });
+        let start =
+            |(&group, &place)| (group, Progress { received: place, taken: place, waiting_bytes: 0, is_cut_off: false });
         let state = State {
             waiting: VecDeque::new(),
             progress: places.iter().map(start).collect(),
@@ -66,7 +71,7 @@ impl Inbox {
             end: None,
             is_closed: false,
         };
-        Inbox { id: NEXT_ID.fetch_add(1, Ordering::Relaxed), request, cluster, state: Monitor::new(state) }
+        Inbox { id: NEXT_ID.fetch_add(1, Ordering::Relaxed), request, cluster, timeout, state: Monitor::new(state) }
     }
 
     // For the reader.
@@ -102,6 +107,10 @@ impl Inbox {
         Ok(Some((event, is_time_for_credit)))
     }
 
+    pub fn is_cut_off(&self) -> bool {
+        self.state.lock().progress.values().any(|each| each.is_cut_off)
+    }
+
     pub fn position(&self) -> WatchPosition {
         let places = self.state.lock().progress.iter().map(|(&group, each)| (group, each.of_reader())).collect();
         WatchPosition { places, digest: digest(self.cluster) }
@@ -135,6 +144,10 @@ impl Inbox {
     /// How much of a group's window is free.
     pub fn room_bytes(&self, group: u64) -> usize {
         self.request.window_bytes.saturating_sub(self.state.lock().progress(group).waiting_bytes)
+    }
+
+    pub fn checked(&self, group: u64, is_answered: bool) {
+        self.state.lock().progress(group).is_cut_off = !is_answered;
     }
 
     pub fn note_trouble(&self, trouble: &str) {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * The changes of a key or prefix. Each comes once, and those of one group come in the order of
  * their versions. After a lost connection the watch goes on at another node. While no node can
- * serve it, no events come.
+ * serve it, no events come: see {@link #isCutOff}.
  *
  * <p>One thread at a time reads a watch. Any thread may close it.
  */
@@ -59,10 +59,28 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
    * @param timeout 0 or less does not wait
    * @return empty if none came in time
    * @throws HistoryGoneException after all events before the gap
-   * @throws FailedException if the watch or its client is closed, or the thread is interrupted
+   * @throws FailedException if the watch or its client is closed, or the thread is interrupted.
+   *     Also with NO_LEADER, if it has waited for twice the client's timeout and {@link #isCutOff};
+   *     then the watch goes on
    */
   public Optional<WatchEvent> next(Duration timeout) {
-    return Optional.ofNullable(awaitEvent(timeout) ? take() : null);
+    if (awaitEvent(timeout)) {
+      return Optional.ofNullable(take());
+    }
+    if (inbox.failsAfter(TimeUnit.NANOSECONDS.convert(timeout))) {
+      throw new FailedException(
+          "NO_LEADER: the leader of a watched group does not answer, so changes may be missing;"
+              + " the watch goes on");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether the leader of a watched group has not answered within the client's timeout. Then no
+   * events come, although keys may change. It is false again when the leader answers.
+   */
+  public boolean isCutOff() {
+    return inbox.isCutOff();
   }
 
   /** Whether an event waits, now or within a time. It stays before the {@link #position}. */

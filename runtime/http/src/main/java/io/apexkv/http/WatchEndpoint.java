@@ -132,7 +132,7 @@ final class WatchEndpoint {
           answer.text("\n");
         } else {
           // The position of a quiet watch must stay within the history.
-          answer.text(withoutChange("progress", watch));
+          answer.text(withoutChange(watch.isCutOff() ? "no-leader" : "progress", watch));
         }
       }
     } catch (ApexException ended) {

@@ -39,6 +39,9 @@ public final class WatchInbox {
 
     long waitingBytes;
 
+    /** Whether the leader has left the last question of the {@link LagCheck} unanswered. */
+    boolean isCutOff;
+
     Lane(Place start) {
       received = start;
       taken = start;
@@ -57,6 +60,7 @@ public final class WatchInbox {
   private final SortedMap<Long, Lane> lanes = new TreeMap<>();
   private long freedBytes;
   private int cluster;
+  private long timeoutNanos;
   private boolean hasBegun;
   private @Nullable End end;
 
@@ -97,6 +101,16 @@ public final class WatchInbox {
     return !waiting.isEmpty();
   }
 
+  /** Whether the leader of one of its groups has not answered within the client's timeout. */
+  public synchronized boolean isCutOff() {
+    return lanes.values().stream().anyMatch(lane -> lane.isCutOff);
+  }
+
+  /** Whether a reader that has waited so long in vain must be told of {@link #isCutOff}. */
+  public synchronized boolean failsAfter(long waitedNanos) {
+    return waitedNanos / 2 >= timeoutNanos && isCutOff();
+  }
+
   /** True once for each quarter of a window that was taken. Then call {@link WatchCore#taken}. */
   public synchronized boolean isTimeForCredit() {
     boolean isTime = freedBytes >= request.windowBytes() / 4;
@@ -128,6 +142,14 @@ public final class WatchInbox {
   /** A group has no further changes up to a place. */
   synchronized void reach(long group, Place place) {
     lanes.computeIfAbsent(group, first -> new Lane(place)).received = place;
+  }
+
+  synchronized void checked(long group, boolean isAnswered, long clientTimeoutNanos) {
+    timeoutNanos = clientTimeoutNanos;
+    Lane lane = lanes.get(group);
+    if (lane != null) {
+      lane.isCutOff = !isAnswered;
+    }
   }
 
   synchronized long waitingBytes(long group) {

@@ -201,6 +201,7 @@ final class WatchStream extends WatchCore.Sleeper {
    * @return whether the stream was up to date
    */
   boolean check(long index) {
+    inbox.checked(group, index != UNKNOWN, watches.settings.operationTimeoutNanos());
     Visit at = visit;
     if (index != UNKNOWN && index < checkedVersion) {
       gone(

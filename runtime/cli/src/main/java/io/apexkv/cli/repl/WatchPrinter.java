@@ -6,15 +6,20 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.ValueText;
 import io.apexkv.client.ApexException;
+import io.apexkv.client.FailedException;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchEvent;
-import java.util.Iterator;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Runs a WATCH: prints a line for each change, as soon as it comes. */
 final class WatchPrinter {
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
   private final Screen screen;
   private final Form form;
+  private boolean isCutOff;
 
   WatchPrinter(Screen screen, Form form) {
     this.screen = screen;
@@ -27,17 +32,40 @@ final class WatchPrinter {
       if (screen.terminal() && (form == Form.WORDS || form == Form.TIMED)) {
         screen.say(screen.paint(Style.DIM, "Watching. Ctrl-C ends it."));
       }
-      Iterator<WatchEvent> events = watch.iterator();
       // To ask for an error also flushes the output.
-      for (long i = 0;
-          i < statement.count() && !screen.out().checkError() && events.hasNext();
-          i++) {
-        print(events.next(), watch);
+      for (long i = 0; i < statement.count() && !screen.out().checkError(); i++) {
+        print(awaitEvent(watch), watch);
       }
       return Result.FINE;
     } catch (ApexException ended) {
-      return Thread.interrupted() ? Result.FINE : failed(String.valueOf(ended.getMessage()));
+      String message = String.valueOf(ended.getMessage());
+      return Thread.interrupted() || message.startsWith("CLOSED") ? Result.FINE : failed(message);
     }
+  }
+
+  /** Says when the watch loses its leader, and when it has one again. */
+  private WatchEvent awaitEvent(Watch watch) {
+    Optional<WatchEvent> event = Optional.empty();
+    while (event.isEmpty()) {
+      try {
+        event = watch.next(LOOK_AGAIN);
+      } catch (FailedException failed) {
+        if (!String.valueOf(failed.getMessage()).startsWith("NO_LEADER")) {
+          throw failed;
+        }
+      }
+      if (watch.isCutOff() != isCutOff) {
+        isCutOff = !isCutOff;
+        screen
+            .err()
+            .println(
+                isCutOff
+                    ? "No leader answers, so changes may be missing. The watch goes on."
+                    : "A leader answers again.");
+        screen.err().flush();
+      }
+    }
+    return event.get();
   }
 
   private Result failed(String message) {

@@ -55,7 +55,7 @@ class ExchangeEndToEndTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = TrialCluster.make(directory.resolve("c"), 3, 3, Map.of("election-timeout", "500"));
+    cluster = TrialCluster.make(directory.resolve("c"), 3, 3, Map.of());
     assertTrue(cluster.heal(PATIENCE));
     client = ApexClient.builder(String.join(",", cluster.addresses())).timeout(PATIENCE).build();
   }

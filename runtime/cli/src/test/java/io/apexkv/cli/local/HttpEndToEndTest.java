@@ -67,8 +67,7 @@ class HttpEndToEndTest {
     do {
       ports = Ports.someFree(3);
     } while (!NODES.stream().map(this::httpPort).allMatch(Ports::isFree));
-    welcome =
-        apex("up", "--ports=" + ports, "--admin", "--election-timeout=1000", "--segment-bytes=8m");
+    welcome = apex("up", "--ports=" + ports, "--admin", "--segment-bytes=8m");
     Matcher row = Pattern.compile("(\\d) +leader").matcher(welcome);
     assertTrue(row.find(), welcome);
     leader = Integer.parseInt(row.group(1));

@@ -43,7 +43,7 @@ class KeyspaceBackupEndToEndTest {
   @Test
   void aRestoredClusterHasTheKeysAndStampsAndABackupThatLacksSomeSaysSo() throws IOException {
     String ports = Ports.someFree(3).toString();
-    expect(0, "", apex("old", "up", "--ports", ports, "--election-timeout", "500"));
+    expect(0, "", apex("old", "up", "--ports", ports));
     create("carts", "--copies", "3");
     create("seen", "--copies", "1", "--sloppy");
     List<String> saved = fill();
@@ -66,7 +66,7 @@ class KeyspaceBackupEndToEndTest {
     expect(64, "'carts' has 3 copies", apex("new", "restore", file("whole"), "--ports", two));
     assertFalse(Files.exists(directory.resolve("new/node-1")));
     expect(0, "N = 2", apex("new", "restore", file("whole"), "--ports", two, "--copies", "2"));
-    expect(0, "", apex("new", "up", "--election-timeout", "500"));
+    expect(0, "", apex("new", "up"));
     expect(0, "699 keys", apex("new", "keyspace check", "carts", "--wait", "60s"));
     try (ApexClient client = connect("new")) {
       assertEquals(saved, contents(client));

@@ -103,7 +103,7 @@ class ReleasedDataTest {
     } else {
       done(ApexRun.on(local(), "restore", backup, "--ports", ports.toString()));
     }
-    done(ApexRun.on(local(), "up", "--election-timeout", "500", "--timeout", "240"));
+    done(ApexRun.on(local(), "up", "--timeout", "240"));
     return ports.ports().stream().map(port -> LocalCluster.HOST + ":" + port).toList();
   }
 
