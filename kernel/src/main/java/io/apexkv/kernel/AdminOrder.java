@@ -7,5 +7,11 @@ public enum AdminOrder {
    * is pending, then take no part in Raft any more and end the log. {@link Trace#DRAINED} tells
    * that it is done, so that the host may end the process.
    */
-  DRAIN
+  DRAIN,
+
+  /**
+   * This node's wall clock may be wrong: it says in elections that no time has passed while it was
+   * down. The order must come before the log is read, so directly after the boot.
+   */
+  SKIP_DOWNTIME
 }

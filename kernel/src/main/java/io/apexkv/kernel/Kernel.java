@@ -62,6 +62,7 @@ public final class Kernel implements Inputs, RaftListener {
   private final PeerRouter router;
   private final DiskWatch diskWatch;
   private final Relocation relocation;
+  private final ClockNotes clocks;
   private final MemoryPools pools;
   private final Membership membership;
   private final Levels levels;
@@ -115,6 +116,7 @@ public final class Kernel implements Inputs, RaftListener {
     transfers = new Transfers(config, disk, wal, files, outbox, traces, this::halt, exchange);
     log = new LogAccess(this, wal);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, this);
+    clocks = new ClockNotes(groups, wal);
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
     levels = new Levels(this, level, config.compatibility());
     rollbackGuard = new RollbackGuard(this, wal, outbox, levels.offered());
@@ -125,7 +127,6 @@ public final class Kernel implements Inputs, RaftListener {
     for (int group = 1; group <= config.groups(); group++) {
       group(group);
     }
-
     PeerGate gate =
         (peer, position) -> membership.admits(peer) && rollbackGuard.admits(peer, position);
     router =
@@ -158,6 +159,7 @@ public final class Kernel implements Inputs, RaftListener {
   public void time(long nowNanos, long wallMillis) {
     this.nowNanos = nowNanos;
     this.wallMillis = wallMillis;
+    groups.clock().setWallMillis(wallMillis);
     service.time(nowNanos, wallMillis);
   }
 
@@ -236,13 +238,11 @@ public final class Kernel implements Inputs, RaftListener {
         service.stop();
         groups.onStopping(nowNanos);
       }
+      case SKIP_DOWNTIME -> clocks.skipDowntime();
     }
   }
 
-  /**
-   * Acts: what became possible by the inputs, and by what this itself makes possible (a commit
-   * frees an entry to apply, an applied entry its reads), comes into the same flush.
-   */
+  /** Acts on the inputs, and on what follows: a commit frees an entry, and that its reads. */
   @Override
   public void flush(long nowNanos) {
     if (halted) {
@@ -279,6 +279,7 @@ public final class Kernel implements Inputs, RaftListener {
     slabs.expect(groups.unpromisedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(slabs.isShort());
+    clocks.flush(nowNanos);
     if (service.drained() && !ending && !groups.isAnyHandingOver()) {
       prepareEnd();
     }
@@ -347,7 +348,7 @@ public final class Kernel implements Inputs, RaftListener {
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(nowNanos));
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
-    deadline = Math.min(deadline, gossip.nextDeadlineNanos());
+    deadline = Math.min(deadline, Math.min(gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     deadline = Math.min(deadline, ending ? Long.MAX_VALUE : membership.nextDeadlineNanos());
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
@@ -489,11 +490,9 @@ public final class Kernel implements Inputs, RaftListener {
     if (wal.notes().isInDoubt()) {
       groups.recoverInDoubt();
     }
-    if (hasMapGroup()) {
-      groups.group(ClusterMap.GROUP).recovery().committed(wal.notes().mapCommitIndex());
-    }
     snapshots.recovered(bootCounter);
     groups.recovered(nowNanos, wallMillis);
+    clocks.recovered(nowNanos);
     service.recovered(bootCounter);
     membership.recovered(nowNanos, bootCounter);
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -104,6 +105,9 @@ final class LogRecovery implements RecoverySink {
       if (view.firstIndex() > 1 && kernel.snapshots().newest(view.group()) == null) {
         lostBeginning(view.group(), view.firstIndex());
       }
+    }
+    if (kernel.hasMapGroup()) {
+      groups.group(ClusterMap.GROUP).recovery().committed(kernel.wal().notes().mapCommitIndex());
     }
     kernel.recovered(bootCounter, entries);
   }

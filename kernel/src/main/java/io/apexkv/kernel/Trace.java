@@ -120,5 +120,7 @@ public enum Trace {
   /** Uncommitted entries held up the log, and were written again at its end: first index, count. */
   ENTRIES_RELOCATED,
   /** Writes begin to wait for room in the log: the connection and the bytes of the first. */
-  WRITES_WAIT
+  WRITES_WAIT,
+  /** The group had no leader for long, and keys that expire have lost this time: millis, 0. */
+  LONG_OUTAGE
 }

@@ -17,15 +17,22 @@ final class Elections {
   private final RaftLog log;
   private final Standing standing;
   private final Takeover takeover;
+  private final RealTime time;
   private final VoteCount count;
 
   Elections(
-      Replicas replicas, HardState hardState, RaftLog log, Standing standing, Takeover takeover) {
+      Replicas replicas,
+      HardState hardState,
+      RaftLog log,
+      Standing standing,
+      Takeover takeover,
+      RealTime time) {
     this.replicas = replicas;
     this.hardState = hardState;
     this.log = log;
     this.standing = standing;
     this.takeover = takeover;
+    this.time = time;
     count = new VoteCount(replicas);
   }
 
@@ -120,7 +127,7 @@ final class Elections {
 
   /** Writes what is owed to candidates, and questions while this replica is one. */
   void send(long nowNanos, GroupWriter writer) {
-    VoteAnswers.send(replicas, writer, hardState, standing.doubt().isInDoubt());
+    VoteAnswers.send(nowNanos, replicas, writer, hardState, standing.doubt().isInDoubt());
     // To ask for votes is to tell that it has voted for itself, so this waits for the disk too.
     boolean votes = standing.role() == Role.CANDIDATE && hardState.isDurable();
     if (votes || standing.role() == Role.PRE_CANDIDATE || takeover.asksForPreVotes(nowNanos)) {
@@ -135,7 +142,7 @@ final class Elections {
   }
 
   private void voteIfWouldWin(long nowNanos) {
-    if (count.isWon()) {
+    if (count.isWon() && !time.waitsForReadings(nowNanos)) {
       standing.becomeCandidate(nowNanos, log.lastIndex());
       count.begin();
     }

@@ -49,6 +49,7 @@ public final class Group {
   private final HardState hardState = new HardState();
   private final LogClock clock = new LogClock();
   private final RaftLog log;
+  private final RealTime time;
   private final Standing standing;
   private final Elections elections;
   private final DiskRoom room;
@@ -79,22 +80,23 @@ public final class Group {
     listener = node.listener();
     log = new RaftLog(group, node.tail(), config.durability(group));
     log.configurations().begin(config.firstConfiguration(group), this::reconfigured);
+    time = new RealTime(group, node, replicas, log, clock);
     standing = new Standing(group, node, replicas, hardState, log, this::roleChanged);
     view = new LiveGroupView(group, replicas, hardState, standing, log);
     room = node.room();
     receiver = new AppendReceiver(group, replicas, log, hardState, room, listener);
     replication = new Replication(group, node, replicas, log);
-    leadership = new Leadership(config, replicas, hardState, log, clock, standing, replication);
+    leadership = new Leadership(config, replicas, hardState, log, time, standing, replication);
     readIndex = new ReadIndex(replicas);
     heartbeats = new GroupHeartbeats(replicas, hardState, log, standing, room, receiver, readIndex);
     snapshots =
         new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
-    writer = new GroupWriter(node, group, replicas, hardState);
+    writer = new GroupWriter(node, group, replicas, hardState, time);
     Successors successors = new Successors(node, group, replicas, log, writer);
     transfer =
         new LeadershipTransfer(node, view, replicas, standing, leadership, readIndex, successors);
     takeover = new Takeover(replicas, hardState, log, standing, transfer, electionTimeoutNanos);
-    elections = new Elections(replicas, hardState, log, standing, takeover);
+    elections = new Elections(replicas, hardState, log, standing, takeover, time);
     votes = new GroupVotes(elections, takeover, leadership, this::stepped);
     answers =
         new FollowerAnswers(
@@ -155,11 +157,8 @@ public final class Group {
     if (!standing.isLeader()) {
       return NOT_LEADER;
     }
-    if (log.uncommittedBytes() >= uncommittedLimitBytes) {
-      return NO_ROOM;
-    }
-    long logTimeMillis = clock.stamp(nowNanos, wallMillis);
-    if (!log.append(hardState.term(), logTimeMillis, proposal)) {
+    if (log.uncommittedBytes() >= uncommittedLimitBytes
+        || !leadership.append(nowNanos, wallMillis, proposal)) {
       return NO_ROOM;
     }
     if (proposal.kind() == EntryCodec.CONFIGURATION) {
@@ -176,9 +175,8 @@ public final class Group {
     return log.uncommittedBytes() < uncommittedLimitBytes && log.hasRoom(bytes);
   }
 
-  /** The log time that an entry would have which this leader appended now. */
-  public long logTimeMillis(long nowNanos, long wallMillis) {
-    return clock.stamp(nowNanos, wallMillis);
+  public RealTime time() {
+    return time;
   }
 
   /**

@@ -21,16 +21,18 @@ final class GroupWriter {
   private final long group;
   private final Replicas replicas;
   private final HardState hardState;
+  private final RealTime time;
 
   /** Whether a message to a connected peer was not written, so that it is to be tried again. */
   private boolean foundNoRoom;
 
-  GroupWriter(RaftNode node, long group, Replicas replicas, HardState hardState) {
+  GroupWriter(RaftNode node, long group, Replicas replicas, HardState hardState, RealTime time) {
     outbox = node.outbox();
     transfer = node.transfer();
     this.group = group;
     this.replicas = replicas;
     this.hardState = hardState;
+    this.time = time;
   }
 
   /** Whether a message to a connected peer found no room since this was last asked. */
@@ -61,12 +63,12 @@ final class GroupWriter {
     return true;
   }
 
-  boolean preVoteAnswer(Replica to, Ballot ballot, long asked) {
-    return voteAnswer(to, PeerFrame.PRE_VOTE_ANSWER, ballot, asked);
+  boolean preVoteAnswer(long nowNanos, Replica to, Ballot ballot, long asked) {
+    return voteAnswer(nowNanos, to, PeerFrame.PRE_VOTE_ANSWER, ballot, asked);
   }
 
-  boolean voteAnswer(Replica to, Ballot ballot, long asked) {
-    return voteAnswer(to, PeerFrame.VOTE_ANSWER, ballot, asked);
+  boolean voteAnswer(long nowNanos, Replica to, Ballot ballot, long asked) {
+    return voteAnswer(nowNanos, to, PeerFrame.VOTE_ANSWER, ballot, asked);
   }
 
   boolean appendAnswer(Replica to, boolean accepted, long index, long hintTerm, long readRound) {
@@ -104,6 +106,7 @@ final class GroupWriter {
    * @return where the entries begin, or {@link Outbox#NO_ROOM}
    */
   int beginAppend(
+      long nowNanos,
       Replica to,
       long previousIndex,
       long previousTerm,
@@ -118,6 +121,8 @@ final class GroupWriter {
       return Outbox.NO_ROOM;
     }
     Append.put(outbox.buffer(), body, previousIndex, previousTerm, commit, readRound, count);
+    Append.putAge(
+        outbox.buffer(), body, time.tell(nowNanos, hardState.term(), previousIndex + count));
     return body + Append.FIXED_BYTES;
   }
 
@@ -150,13 +155,17 @@ final class GroupWriter {
     return true;
   }
 
-  private boolean voteAnswer(Replica to, int kind, Ballot ballot, long asked) {
-    int body = begin(to, kind, hardState.term(), VoteAnswer.BYTES);
+  private boolean voteAnswer(long nowNanos, Replica to, int kind, Ballot ballot, long asked) {
+    int bytes = time.isOn() ? VoteAnswer.READING_BYTES : VoteAnswer.BYTES;
+    int body = begin(to, kind, hardState.term(), bytes);
     if (body < 0) {
       return false;
     }
     VoteAnswer.put(outbox.buffer(), body, ballot, asked);
-    outbox.end(VoteAnswer.BYTES);
+    if (time.isOn()) {
+      time.putReading(nowNanos, outbox.buffer(), body);
+    }
+    outbox.end(bytes);
     return true;
   }
 

@@ -79,7 +79,8 @@ public final class Groups implements PeerReceiver {
             active,
             new GroupSet(),
             new GroupSet(),
-            timers);
+            timers,
+            new NodeClock());
     tail.pins(this::lowestPinned);
     this.outbox = outbox;
     heartbeats = new Heartbeats(groups, node);
@@ -115,6 +116,10 @@ public final class Groups implements PeerReceiver {
   /** The groups that this node leads, without its local one; not to be changed. */
   public GroupSet led() {
     return node.led();
+  }
+
+  public NodeClock clock() {
+    return node.clock();
   }
 
   /** The group at a place, where there is one. */

@@ -3,6 +3,8 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.LastCampaign;
 
 /** What a leader has of its own term: how it begins, and what it has committed. */
 final class Leadership {
@@ -15,7 +17,8 @@ final class Leadership {
   private final Replicas replicas;
   private final HardState hardState;
   private final RaftLog log;
-  private final LogClock clock;
+  private final RealTime time;
+  private final Outage outage;
   private final Standing standing;
   private final Replication replication;
 
@@ -29,7 +32,7 @@ final class Leadership {
       Replicas replicas,
       HardState hardState,
       RaftLog log,
-      LogClock clock,
+      RealTime time,
       Standing standing,
       Replication replication) {
     durability = config.durability();
@@ -37,7 +40,8 @@ final class Leadership {
     this.replicas = replicas;
     this.hardState = hardState;
     this.log = log;
-    this.clock = clock;
+    this.time = time;
+    outage = time.outage();
     this.standing = standing;
     this.replication = replication;
   }
@@ -45,7 +49,11 @@ final class Leadership {
   /** This replica was elected: it appends the first entry of its term (Raft, section 8). */
   void begin(long nowNanos, long wallMillis) {
     replication.lead(nowNanos, hardState.term());
-    if (!log.beginTerm(hardState.term(), clock.stamp(nowNanos, wallMillis), wallMillis)) {
+    long nowMillis = time.beginTerm(nowNanos, wallMillis, hardState.term());
+    long gapMillis = nowMillis - log.lastLogTimeMillis();
+    boolean isHandOver = standing.lastCampaign().cause() == LastCampaign.Cause.HAND_OVER;
+    int flags = time.isOn() ? outage.begin(nowMillis, gapMillis, isHandOver) : 0;
+    if (!log.beginTerm(hardState.term(), nowMillis, wallMillis, flags)) {
       standing.becomeFollower(nowNanos, null); // no memory even for that: let others lead
       return;
     }
@@ -53,6 +61,20 @@ final class Leadership {
     beganNanos = nowNanos;
     standing.becomeLeader(log.lastIndex());
     standing.doubt().heard(log.commitIndex());
+  }
+
+  /** Appends an entry with the log time of now; false if memory has no room. */
+  boolean append(long nowNanos, long wallMillis, Proposal proposal) {
+    long nowMillis = time.lead(nowNanos, wallMillis, hardState.term());
+    if (outage.owesFreshTime(nowMillis)) {
+      if (!log.append(hardState.term(), nowMillis, new Proposal(), EntryCodec.ENDS_OUTAGE)) {
+        return false;
+      }
+      outage.gaveFreshTime(nowMillis);
+    }
+    boolean keepsLeaseTime = time.isOn() && proposal.kind() == EntryCodec.COMMAND;
+    int flags = keepsLeaseTime ? EntryCodec.KEEPS_LEASE_TIME : 0;
+    return log.append(hardState.term(), nowMillis, proposal, flags);
   }
 
   /** When this replica was elected. */

@@ -3,10 +3,13 @@ package io.apexkv.kernel.raft;
 /**
  * Log time: what a leader stamps into its entries, and the only clock that expiry knows.
  *
- * <p>It goes at the pace of the monotonic clock and follows the wall clock from afar: while it is
- * behind that, a tenth faster, and while it is ahead, a tenth slower. So a wall clock that jumps
- * moves nothing at once, and one that was wrong is made up for in ten times its error. Only the
- * first entry of a log takes the wall clock as it is: nothing can expire yet.
+ * <p>From level 2 on it goes at the pace of the monotonic clock alone ({@link #count}), and {@link
+ * RealTime} tells a new leader where to go on. The rest of this is about lower levels.
+ *
+ * <p>There it goes at the pace of the monotonic clock and follows the wall clock from afar: while
+ * it is behind that, a tenth faster, and while it is ahead, a tenth slower. So a wall clock that
+ * jumps moves nothing at once, and one that was wrong is made up for in ten times its error. Only
+ * the first entry of a log takes the wall clock as it is: nothing can expire yet.
  *
  * <p>Whoever comes to lead goes on from the last entry that it has, and from when it got it. What
  * is promised of something that shall live for a time T, however leaders and wall clocks change:
@@ -27,8 +30,8 @@ final class LogClock {
   /** Log time goes faster or slower than time by one part of so many. */
   private static final int SLEW_PARTS = 10;
 
-  /** Far in the future, and far from where milliseconds overflow. */
-  private static final long LATEST_MILLIS = 1L << 52;
+  /** In the year 2527. The longest time to live from then on still fits into an item. */
+  static final long LATEST_MILLIS = 1L << 44;
 
   /** Log time at {@link #atNanos}; 0 as long as the log is empty. */
   private long millis;
@@ -45,7 +48,17 @@ final class LogClock {
     atNanos = nowNanos;
   }
 
-  /** The log time of an entry that is made now. */
+  /** The log time of the last entry, and the monotonic time since then; 0 if the log is empty. */
+  long countedMillis(long nowNanos) {
+    return millis == 0 ? 0 : millis + (nanos + nowNanos - atNanos) / NANOS_PER_MILLI;
+  }
+
+  /** The log time of an entry that is made now, by the monotonic clock alone. */
+  long count(long nowNanos, long wallMillis) {
+    return millis == 0 ? stamp(nowNanos, wallMillis) : countedMillis(nowNanos);
+  }
+
+  /** The same below level 2. */
   long stamp(long nowNanos, long wallMillis) {
     long wall = Math.clamp(wallMillis, 1, LATEST_MILLIS);
     if (millis == 0) {

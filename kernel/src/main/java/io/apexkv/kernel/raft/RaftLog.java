@@ -106,6 +106,15 @@ final class RaftLog {
     return lastLogTimeMillis;
   }
 
+  /** The log time of an entry; 0 if it has left memory, unless it is the last one. */
+  long logTimeMillisAt(long entryIndex) {
+    if (!index.holds(entryIndex)) {
+      return entryIndex == lastIndex ? lastLogTimeMillis : 0;
+    }
+    long position = index.position(entryIndex);
+    return EntryCodec.logTimeMillis(tail.buffer(position), tail.offset(position));
+  }
+
   /** The term at an index, also of the one before the first; -1 outside. */
   long termAt(long entryIndex) {
     return terms.termAt(entryIndex);
@@ -161,6 +170,11 @@ final class RaftLog {
 
   /** Appends a new entry; false if memory has no room. */
   boolean append(long term, long logTimeMillis, Proposal proposal) {
+    return append(term, logTimeMillis, proposal, 0);
+  }
+
+  /** The same with {@linkplain EntryCodec#flags flags}. */
+  boolean append(long term, long logTimeMillis, Proposal proposal, int flags) {
     int payloadBytes = proposal.payloadBytes();
     long position = tail.reserve(EntryCodec.HEADER_BYTES + payloadBytes);
     if (position == EntryTail.NO_ROOM) {
@@ -169,6 +183,7 @@ final class RaftLog {
     ByteBuffer buffer = tail.buffer(position);
     int at = tail.offset(position);
     EntryCodec.putHeader(buffer, at, payloadBytes, proposal.kind(), term, logTimeMillis);
+    EntryCodec.putFlags(buffer, at, flags);
     proposal.putPayload(buffer, at + EntryCodec.HEADER_BYTES);
     added(position, buffer, at);
     return true;
@@ -183,8 +198,9 @@ final class RaftLog {
    * Appends the first entry of a leader's term; false likewise. Directly behind a restored snapshot
    * it is a jump, so every log that goes on from there has one before all that clients can see.
    */
-  boolean beginTerm(long term, long logTimeMillis, long wallMillis) {
-    return append(term, logTimeMillis, owesJump() ? Proposal.jump(wallMillis) : new Proposal());
+  boolean beginTerm(long term, long logTimeMillis, long wallMillis, int flags) {
+    return append(
+        term, logTimeMillis, owesJump() ? Proposal.jump(wallMillis) : new Proposal(), flags);
   }
 
   /** Whether it ends with a restored snapshot. */
@@ -388,6 +404,7 @@ final class RaftLog {
     stagedIndex = lastIndex;
     durableIndex = lastIndex;
     commitIndex = lastIndex;
+    lastLogTimeMillis = 0;
     configurations.clear();
   }
 
@@ -419,7 +436,7 @@ final class RaftLog {
     int bytes = EntryCodec.bytes(buffer, at);
     lastIndex++;
     terms.append(term);
-    lastLogTimeMillis = Math.max(lastLogTimeMillis, logTimeMillis);
+    lastLogTimeMillis = logTimeMillis;
     index.append(position, bytes, Math.max(appliedIndex, snapshotIndex));
     if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       Configuration configuration = EntryCodec.configuration(lastIndex, buffer, at);

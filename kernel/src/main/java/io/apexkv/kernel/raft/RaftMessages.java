@@ -115,6 +115,9 @@ final class RaftMessages {
       ByteBuffer buffer,
       int body,
       int bodyBytes) {
+    if (kind == PeerFrame.PRE_VOTE_ANSWER || kind == PeerFrame.VOTE_ANSWER) {
+      group.time().heard(nowNanos, sender, buffer, body, bodyBytes);
+    }
     switch (kind) {
       case PeerFrame.PRE_VOTE ->
           group
@@ -183,6 +186,10 @@ final class RaftMessages {
                   AppendAnswer.index(buffer, body),
                   AppendAnswer.hintTerm(buffer, body),
                   AppendAnswer.readRound(buffer, body));
+    }
+    if (kind == PeerFrame.APPEND) {
+      long lastIndex = Append.previousIndex(buffer, body) + Append.count(buffer, body);
+      group.time().told(nowNanos, term, lastIndex, Append.ageMillis(buffer, body));
     }
   }
 

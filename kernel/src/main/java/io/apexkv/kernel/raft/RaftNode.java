@@ -19,6 +19,7 @@ import io.apexkv.kernel.peer.Outbox;
  * @param answering the groups that owe an answer to a heartbeat, though they {@linkplain Rest rest}
  * @param led the groups that this node leads
  * @param timers by group: when it next needs time
+ * @param clock what the groups know of time
  */
 record RaftNode(
     Config config,
@@ -32,4 +33,5 @@ record RaftNode(
     GroupSet active,
     GroupSet answering,
     GroupSet led,
-    TimerQueue timers) {}
+    TimerQueue timers,
+    NodeClock clock) {}

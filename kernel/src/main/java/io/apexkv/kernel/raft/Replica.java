@@ -60,6 +60,15 @@ final class Replica {
   boolean isUnasked;
   Ballot ballot = Ballot.REFUSED;
 
+  // What it has said last of log time, and when: RealTime.
+
+  boolean hasAnswered;
+  long readingMillis;
+  long readingNanos;
+
+  /** Whether that reading is counted, and was told since this replica's last entry was made. */
+  boolean isCounted;
+
   // What is owed to it: VoteAnswers, GroupHeartbeats and AppendReceiver.
 
   /** Whether an answer to a pre-vote is owed; and which, to a question of which term. */

@@ -177,7 +177,7 @@ final class Replication {
         bytes += EntryCodec.bytes(buffer, at + bytes);
         taken++;
       }
-      int target = begin(follower, readRound, writer, first, taken, bytes);
+      int target = begin(nowNanos, follower, readRound, writer, first, taken, bytes);
       if (target < 0) {
         each.readFoundNoRoom(bytes);
         return;
@@ -228,7 +228,7 @@ final class Replication {
     if (count == 0 && first <= log.lastIndex()) {
       return false; // the window has no room for the next entry
     }
-    int at = begin(follower, readRound, writer, first, count, bytes);
+    int at = begin(nowNanos, follower, readRound, writer, first, count, bytes);
     if (at < 0) {
       return false;
     }
@@ -239,9 +239,16 @@ final class Replication {
   }
 
   private int begin(
-      Replica follower, long readRound, GroupWriter writer, long first, int count, int bytes) {
+      long nowNanos,
+      Replica follower,
+      long readRound,
+      GroupWriter writer,
+      long first,
+      int count,
+      int bytes) {
     long previous = first - 1;
     return writer.beginAppend(
+        nowNanos,
         follower,
         previous,
         log.termAt(previous),

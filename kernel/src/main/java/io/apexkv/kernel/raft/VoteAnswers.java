@@ -25,16 +25,23 @@ final class VoteAnswers {
     candidate.voteAsked = asked;
   }
 
-  static void send(Replicas replicas, GroupWriter writer, HardState hardState, boolean isInDoubt) {
+  static void send(
+      long nowNanos,
+      Replicas replicas,
+      GroupWriter writer,
+      HardState hardState,
+      boolean isInDoubt) {
     boolean voteIsDurable = hardState.isDurable();
     for (Replica candidate : replicas.others()) {
       if (candidate.preVoteOwed
-          && writer.preVoteAnswer(candidate, candidate.preVoteBallot, candidate.preVoteAsked)) {
+          && writer.preVoteAnswer(
+              nowNanos, candidate, candidate.preVoteBallot, candidate.preVoteAsked)) {
         candidate.preVoteOwed = false;
       }
       if (candidate.voteOwed
           && voteIsDurable
           && writer.voteAnswer(
+              nowNanos,
               candidate,
               Ballot.of(hasVote(hardState, candidate), isInDoubt),
               candidate.voteAsked)) {

@@ -225,12 +225,16 @@ final class Applier {
     }
     awaitedTicket = machine.prefetch(kind, buffer, payload, payloadBytes);
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry.offset());
-    if (awaitedTicket != Engine.READY || machine.waitsForSnapshot(kind, logTimeMillis, results)) {
+    int flags = EntryCodec.flags(buffer, entry.offset());
+    if (awaitedTicket != Engine.READY
+        || machine.waitsForSnapshot(kind, flags, logTimeMillis, results)) {
       return false;
     }
     results.applying(index);
     StateMachine.Outcome outcome =
-        machine.apply(index, kind, logTimeMillis, buffer, payload, payloadBytes);
+        flags == EntryCodec.ENDS_OUTAGE
+            ? machine.endOutage(index, kind, logTimeMillis, buffer, payload)
+            : machine.apply(index, kind, logTimeMillis, buffer, payload, payloadBytes);
     finish(index, outcome, buffer, payload);
     return true;
   }

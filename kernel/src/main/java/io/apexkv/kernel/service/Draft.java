@@ -4,9 +4,11 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -48,6 +50,7 @@ final class Draft {
   private long version;
   private long logTimeMillis;
   private boolean isOutgrown;
+  private boolean keepsLeaseTime;
 
   // The lease that the guard has named; its keys are counted only if one joins it.
   private long guardedLease;
@@ -57,6 +60,11 @@ final class Draft {
   // The lease that is renewed or revoked.
   private long changedLease;
   private long changedLeaseEndMillis;
+
+  /** Takes up the flags of an entry. */
+  void flags(int flags) {
+    keepsLeaseTime = flags == EntryCodec.KEEPS_LEASE_TIME;
+  }
 
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
   Clauses parse(ByteBuffer entry, int payload, int length) {
@@ -184,9 +192,9 @@ final class Draft {
       case GRANT ->
           (isPresent && current.lease() != current.changed())
               ? abort(ResultCodes.NAME_TAKEN, clause)
-              : write(clause, isPresent, 0, newExpiry(clause), version);
+              : write(clause, isPresent, 0, newLeaseEnd(clause), version);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
-      case RENEW -> changeLease(isPresent, newExpiry(clause));
+      case RENEW -> changeLease(isPresent, newLeaseEnd(clause));
       case REVOKE -> changeLease(isPresent, REVOKED);
       case LOCK, RENEW_LOCK, UNLOCK ->
           readQueue(isPresent)
@@ -220,8 +228,12 @@ final class Draft {
     return clauses.number(clause) == 0 ? Items.NEVER : logTimeMillis + clauses.number(clause);
   }
 
+  private long newLeaseEnd(int clause) {
+    return LeaseEnd.of(newExpiry(clause), keepsLeaseTime ? clauses.number(clause) : 0);
+  }
+
   private long keptExpiry(boolean isPresent) {
-    return isPresent ? current.expiresAtMillis() : Items.NEVER;
+    return isPresent ? current.expiryField() : Items.NEVER;
   }
 
   private long keptLease(boolean isPresent) {
@@ -422,7 +434,7 @@ final class Draft {
     return changedLease;
   }
 
-  /** The log time at which that lease will end, or {@link #REVOKED}. */
+  /** The new {@link LeaseEnd} of that lease, or {@link #REVOKED}. */
   long changedLeaseEndMillis() {
     return changedLeaseEndMillis;
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
@@ -27,8 +28,9 @@ final class ExpiryTicks {
   private static final long RETRY_MILLIS = 50;
 
   /**
-   * A restart goes on from the log time of the last entry. So while any key is to expire, entries
-   * are at most this far apart. Otherwise each restart would renew the keys of an idle group.
+   * While any key is to expire, entries are at most this far apart. They keep the clocks of the
+   * replicas together. And a start that counts no downtime goes on from the last entry, so it would
+   * renew the keys of an idle group otherwise.
    */
   private static final long LONGEST_GAP_MILLIS = 60_000;
 
@@ -45,6 +47,7 @@ final class ExpiryTicks {
   private final Group raft;
   private final Engine engine;
   private final SessionTable sessions;
+  private final FreshTime freshTime;
   private final ServiceContext context;
   private final Proposal tick = new Proposal();
   private final ValueRef value = new ValueRef();
@@ -60,15 +63,27 @@ final class ExpiryTicks {
   private long tickIndex;
   private long tickMillis;
 
-  ExpiryTicks(Group raft, Engine engine, SessionTable sessions, ServiceContext context) {
+  ExpiryTicks(
+      Group raft,
+      Engine engine,
+      SessionTable sessions,
+      FreshTime freshTime,
+      ServiceContext context) {
     this.raft = raft;
     this.engine = engine;
     this.sessions = sessions;
+    this.freshTime = freshTime;
     this.context = context;
   }
 
   /** The entry that a read on the leader must see; 0 if there is none, or {@link #REFUSED}. */
   long indexFor(Request read, long applied, ByteBuffer key, int keyOffset, int keyLength) {
+    if (raft.time().outage().lasts() || isBackup(read)) {
+      long freshIndex = freshIndex(read, applied);
+      if (freshIndex > 0) {
+        return freshIndex;
+      }
+    }
     if (engine.firstExpiryMillis() == Items.NEVER && tickIndex <= applied) {
       return 0;
     }
@@ -85,6 +100,27 @@ final class ExpiryTicks {
       awaited[lane] = tickIndex;
     }
     return awaited[lane];
+  }
+
+  private boolean isBackup(Request read) {
+    return read.command == ClientCommand.READ_INDEX
+        && !ReplicaReads.isQuestion(read)
+        && raft.time().isOn();
+  }
+
+  /**
+   * A tick of now, if the log takes one; else 0. A backup needs it to know how much time its keys
+   * have left. And a leader that still applies old entries does not know which keys are due.
+   */
+  private long freshIndex(Request read, long applied) {
+    boolean mayBeDue =
+        engine.firstExpiryMillis() != Items.NEVER || applied + 1 < raft.view().lastIndex();
+    long nowMillis = nowMillis();
+    if (!mayBeDue || (nowMillis > tickMillis && !append(nowMillis))) {
+      return 0;
+    }
+    awaited[(int) read.origin & (LANES - 1)] = tickIndex;
+    return tickIndex;
   }
 
   /** The log time that the state must have reached for a read, while some key is due. */
@@ -107,6 +143,9 @@ final class ExpiryTicks {
 
   /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */
   void flush(long applied) {
+    if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
+      endOutage();
+    }
     long firstMillis = engine.firstExpiryMillis();
     if (firstMillis == Items.NEVER || !raft.isLeader()) {
       return;
@@ -128,6 +167,19 @@ final class ExpiryTicks {
     }
   }
 
+  /** This leader begins to serve: from now on, holders can renew their leases and locks. */
+  private void endOutage() {
+    long nowMillis = nowMillis();
+    if (engine.firstExpiryMillis() != Items.NEVER
+        && raft.time().outage().owesFreshTime(nowMillis)) {
+      append(nowMillis);
+    }
+    raft.time().outage().end();
+    if (raft.view().termAt(freshTime.longOutageIndex()) == term) {
+      context.traces.add(Trace.LONG_OUTAGE, raft.view().group(), freshTime.longOutageMillis(), 0);
+    }
+  }
+
   private void sleep(long millis) {
     TimerQueue timers = context.expiryTimers;
     timers.set(raft.place(), context.nowNanos + millis * LEAST_NANOS_PER_MILLI);
@@ -141,7 +193,7 @@ final class ExpiryTicks {
       tickMillis = 0;
       Arrays.fill(awaited, 0);
     }
-    return raft.logTimeMillis(context.nowNanos, context.wallMillis);
+    return raft.time().stamp(context.nowNanos, context.wallMillis);
   }
 
   /** A tick needs room in the log like a deletion, and must not prolong a hand-over. */

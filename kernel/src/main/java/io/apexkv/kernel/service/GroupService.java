@@ -65,7 +65,7 @@ final class GroupService implements Applier.Results {
     ahead = new Ahead(engine);
     promises = new Promises(engine, sessions, slabs, context);
     congestion = new Congestion(raft, context);
-    ticks = new ExpiryTicks(raft, engine, sessions, context);
+    ticks = new ExpiryTicks(raft, engine, sessions, machine.freshTime(), context);
     Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
     applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
     ReadAnswers answers = new ReadAnswers(number, context, engine, sessions, applier);

@@ -77,7 +77,7 @@ final class NewSessions {
    */
   boolean hasPlace(Request request, int atMost) {
     Limits limits = context.config.limits();
-    long logTimeMillis = raft.logTimeMillis(context.nowNanos, context.wallMillis);
+    long logTimeMillis = raft.time().stamp(context.nowNanos, context.wallMillis);
     boolean hasMemory = atMost == limits.sessions();
     if ((hasMemory || sessions.canReplace())
         && sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {

@@ -47,6 +47,7 @@ final class StateMachine {
   private final Engine engine;
   private final SessionTable sessions;
   private final DueKeys dueKeys;
+  private final FreshTime freshTime;
   private final Versions versions = new Versions();
   private final Operation operation = new Operation();
   private final ValueRef current = new ValueRef();
@@ -67,11 +68,19 @@ final class StateMachine {
     this.engine = engine;
     this.sessions = sessions;
     dueKeys = new DueKeys(engine);
+    freshTime = new FreshTime(engine);
   }
 
   /** Whether an entry must wait until a snapshot has room for the keys that it lets expire. */
-  boolean waitsForSnapshot(int kind, long logTimeMillis, Applier.Results snapshot) {
+  boolean waitsForSnapshot(int kind, int flags, long logTimeMillis, Applier.Results snapshot) {
+    if (flags == EntryCodec.ENDS_OUTAGE) {
+      return !freshTime.giveToSnapshot(snapshot);
+    }
     return kind == EntryCodec.NOOP && !dueKeys.giveToSnapshot(logTimeMillis, snapshot);
+  }
+
+  FreshTime freshTime() {
+    return freshTime;
   }
 
   Versions versions() {
@@ -132,6 +141,18 @@ final class StateMachine {
     }
     parse(payload, offset, length);
     return engine.prefetch(payload, operation.keyOffset(), operation.keyLength());
+  }
+
+  /** Applies the empty entry or the jump that ends an outage. It leaves due keys to the next. */
+  Outcome endOutage(long index, int kind, long logTimeMillis, ByteBuffer payload, int offset) {
+    duplicate = false;
+    long beforeMillis = sessions.logTimeMillis();
+    sessions.expire(logTimeMillis);
+    if (kind == EntryCodec.JUMP) {
+      versions.jump(index, payload.getLong(offset));
+    }
+    workBytes = freshTime.give(index, versions.at(index), beforeMillis, logTimeMillis);
+    return kind == EntryCodec.JUMP ? Outcome.JUMPED : Outcome.NONE;
   }
 
   /** Applies a committed entry that {@link #hasRoom} and whose key is resident. */

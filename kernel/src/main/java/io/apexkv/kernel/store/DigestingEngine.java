@@ -57,6 +57,13 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
+  public void overwrite(long hash, ByteBuffer buffer, int offset) {
+    digest -= stored(hash, buffer, offset + Items.HEADER_BYTES, Items.keyLength(buffer, offset));
+    engine.overwrite(hash, buffer, offset);
+    digest += Items.digest(buffer, offset);
+  }
+
+  @Override
   public void replaceExpiry(
       long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
     digest -= stored(hash, key, keyOffset, keyLength);

@@ -149,6 +149,20 @@ public interface Engine {
    */
   boolean nextToExpire(ValueRef value);
 
+  /**
+   * Points {@code value} at the first item that is in a lease, or expires and may be a lock; false
+   * if there is none.
+   */
+  boolean firstRenewable(ValueRef value);
+
+  /** Moves {@code value} on to the next such item, in the order of expiry. */
+  boolean nextRenewable(ValueRef value);
+
+  /**
+   * Replaces a key's item by one of the same length and flags. Needs no room, and moves no item.
+   */
+  void overwrite(long hash, ByteBuffer buffer, int item);
+
   /** Points {@code value} at the first item of a lease; false if no key belongs to it. */
   boolean firstOfLease(long lease, ValueRef value);
 

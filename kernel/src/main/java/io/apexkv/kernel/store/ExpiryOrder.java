@@ -1,22 +1,29 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 
 /**
  * The items that have an expiry time, ordered by that time. Those that belong to a lease are also
  * ordered by their lease.
+ *
+ * <p>The order by time is two trees, and each item is in one. So leases and locks, which are
+ * <i>renewable</i>, can be found without a look at millions of other keys.
  */
 final class ExpiryOrder {
 
   private final Slabs slabs;
-  private final ItemTreap byTime;
+  private final ItemTreap plain;
+  private final ItemTreap renewable;
   private final ItemTreap byLease;
   private long first = Blocks.NONE;
   private long firstMillis = Items.NEVER;
 
   ExpiryOrder(Slabs slabs, long secret) {
     this.slabs = slabs;
-    byTime = new ItemTreap(slabs, secret, Items::expiresAtMillis, 0);
+    plain = new ItemTreap(slabs, secret, Items::expiresAtMillis, 0);
+    renewable = new ItemTreap(slabs, secret, Items::expiresAtMillis, 0);
     byLease = new ItemTreap(slabs, secret, Items::lease, ItemTreap.LINK_BYTES);
   }
 
@@ -32,7 +39,17 @@ final class ExpiryOrder {
 
   /** The address of the item that expires after this one, or {@link Blocks#NONE}. */
   long after(ByteBuffer buffer, int item) {
-    return byTime.after(buffer, item);
+    return plain.earlier(plain.after(buffer, item), renewable.after(buffer, item));
+  }
+
+  /** The address of the renewable item that expires first, or {@link Blocks#NONE}. */
+  long firstRenewable() {
+    return renewable.firstFrom(Long.MIN_VALUE);
+  }
+
+  /** The address of the one that expires after this one, or {@link Blocks#NONE}. */
+  long nextRenewable(ByteBuffer buffer, int item) {
+    return renewable.after(buffer, item);
   }
 
   /** The address of the first item of a lease, or {@link Blocks#NONE}. */
@@ -57,7 +74,7 @@ final class ExpiryOrder {
   /** Takes up an item that is whole, if it has an expiry time. */
   void add(long address) {
     if (Items.expires(slabs.buffer(address), Blocks.offset(address))) {
-      byTime.add(address);
+      byTime(address).add(address);
       findFirst();
       if (isLeased(address)) {
         byLease.add(address);
@@ -68,7 +85,7 @@ final class ExpiryOrder {
   /** Forgets an item before it changes or is freed, if it has an expiry time. */
   void remove(long address) {
     if (first != Blocks.NONE && Items.expires(slabs.buffer(address), Blocks.offset(address))) {
-      byTime.remove(address);
+      byTime(address).remove(address);
       findFirst();
       if (isLeased(address)) {
         byLease.remove(address);
@@ -78,10 +95,26 @@ final class ExpiryOrder {
 
   /** Gives an item that has an expiry time another one. */
   void replaceExpiry(long address, long expiresAtMillis) {
-    byTime.remove(address);
+    byTime(address).remove(address);
     Items.replaceExpiry(slabs.buffer(address), Blocks.offset(address), expiresAtMillis);
-    byTime.add(address);
+    byTime(address).add(address);
     findFirst();
+  }
+
+  /** Replaces an item by one of the same length and flags. */
+  void overwrite(long address, ByteBuffer buffer, int item) {
+    remove(address);
+    Bytes.copy(
+        buffer, item, slabs.buffer(address), Blocks.offset(address), Items.bytes(buffer, item));
+    add(address);
+  }
+
+  private ItemTreap byTime(long address) {
+    ByteBuffer buffer = slabs.buffer(address);
+    int item = Blocks.offset(address);
+    boolean mayBeLock =
+        LockQueue.hasForm(buffer, Items.valueOffset(buffer, item), Items.valueLength(buffer, item));
+    return mayBeLock || isLeased(address) ? renewable : plain;
   }
 
   private boolean isLeased(long address) {
@@ -89,7 +122,7 @@ final class ExpiryOrder {
   }
 
   private void findFirst() {
-    first = byTime.firstFrom(Long.MIN_VALUE);
-    firstMillis = first == Blocks.NONE ? Items.NEVER : byTime.rankOf(first);
+    first = plain.earlier(plain.firstFrom(Long.MIN_VALUE), firstRenewable());
+    firstMillis = first == Blocks.NONE ? Items.NEVER : plain.rankOf(first);
   }
 }

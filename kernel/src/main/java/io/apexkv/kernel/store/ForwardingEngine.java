@@ -107,6 +107,21 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public boolean firstRenewable(ValueRef value) {
+    return engine.firstRenewable(value);
+  }
+
+  @Override
+  public boolean nextRenewable(ValueRef value) {
+    return engine.nextRenewable(value);
+  }
+
+  @Override
+  public void overwrite(long hash, ByteBuffer buffer, int item) {
+    engine.overwrite(hash, buffer, item);
+  }
+
+  @Override
   public boolean firstOfLease(long lease, ValueRef value) {
     return engine.firstOfLease(lease, value);
   }

@@ -131,6 +131,14 @@ final class ItemTreap {
     return right;
   }
 
+  /** Of two items, the one that comes first in this order; either may be {@link Blocks#NONE}. */
+  long earlier(long one, long other) {
+    if (one == Blocks.NONE || other == Blocks.NONE) {
+      return one == Blocks.NONE ? other : one;
+    }
+    return side(other, one) == LEFT ? one : other;
+  }
+
   private int side(long tree, long address) {
     return compare(slabs.buffer(address), Blocks.offset(address), tree) < 0 ? LEFT : RIGHT;
   }

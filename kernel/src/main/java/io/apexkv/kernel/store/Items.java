@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
  *
  * <p>{@code created} is the index of the log entry that made the key, {@code changed} that of the
  * last one that set its value. The expiry time stands last, so that key and value have the same
- * place with and without it. A key that belongs to a lease has the expiry time of that lease.
+ * place with and without it. A key that belongs to a lease has the {@link LeaseEnd} of that lease
+ * there.
  */
 public final class Items {
 
@@ -96,6 +97,12 @@ public final class Items {
 
   /** The log time at which the key expires, or {@link #NEVER}. */
   public static long expiresAtMillis(ByteBuffer buffer, int item) {
+    long field = expiryField(buffer, item);
+    return isLeased(buffer, item) ? LeaseEnd.expiresAtMillis(field) : field;
+  }
+
+  /** The same as it is stored: in a lease, that is a {@link LeaseEnd}. */
+  static long expiryField(ByteBuffer buffer, int item) {
     return expires(buffer, item) ? buffer.getLong(item + bytes(buffer, item) - Long.BYTES) : NEVER;
   }
 

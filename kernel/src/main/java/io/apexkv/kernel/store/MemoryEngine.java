@@ -270,6 +270,24 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
+  public boolean firstRenewable(ValueRef value) {
+    return pointAt(expiring.firstRenewable(), value);
+  }
+
+  @Override
+  public boolean nextRenewable(ValueRef value) {
+    return pointAt(expiring.nextRenewable(value.buffer(), value.item()), value);
+  }
+
+  @Override
+  public void overwrite(long keyHash, ByteBuffer buffer, int item) {
+    long location =
+        locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
+    sweep.beforeChange(location);
+    expiring.overwrite(addressAt(location), buffer, item);
+  }
+
+  @Override
   public boolean firstOfLease(long lease, ValueRef value) {
     return pointAt(expiring.firstOf(lease), value);
   }

@@ -46,6 +46,11 @@ public final class ValueRef {
     return Items.expiresAtMillis(buffer, item);
   }
 
+  /** The same as it is stored: in a lease, that is a {@link LeaseEnd}. */
+  public long expiryField() {
+    return Items.expiryField(buffer, item);
+  }
+
   /** The lease that the key belongs to, or {@link Items#NO_LEASE}. */
   public long lease() {
     return Items.lease(buffer, item);

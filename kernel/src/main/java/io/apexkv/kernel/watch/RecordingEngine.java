@@ -57,9 +57,20 @@ public final class RecordingEngine extends ForwardingEngine {
     return wasPresent;
   }
 
-  /** An item that keeps its version is no change: only its time to live is new. */
   @Override
   public void store(long slot, long hash, ByteBuffer buffer, int item) {
+    record(hash, buffer, item);
+    engine.store(slot, hash, buffer, item);
+  }
+
+  @Override
+  public void overwrite(long hash, ByteBuffer buffer, int item) {
+    record(hash, buffer, item);
+    engine.overwrite(hash, buffer, item);
+  }
+
+  /** An item that keeps its version is no change: only its time to live is new. */
+  private void record(long hash, ByteBuffer buffer, int item) {
     long version = Items.changed(buffer, item);
     if (version > history.applied()) {
       if (history.isRecording()) {
@@ -69,7 +80,6 @@ public final class RecordingEngine extends ForwardingEngine {
         history.miss(version);
       }
     }
-    engine.store(slot, hash, buffer, item);
   }
 
   /** If the key is created anew, the old one has expired, or the transaction has deleted it. */

@@ -8,6 +8,9 @@ public final class Append {
   /** Bytes before the entries. */
   public static final int FIXED_BYTES = 40;
 
+  /** In the place of an age: the leader does not tell its time. */
+  public static final long NO_AGE = -1;
+
   private Append() {}
 
   /** Writes everything before the entries. */
@@ -47,6 +50,19 @@ public final class Append {
     return buffer.getInt(body + 32);
   }
 
+  /** Adds the age to a body that was just put. */
+  public static void putAge(ByteBuffer buffer, int body, long ageMillis) {
+    buffer.putInt(body + 36, (int) Math.min(ageMillis + 1, Integer.MAX_VALUE));
+  }
+
+  /**
+   * The leader's log time less that of the entry with which the append ends, or {@link #NO_AGE}. An
+   * append without entries ends with the previous one.
+   */
+  public static long ageMillis(ByteBuffer buffer, int body) {
+    return buffer.getInt(body + 36) - 1L;
+  }
+
   /** Whether the body is one that a leader of {@code term} may send. */
   public static boolean valid(ByteBuffer buffer, int body, int length, long term) {
     return length >= FIXED_BYTES
@@ -55,7 +71,7 @@ public final class Append {
         && (previousIndex(buffer, body) > 0 || previousTerm(buffer, body) == 0)
         && commit(buffer, body) >= 0
         && readRound(buffer, body) >= 0
-        && buffer.getInt(body + 36) == 0
+        && ageMillis(buffer, body) >= NO_AGE
         && EntryCodec.valid(
             buffer,
             body + FIXED_BYTES,

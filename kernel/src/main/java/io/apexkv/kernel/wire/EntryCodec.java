@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * docs/disk-format.md}), so that it is encoded once and then only copied:
  *
  * <pre>
- * length u32 (of the payload) · kind u8 · zero u8 × 3 · term u64 · logTimeMillis u64 · payload
+ * length u32 (of the payload) · kind u8 · flags u8 · zero u16 · term u64 · logTimeMillis u64 · payload
  * </pre>
  */
 public final class EntryCodec {
@@ -36,6 +36,12 @@ public final class EntryCodec {
   /** Versions skip all that a lost history may have given. It has its leader's wall clock. */
   public static final int JUMP = 7;
 
+  /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
+  public static final int ENDS_OUTAGE = 1;
+
+  /** A flag of a command: a lease that it grants or renews keeps its time to live for that. */
+  public static final int KEEPS_LEASE_TIME = 2;
+
   private EntryCodec() {}
 
   /** Writes the header of an entry. */
@@ -45,6 +51,16 @@ public final class EntryCodec {
     buffer.putInt(offset + 4, kind << 24);
     buffer.putLong(offset + 8, term);
     buffer.putLong(offset + 16, logTimeMillis);
+  }
+
+  /** Gives an entry flags. Below level 2 none has any. */
+  public static void putFlags(ByteBuffer buffer, int offset, int flags) {
+    buffer.put(offset + 5, (byte) flags);
+  }
+
+  /** {@link #ENDS_OUTAGE}, {@link #KEEPS_LEASE_TIME} or 0. */
+  public static int flags(ByteBuffer buffer, int offset) {
+    return buffer.get(offset + 5) & 0xFF;
   }
 
   /** The bytes of the whole entry. */
@@ -78,6 +94,10 @@ public final class EntryCodec {
         index, buffer, offset + HEADER_BYTES, payloadBytes(buffer, offset));
   }
 
+  private static int allowedFlags(int kind) {
+    return kind == COMMAND ? KEEPS_LEASE_TIME : kind == NOOP || kind == JUMP ? ENDS_OUTAGE : 0;
+  }
+
   /**
    * Whether a range holds exactly {@code count} whole entries of known kinds, with terms that never
    * go back, the first not below {@code fromTerm} and the last not above {@code toTerm}.
@@ -95,7 +115,8 @@ public final class EntryCodec {
       int kindAndZeros = buffer.getInt(at + 4);
       if (payloadBytes < 0
           || payloadBytes > left - HEADER_BYTES
-          || (kindAndZeros & 0xFFFFFF) != 0
+          || (kindAndZeros & 0xFFFF) != 0
+          || (flags(buffer, at) & ~allowedFlags(kind(buffer, at))) != 0
           || kindAndZeros < 0
           || (kind(buffer, at) == JUMP
               ? payloadBytes != Long.BYTES

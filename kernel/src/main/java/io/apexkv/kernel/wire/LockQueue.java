@@ -44,9 +44,7 @@ public final class LockQueue {
    */
   public boolean read(ByteBuffer buffer, int offset, int length, long logTimeMillis) {
     clear(logTimeMillis);
-    if (length % TICKET_BYTES != MAGIC_BYTES
-        || length / TICKET_BYTES > tokens.length
-        || buffer.getInt(offset) != MAGIC) {
+    if (!hasForm(buffer, offset, length)) {
       return false;
     }
     for (int at = offset + MAGIC_BYTES; at < offset + length; at += TICKET_BYTES) {
@@ -59,6 +57,31 @@ public final class LockQueue {
       count += expiries[count] > nowMillis ? 1 : 0;
     }
     return true;
+  }
+
+  /** Whether a value has the length and the beginning of a queue. */
+  public static boolean hasForm(ByteBuffer buffer, int offset, int length) {
+    return length % TICKET_BYTES == MAGIC_BYTES
+        && length / TICKET_BYTES <= ResultCodes.LOCK_TICKETS
+        && buffer.getInt(offset) == MAGIC;
+  }
+
+  /**
+   * Lets each ticket that was alive at one log time live for its whole time from a later one on.
+   * The queue was read at log time 0, so it has all tickets and keeps its length.
+   *
+   * @return whether any ticket has changed
+   */
+  public boolean renewAll(long aliveMillis, long fromMillis) {
+    boolean isChanged = false;
+    for (int place = 0; place < count; place++) {
+      long freshMillis = fromMillis + timesToLive[place];
+      if (expiries[place] > aliveMillis && expiries[place] < freshMillis) {
+        expiries[place] = freshMillis;
+        isChanged = true;
+      }
+    }
+    return isChanged;
   }
 
   /** The token of the holder; 0 if there is none. */

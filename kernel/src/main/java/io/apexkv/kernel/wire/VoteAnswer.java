@@ -4,10 +4,14 @@ import java.nio.ByteBuffer;
 
 /**
  * The body of PRE_VOTE_ANSWER and of VOTE_ANSWER: a {@link Ballot}, and the term that was asked.
+ * From level 2 on the voter's reading of log time follows.
  */
 public final class VoteAnswer {
 
   public static final int BYTES = 16;
+
+  /** With a reading. */
+  public static final int READING_BYTES = 40;
 
   private static final Ballot[] BALLOTS = Ballot.values();
 
@@ -26,8 +30,32 @@ public final class VoteAnswer {
     return buffer.getLong(body + 8);
   }
 
+  /** Adds a reading to a body that was just put. */
+  public static void putReading(
+      ByteBuffer buffer, int body, long term, long millis, long toldMillis) {
+    buffer.putLong(body + 16, term);
+    buffer.putLong(body + 24, millis);
+    buffer.putLong(body + 32, toldMillis);
+  }
+
+  /** The term of the leader that the reading comes from; 0 if it comes from none. */
+  public static long readingTerm(ByteBuffer buffer, int body, int length) {
+    return length == BYTES ? 0 : buffer.getLong(body + 16);
+  }
+
+  /** The reading; 0 if there is none. */
+  public static long readingMillis(ByteBuffer buffer, int body, int length) {
+    return length == BYTES ? 0 : buffer.getLong(body + 24);
+  }
+
+  /** The log time at which that leader told it. */
+  public static long toldMillis(ByteBuffer buffer, int body, int length) {
+    return length == BYTES ? 0 : buffer.getLong(body + 32);
+  }
+
   public static boolean valid(ByteBuffer buffer, int body, int length) {
-    return length == BYTES
+    return (length == BYTES || length == READING_BYTES)
+        && readingMillis(buffer, body, length) >= 0
         && (buffer.get(body) & 0xFF) < BALLOTS.length
         && buffer.getLong(body) << 8 == 0;
   }

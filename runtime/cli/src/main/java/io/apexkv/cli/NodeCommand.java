@@ -171,6 +171,7 @@ final class NodeCommand implements Callable<Integer> {
   @Mixin private BootstrapOptions bootstrap;
   @Mixin private ClusterKeyOption key;
   @Mixin private NodeOptions options;
+  @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
   @Spec private CommandSpec spec;
 
@@ -216,6 +217,11 @@ final class NodeCommand implements Callable<Integer> {
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
     MachineMemory.here().warning(settings.memoryBytes()).ifPresent(LOG::warn);
+    if (skipDowntime.isOn()) {
+      running.skipDowntime();
+      LOG.warn(
+          "--skip-downtime: keys keep the time to live that they had when the cluster stopped");
+    }
     Optional<HttpFront> front = http.open(running);
     Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
     // Else the first collection copies all that the start has made, and stops heartbeats for long.

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongLongMap;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -162,16 +163,26 @@ final class GroupLog {
     stagedLastIndex = lastIndex;
   }
 
-  /** The rows of a superblock, as of what is staged. */
-  static List<Superblock.HardState> hardStates(GroupLog[] groups) {
+  /** A superblock with the hard states that are staged. Its clocks stay. */
+  static Superblock withHardStates(Superblock content, GroupLog[] groups) {
+    LongLongMap clocks = new LongLongMap(Superblock.HardState.NO_CLOCK);
+    for (Superblock.HardState row : content.hardStates()) {
+      if (row.clockMillis() != Superblock.HardState.NO_CLOCK) {
+        clocks.put(row.group(), row.clockMillis());
+      }
+    }
     List<Superblock.HardState> rows = new ArrayList<>(groups.length);
     for (GroupLog group : groups) {
       if (group.hasHead() || group.stagedTerm > 0) {
         rows.add(
             new Superblock.HardState(
-                group.group, group.stagedTerm, group.stagedVotedFor, group.stagedLife));
+                group.group,
+                group.stagedTerm,
+                group.stagedVotedFor,
+                group.stagedLife,
+                clocks.get(group.group)));
       }
     }
-    return rows;
+    return content.withHardStates(rows);
   }
 }

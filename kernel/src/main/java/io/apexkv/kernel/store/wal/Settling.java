@@ -123,7 +123,7 @@ final class Settling {
             disk, content(), sequence, superblockBuffer, this::superblockDurable, halt);
     superblocks = store;
     store.logDurable(replay.last().sequence);
-    store.write(content().withHardStates(GroupLog.hardStates(replay.groups())));
+    store.write(GroupLog.withHardStates(content(), replay.groups()));
   }
 
   /** The first time, recovery has ended; from then on the log wants to know. */

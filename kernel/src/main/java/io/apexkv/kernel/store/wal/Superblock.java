@@ -58,8 +58,25 @@ public record Superblock(
     }
   }
 
-  /** Term, vote and {@link Life} of one group; {@code votedFor} is 0 for none. */
-  public record HardState(long group, long term, long votedFor, long life) {
+  /**
+   * Term, vote and {@link Life} of one group; {@code votedFor} is 0 for none.
+   *
+   * @param clockMillis log time less this node's wall clock, or {@link #NO_CLOCK}; from level 2 on
+   */
+  public record HardState(long group, long term, long votedFor, long life, long clockMillis) {
+
+    /** The lowest number of the 48 bits that a clock has. */
+    public static final long NO_CLOCK = -(1L << 47);
+
+    /** Without a clock. */
+    public HardState(long group, long term, long votedFor, long life) {
+      this(group, term, votedFor, life, NO_CLOCK);
+    }
+
+    /** The same with another clock. */
+    public HardState withClock(long millis) {
+      return new HardState(group, term, votedFor, life, millis);
+    }
 
     /** Of the replica that the server began with. */
     public HardState(long group, long term, long votedFor) {
@@ -111,6 +128,7 @@ public record Superblock(
   static final int HEADER_BYTES = 104;
   private static final int VOTER_BYTES = 24;
   private static final int ROW_BYTES = 32;
+  private static final int GROUP_BITS = 16;
   private static final int FILE_ID_BYTES = 4;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
@@ -321,7 +339,8 @@ public record Superblock(
       payload.putLong(voter.heardBootId()).putLong(voter.heardPosition());
     }
     for (HardState row : hardStates) {
-      payload.putLong(row.group()).putLong(row.term()).putLong(row.votedFor()).putLong(row.life());
+      payload.putLong((row.clockMillis() - HardState.NO_CLOCK) << GROUP_BITS | row.group());
+      payload.putLong(row.term()).putLong(row.votedFor()).putLong(row.life());
     }
     for (FileId file : log.files()) {
       payload.putInt((int) file.id());
@@ -365,13 +384,15 @@ public record Superblock(
     List<HardState> hardStates = new ArrayList<>();
     long previousGroup = -1;
     for (int i = 0; i < rows; i++) {
-      long group = buffer.getLong(at);
+      long group = buffer.getChar(at + 6);
+      long clock = (buffer.getLong(at) >>> GROUP_BITS) + HardState.NO_CLOCK;
       if (group <= previousGroup) {
         return null;
       }
       previousGroup = group;
       long life = buffer.getLong(at + 24);
-      hardStates.add(new HardState(group, buffer.getLong(at + 8), buffer.getLong(at + 16), life));
+      hardStates.add(
+          new HardState(group, buffer.getLong(at + 8), buffer.getLong(at + 16), life, clock));
       at += ROW_BYTES;
     }
     List<FileId> files = new ArrayList<>();

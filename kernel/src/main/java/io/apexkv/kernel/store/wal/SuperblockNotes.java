@@ -14,6 +14,9 @@ public final class SuperblockNotes {
   /** The version of the superblock with the last {@link #mapCommitIndex}. */
   private long mapCommitVersion;
 
+  /** The version of the superblock that a batch of the log waits for. */
+  private long awaitedVersion;
+
   SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
@@ -65,6 +68,31 @@ public final class SuperblockNotes {
     if (!store.current().has(Superblock.AT_LEVEL_2)) {
       store.write(store.current().with(Superblock.AT_LEVEL_2));
     }
+  }
+
+  public boolean isAtLevel2() {
+    return store.current().has(Superblock.AT_LEVEL_2);
+  }
+
+  /** The rows of the groups, for their clocks. */
+  public List<Superblock.HardState> hardStates() {
+    return store.current().hardStates();
+  }
+
+  /**
+   * Saves these rows with other clocks.
+   *
+   * @param holdsLog whether later batches of the log count only when this is durable
+   */
+  public void clocks(List<Superblock.HardState> rows, boolean holdsLog) {
+    if (!isClosing()) {
+      long version = store.write(store.current().withHardStates(rows).with(Superblock.AT_LEVEL_2));
+      awaitedVersion = holdsLog ? version : awaitedVersion;
+    }
+  }
+
+  long awaitedVersion() {
+    return awaitedVersion;
   }
 
   /** Another node has refused this directory as an older copy. */

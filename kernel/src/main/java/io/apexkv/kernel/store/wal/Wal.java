@@ -292,12 +292,11 @@ public final class Wal implements LogGauge {
     nextSequence++;
     underWay = true;
     batchWritten = false;
-    superblockVersion = 0;
+    superblockVersion = notes().awaitedVersion();
     disk.write(file, offset, batch, 0, bytes, true, written);
     if (serving && writer.hasHardState()) {
       SuperblockStore store = superblocks();
-      superblockVersion =
-          store.write(store.current().withHardStates(GroupLog.hardStates(groups())));
+      superblockVersion = store.write(GroupLog.withHardStates(store.current(), groups()));
     }
   }
 

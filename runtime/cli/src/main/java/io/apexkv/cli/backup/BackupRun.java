@@ -30,12 +30,13 @@ final class BackupRun {
   private static final Duration POLL_PAUSE = Duration.ofMillis(2);
 
   /** A snapshot that a node has, and its number there. */
-  private record OfferedSnapshot(long number, SnapshotHeader header) {}
+  private record OfferedSnapshot(long number, SnapshotHeader header, Instant offered) {}
 
   private final BackupSources sources;
   private final BackupWriter writer;
   private final ProgressLine progress;
   private int groups;
+  private Instant began = Instant.EPOCH;
   private long copiedBytes;
 
   BackupRun(BackupSources sources, BackupWriter writer, ProgressLine progress) {
@@ -46,6 +47,7 @@ final class BackupRun {
 
   /** Writes the header and all groups. So many quorum keyspaces must follow. */
   void run(Instant began, int keyspaces) throws IOException {
+    this.began = began;
     ClusterDescription cluster = sources.retry("reach the cluster", sources::describe);
     groups = cluster.placement().partitions();
     if (!cluster.placement().equals(Placement.dealt(groups))) {
@@ -105,7 +107,7 @@ final class BackupRun {
         if (header == null || header.group() != group || header.index() < index) {
           throw new SourceFailed("it offers another snapshot than the one that was asked for");
         }
-        return new OfferedSnapshot(SnapshotOffer.sequence(offer, 0), header);
+        return new OfferedSnapshot(SnapshotOffer.sequence(offer, 0), header, Instant.now());
       }
       show(group, 0, "the node saves it");
       LockSupport.parkNanos(POLL_PAUSE.toNanos());
@@ -133,7 +135,7 @@ final class BackupRun {
       writer.add(piece);
       show(group, Amounts.percent(done, bytes), Amounts.bytes(copiedBytes + done));
     }
-    if (!writer.endGroup(offered.header())) {
+    if (!writer.endGroup(offered.header(), Duration.between(began, offered.offered()))) {
       throw new SourceFailed("its snapshot arrived with a wrong checksum");
     }
     return true;

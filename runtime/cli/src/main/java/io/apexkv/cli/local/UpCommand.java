@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.DowntimeOption;
 import io.apexkv.cli.ExitCodes;
 import io.apexkv.cli.NodeOptions;
 import io.apexkv.cli.OptionRange;
@@ -99,6 +100,7 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin
   private NodeOptions nodeOptions;
 
+  @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
   @Spec private CommandSpec spec;
 
@@ -246,7 +248,9 @@ public final class UpCommand implements Callable<Integer> {
 
   private List<Started> startMissing(ClusterFiles files, LocalCluster cluster, Screen screen)
       throws IOException {
-    NodeStarter starter = new NodeStarter(files, cluster, recording);
+    // It is not saved, or no later start would count its downtime.
+    LocalCluster once = cluster.withNodeOptions(skipDowntime.asNodeOptions());
+    NodeStarter starter = new NodeStarter(files, once, recording);
     List<Started> started = new ArrayList<>();
     for (int node : cluster.ids()) {
       NodeProcess process = files.pid(node).living();

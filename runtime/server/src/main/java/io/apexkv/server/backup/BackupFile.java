@@ -33,6 +33,9 @@ public final class BackupFile implements Closeable {
   /** The payload of whole blocks of a snapshot file. */
   static final int PIECE_BYTES = Sectors.payloadCapacity(1 << 20);
 
+  /** In the header of a snapshot: how many ms after the backup's beginning it existed, or 0. */
+  static final int SAVED_AFTER_AT = 84;
+
   private static final String REMEDY =
       "Copy the file again from where it was made, or use another backup.";
 
@@ -51,6 +54,7 @@ public final class BackupFile implements Closeable {
   private final @Nullable SnapshotHeader copies;
 
   private final Map<Long, Long> payloadOffsets = new TreeMap<>();
+  private final Map<Long, Integer> savedAfterMillis = new TreeMap<>();
 
   /** How far the headers were followed, and the checksum of the last one. */
   private long end;
@@ -130,15 +134,26 @@ public final class BackupFile implements Closeable {
 
   private SnapshotHeader readGroup(long group) throws IOException, StartRefused {
     long offset = end;
-    SnapshotHeader found =
-        SnapshotHeader.decode(readHeader(SnapshotHeader.BYTES, "the header of " + name(group)), 0);
+    ByteBuffer bytes = readHeader(SnapshotHeader.BYTES, "the header of " + name(group));
+    SnapshotHeader found = SnapshotHeader.decode(bytes, 0);
     if (found == null || found.group() != group || found.payloadBytes() < 0) {
       throw damaged("expected a snapshot of " + name(group) + " at offset " + offset);
     }
     requireBytes(found.payloadBytes(), "the data of " + name(group));
     payloadOffsets.put(group, end);
+    savedAfterMillis.put(group, bytes.getInt(SAVED_AFTER_AT));
     end += found.payloadBytes();
     return found;
+  }
+
+  /**
+   * The Unix time at which a group had the log time of its snapshot. Two clocks tell it: that of
+   * the command, and log time itself, which began as a server's clock. The later one counts, so
+   * that one wrong clock ends no key.
+   */
+  long savedAtMillis(SnapshotHeader snapshot) {
+    long afterMillis = savedAfterMillis.getOrDefault(snapshot.group(), 0);
+    return Math.max(snapshot.logTimeMillis(), header.began().toEpochMilli() + afterMillis);
   }
 
   private static String name(long group) {

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Objects;
 
 /** Writes a backup under a temporary name. It gets its own name when it is whole and durable. */
@@ -54,11 +55,18 @@ public final class BackupWriter implements Closeable {
 
   /** Ends the group; false if what was added is not this snapshot, so that it must begin again. */
   public boolean endGroup(SnapshotHeader snapshot) throws IOException {
+    return endGroup(snapshot, Duration.ZERO);
+  }
+
+  /** The same for a snapshot that existed so long after the backup began. */
+  public boolean endGroup(SnapshotHeader snapshot, Duration savedAfter) throws IOException {
     if (payloadCrc.value() != snapshot.crc()) {
       return false;
     }
     ByteBuffer header = ByteBuffer.allocate(SnapshotHeader.BYTES);
     snapshot.fetched().encode(header, 0);
+    header.putInt(
+        BackupFile.SAVED_AFTER_AT, Math.clamp(savedAfter.toMillis(), 0, Integer.MAX_VALUE));
     writeHeader(header, snapshot.payloadBytes());
     return true;
   }

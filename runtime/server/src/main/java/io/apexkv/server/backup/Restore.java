@@ -82,15 +82,20 @@ public final class Restore {
           "Give --cluster an id that no cluster has had, and restore all nodes with it.");
     }
     // Terms never go down in a log, so elections go on from the term of the snapshot.
-    List<Superblock.HardState> terms =
-        snapshots().stream()
-            .map(snapshot -> new Superblock.HardState(snapshot.group(), snapshot.term(), 0))
-            .toList();
+    List<Superblock.HardState> terms = snapshots().stream().map(this::hardState).toList();
     Superblock first =
         Superblock.formatted(cluster, node, backup.header().groups())
             .withHardStates(terms)
             .with(Superblock.AT_LEVEL_2);
     DataDirectory.format(directory, first, () -> writeAll(directory, Sectors.ofLog(cluster, node)));
+  }
+
+  /** A partition's clock makes the time since the backup its downtime. */
+  private Superblock.HardState hardState(SnapshotHeader snapshot) {
+    Superblock.HardState row = new Superblock.HardState(snapshot.group(), snapshot.term(), 0);
+    return Config.isPartition(snapshot.group()) && snapshot.logTimeMillis() > 0
+        ? row.withClock(snapshot.logTimeMillis() - backup.savedAtMillis(snapshot))
+        : row;
   }
 
   private void writeAll(Path directory, Sectors sectors) throws IOException, StartRefused {

@@ -39,6 +39,7 @@ public final class EventLoop {
   private long batchNanos;
 
   private volatile boolean stopAsked;
+  private boolean skipsDowntime;
   private boolean draining;
   private boolean wasDrained;
   private long drainUntilNanos;
@@ -61,6 +62,11 @@ public final class EventLoop {
     this.clock = clock;
     heartbeatNanos = timing.heartbeatNanos();
     this.drainNanos = drainNanos;
+  }
+
+  /** Before {@link #run}: see {@link AdminOrder#SKIP_DOWNTIME}. */
+  public void skipDowntime() {
+    skipsDowntime = true;
   }
 
   /** Asks for a clean stop; from any thread. */
@@ -88,6 +94,9 @@ public final class EventLoop {
 
   private Ending runBatches() throws IOException {
     kernel.booted(clock.nowNanos(), clock.wallMillis());
+    if (skipsDowntime) {
+      kernel.admin(clock.nowNanos(), AdminOrder.SKIP_DOWNTIME);
+    }
     flush(clock.nowNanos());
     while (host.halted() == null) {
       transport.receive(deadlineNanos(), clock.nowNanos(), otherWork);

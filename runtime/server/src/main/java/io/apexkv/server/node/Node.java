@@ -365,6 +365,11 @@ public final class Node {
     return ending;
   }
 
+  /** Before {@link #run}: the time that this node was down shall not count for times to live. */
+  public void skipDowntime() {
+    loop.skipDowntime();
+  }
+
   /** Asks for a clean stop; from any thread. */
   public void stop() {
     loop.stop();

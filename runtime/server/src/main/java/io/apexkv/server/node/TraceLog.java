@@ -94,6 +94,7 @@ public final class TraceLog implements RuntimeHost.Traces {
       case SERVER_ALIVE -> say(Level.INFO, event, group, "server", first, "incarnation", second);
       case SUSPICION_REFUTED -> say(Level.INFO, event, group, "incarnation", first, "", second);
       case DATAGRAMS_UNANSWERED -> say(Level.WARN, event, group, "server", first, "probes", second);
+      case LONG_OUTAGE -> warnOfOutage(group, first);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
       case ENTRIES_RELOCATED -> say(Level.INFO, event, group, "index", first, "entries", second);
       case HINTS_DELIVERED -> say(Level.INFO, event, group, "keyspace", first, "hints", second);
@@ -101,6 +102,15 @@ public final class TraceLog implements RuntimeHost.Traces {
       case TOMBSTONES_FORGOTTEN ->
           say(Level.INFO, event, group, "keyspace", first, "tombstones", second);
     }
+  }
+
+  private static void warnOfOutage(long group, long millis) {
+    LOG.atWarn()
+        .addKeyValue("group", group)
+        .addKeyValue("gapSeconds", millis / 1000)
+        .log(
+            "LONG_OUTAGE: this downtime counts for keys with a time to live. If the clocks of most"
+                + " nodes were wrong at their start, keys end early; see --skip-downtime");
   }
 
   /** A node that is alone asks again and again for the same term: said once. */

@@ -324,7 +324,9 @@ public enum RarePath implements Mark {
   EPOCH_REFUSED("a copy refused a request of another epoch", Needs.KEYSPACES.and(Needs.MOVES)),
   COPIES_LOADED(
       "a process began with a snapshot of its copies and hints",
-      Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH));
+      Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH)),
+  LONG_OUTAGE(
+      "a leader warned that keys with a time to live have lost ten minutes or more", plan -> false);
 
   /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
   private static final int USUAL_SEEDS = 25;

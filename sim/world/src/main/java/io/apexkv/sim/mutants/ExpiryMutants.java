@@ -52,8 +52,7 @@ final class ExpiryMutants {
           "APPEND and INCR remove the time to live of their key.",
           "Only PUT, CAS and PERSIST remove a time to live (expiry.md).",
           List.of(
-              new Edit(
-                  DRAFT, "isPresent ? current.expiresAtMillis() : Items.NEVER", "Items.NEVER")),
+              new Edit(DRAFT, "isPresent ? current.expiryField() : Items.NEVER", "Items.NEVER")),
           Set.of(),
           Checker.SERIALIZABLE);
 

@@ -57,7 +57,7 @@ final class DiskFiles {
     segments.clear();
     int at = SUPERBLOCK_HEADER_BYTES + 24 * voters;
     for (int left = rows; left > 0; left--) {
-      lives.put(copy.getLong(at), copy.getLong(at + 24));
+      lives.put((long) copy.getChar(at + 6), copy.getLong(at + 24));
       at += 32;
     }
     for (int left = copy.getInt(72); left > 0; left--) {

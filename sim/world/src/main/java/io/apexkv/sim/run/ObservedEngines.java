@@ -126,6 +126,13 @@ final class ObservedEngines implements EngineFactory {
       }
     }
 
+    @Override
+    public void overwrite(long hash, ByteBuffer buffer, int offset) {
+      engine.overwrite(hash, buffer, offset);
+      item.set(buffer, offset);
+      tell(true);
+    }
+
     private void tell(boolean isStored) {
       if (listener != null) {
         listener.accept(

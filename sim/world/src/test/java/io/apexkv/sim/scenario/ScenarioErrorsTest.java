@@ -127,7 +127,7 @@ class ScenarioErrorsTest {
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
-            + " writes-wait",
+            + " writes-wait, long-outage",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {
