@@ -24,7 +24,7 @@ class Links:
         self._by_connection: Dict[int, Link] = {}
         self._numbers = itertools.count(1)
         self._sequences = itertools.count(1)
-        self.seeds = list(self._by_address.values())
+        self.seeds: List[Link] = list(self._by_address.values())
         self.members: List[Link] = []
 
     def to(self, address: str) -> Link:

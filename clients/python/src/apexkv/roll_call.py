@@ -96,7 +96,8 @@ class RollCall:
 
     def down(self, link: Link) -> None:
         """A connection was lost or could not be made."""
-        if link in self._awaited or self._held.pop(link, None):
+        if link in self._awaited or link in self._held:
+            self._held.pop(link, None)
             self._awaited.discard(link)
             self._decide()
 
