@@ -17,6 +17,15 @@ final class HeardPeer {
   private long heardBootId;
   private long heardPosition;
 
+  /** What the disk said when this process began. */
+  private final long savedBootId;
+
+  /** The last stranger that came under its id since its last connection; 0 if none did. */
+  long strangerBootId;
+
+  /** Whether that one says that this node must halt. */
+  boolean accuses;
+
   // Of the present connection.
 
   private long bootId;
@@ -24,7 +33,15 @@ final class HeardPeer {
   /** What was heard before this connection. Frames within one may overtake each other. */
   private long leastPosition;
 
+  private long earlierBootId;
   private String loss = "";
+  private boolean isIgnored;
+
+  /**
+   * Whether the peer is known to mean this node when it refuses it. A release makes no {@link
+   * Claim}, so it is only if it still runs as the process that this node's disk remembers.
+   */
+  boolean isWitness;
 
   /** The log position of this node that the peer was told in a frame of its own; -1 if none. */
   long toldPosition = -1;
@@ -35,6 +52,7 @@ final class HeardPeer {
     isGone = saved.isGone();
     heardBootId = saved.heardBootId();
     heardPosition = saved.heardPosition();
+    savedBootId = heardBootId;
   }
 
   int node() {
@@ -65,8 +83,25 @@ final class HeardPeer {
   void connected(long newBootId) {
     bootId = newBootId;
     leastPosition = heardPosition;
+    earlierBootId = heardBootId;
     loss = "";
     toldPosition = -1;
+    isIgnored = false;
+    isWitness = newBootId == savedBootId;
+    strangerBootId = 0;
+    accuses = false;
+  }
+
+  /** The peer may be a stranger. What it has said must not count against the real server. */
+  void disbelieve() {
+    isIgnored = true;
+    heardBootId = earlierBootId;
+    heardPosition = leastPosition;
+  }
+
+  /** Whether the frames of this connection are dropped, because the peer may be a stranger. */
+  boolean isIgnored() {
+    return isIgnored;
   }
 
   /**

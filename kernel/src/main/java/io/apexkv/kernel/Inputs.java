@@ -33,6 +33,12 @@ public interface Inputs {
   /** A handshake with a peer succeeded, which told its {@link BootId}. Credit starts at 0. */
   void peerUp(long nowNanos, int peer, long bootId);
 
+  /**
+   * A peer has made a claim in a handshake, and has proved the cluster key. If there is no {@link
+   * Claim#objection}, this comes right after {@link #peerUp}; otherwise no connection follows.
+   */
+  default void greeted(long nowNanos, Claim peer) {}
+
   /** The connection to a peer is gone; frames given to it may or may not arrive. */
   void peerDown(long nowNanos, int peer);
 
@@ -87,4 +93,9 @@ public interface Inputs {
 
   /** The {@link BootId} that handshakes announce; 0 until recovery has ended. */
   long bootId();
+
+  /** What handshakes claim once there is a {@link #bootId}; null if they claim nothing. */
+  default @Nullable Claim claim() {
+    return null;
+  }
 }

@@ -59,6 +59,8 @@ public final class Kernel implements Inputs, RaftListener {
   private final Service service;
   private final LogAccess log;
   private final RollbackGuard rollbackGuard;
+  private final PeerRefusals refusals;
+  private final OrderlyEnd ending;
   private final PeerRouter router;
   private final DiskWatch diskWatch;
   private final Relocation relocation;
@@ -70,18 +72,8 @@ public final class Kernel implements Inputs, RaftListener {
 
   private long nowNanos;
   private long wallMillis;
-  private long bootCounter;
+  private long bootId;
   private boolean hasMore;
-
-  /** The node is about to end: it ends its log, and its groups hear nobody any more. */
-  private boolean ending;
-
-  private boolean endAnnounced;
-
-  /** Why it ends; empty if it was told to stop. */
-  private String reasonToEnd = "";
-
-  private HaltReason haltAtEnd = HaltReason.DAMAGE;
 
   private @Nullable HaltReason haltReason;
   private String haltMessage = "";
@@ -120,6 +112,8 @@ public final class Kernel implements Inputs, RaftListener {
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
     levels = new Levels(this, level, config.compatibility());
     rollbackGuard = new RollbackGuard(this, wal, outbox, levels.offered());
+    ending = new OrderlyEnd(this, wal, rollbackGuard);
+    refusals = new PeerRefusals(this, wal, rollbackGuard, levels);
     membership = new Membership(this, wal, outbox, transfers, rollbackGuard, levels);
     service =
         new Service(
@@ -131,7 +125,7 @@ public final class Kernel implements Inputs, RaftListener {
         (peer, position) -> membership.admits(peer) && rollbackGuard.admits(peer, position);
     router =
         new PeerRouter(
-            config, groups, service, transfers, rollbackGuard, membership.reports(), levels, gate);
+            config, groups, service, transfers, refusals, membership.reports(), levels, gate);
   }
 
   /** A group, which is made if this is its first use. */
@@ -152,7 +146,7 @@ public final class Kernel implements Inputs, RaftListener {
   public void booted(long nowNanos, long wallMillis) {
     time(nowNanos, wallMillis);
     service.booted(nowNanos);
-    wal.recover(new LogRecovery(this, groups));
+    wal.recover(new LogRecovery(this, groups, seed));
   }
 
   @Override
@@ -181,6 +175,16 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   @Override
+  public void greeted(long nowNanos, Claim peer) {
+    refusals.greeted(peer);
+  }
+
+  @Override
+  public Claim claim() {
+    return refusals.claim();
+  }
+
+  @Override
   public void peerDown(long nowNanos, int peer) {
     rollbackGuard.peerDown();
     levels.peerDown(peer);
@@ -196,7 +200,7 @@ public final class Kernel implements Inputs, RaftListener {
 
   @Override
   public void message(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
-    if (bootCounter != 0) {
+    if (bootId != 0) {
       gossip.heard(nowNanos, peer);
       FrameError error = router.accept(nowNanos, peer, buffer, offset, length);
       if (error != null) {
@@ -207,7 +211,9 @@ public final class Kernel implements Inputs, RaftListener {
 
   @Override
   public void datagram(long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
-    gossip.accept(nowNanos, peer, buffer, offset, length);
+    if (!rollbackGuard.isStranger(peer)) {
+      gossip.accept(nowNanos, peer, buffer, offset, length);
+    }
   }
 
   @Override
@@ -251,7 +257,7 @@ public final class Kernel implements Inputs, RaftListener {
     wal.time(nowNanos);
     diskWatch.time(nowNanos);
     if (haltReason == null) {
-      if (bootCounter == 0) {
+      if (bootId == 0) {
         service.flushWhileRecovering();
       } else {
         act();
@@ -270,7 +276,7 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   private void act() {
-    if (!ending) {
+    if (!ending.hasBegun()) {
       rollbackGuard.flush(nowNanos);
     }
     groups.time(nowNanos, wallMillis);
@@ -280,10 +286,10 @@ public final class Kernel implements Inputs, RaftListener {
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(slabs.isShort());
     clocks.flush(nowNanos);
-    if (service.drained() && !ending && !groups.isAnyHandingOver()) {
-      prepareEnd();
+    if (service.drained() && !ending.hasBegun() && !groups.isAnyHandingOver()) {
+      ending.begin();
     }
-    if (!ending) {
+    if (!ending.hasBegun()) {
       relocation.stage(nowNanos);
       membership.flush(nowNanos);
     }
@@ -291,46 +297,19 @@ public final class Kernel implements Inputs, RaftListener {
       groups.stage(log);
       wal.submit();
     }
-    if (ending) {
-      end();
-    }
+    ending.flush();
     snapshots.flush(nowNanos);
     service.maps().refresh(); // group 0 may have been loaded
     groups.send(nowNanos);
-    if (!ending && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
+    if (!ending.hasBegun() && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
     }
     transfers.flush(nowNanos);
   }
 
-  private void prepareEnd() {
-    ending = true;
-    rollbackGuard.save();
-    groups.drain(nowNanos);
-  }
-
-  /** First the log ends, and then the process may. */
-  private void end() {
-    if (!groups.wantsStage() && wal.idle()) {
-      wal.notes().close();
-    }
-    if (wal.notes().isClosed() && !endAnnounced) {
-      endAnnounced = true;
-      if (reasonToEnd.isEmpty()) {
-        traces.add(Trace.DRAINED, 0, 0, 0);
-      } else {
-        halt(haltAtEnd, reasonToEnd);
-      }
-    }
-  }
-
   /** This node must not take part any more, and halts as soon as its log has ended. */
   void endAs(HaltReason kind, String reason) {
-    if (!ending) {
-      haltAtEnd = kind;
-      reasonToEnd = reason;
-      prepareEnd();
-    }
+    ending.begin(kind, reason);
   }
 
   @Override
@@ -338,7 +317,7 @@ public final class Kernel implements Inputs, RaftListener {
     if (halted) {
       return Long.MAX_VALUE;
     }
-    if (bootCounter == 0) {
+    if (bootId == 0) {
       return Math.min(service.nextDeadlineNanos(), wal.nextDeadlineNanos());
     }
     if (hasMore) {
@@ -349,7 +328,8 @@ public final class Kernel implements Inputs, RaftListener {
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
     deadline = Math.min(deadline, Math.min(gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
-    deadline = Math.min(deadline, ending ? Long.MAX_VALUE : membership.nextDeadlineNanos());
+    deadline =
+        Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : membership.nextDeadlineNanos());
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
 
@@ -360,7 +340,7 @@ public final class Kernel implements Inputs, RaftListener {
 
   @Override
   public long bootId() {
-    return bootCounter == 0 ? 0 : BootId.of(bootCounter, seed);
+    return bootId;
   }
 
   /** Whether group 0 has begun on this node. */
@@ -483,7 +463,7 @@ public final class Kernel implements Inputs, RaftListener {
   }
 
   void recovered(long bootCounter, long entries) {
-    this.bootCounter = bootCounter;
+    bootId = BootId.of(bootCounter, seed, wal.notes().own().firstBootId());
     traces.add(Trace.RECOVERED, 0, bootCounter, entries);
     outbox.logReached(wal.notes().logPosition());
     rollbackGuard.recovered();

@@ -3,9 +3,12 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.SuperblockNotes;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -16,7 +19,7 @@ import java.nio.ByteBuffer;
  *
  * <p>The cluster's level rises when all servers run a program of a higher one, and none {@linkplain
  * Compatibility#heldLevel holds} it back. Until then each can go back to the old program. It never
- * falls: a server with an older program halts.
+ * falls: a server with an older program halts. A new cluster rises with a majority of its founders.
  */
 final class Levels implements PeerReceiver {
 
@@ -106,12 +109,38 @@ final class Levels implements PeerReceiver {
     if (lowestOf != map) {
       lowestOf = map;
       lowest = map.servers().isEmpty() ? UNKNOWN : offered;
+      int absent = 0;
       for (ServerRow server : map.servers()) {
-        if (server.id() != kernel.config().node() && server.state() != ServerRow.State.LOST) {
+        if (server.id() == kernel.config().node() || server.state() == ServerRow.State.LOST) {
+          continue;
+        }
+        if (told.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {
+          absent++;
+        } else {
           lowest = (int) Math.min(lowest, told.get(server.id()));
         }
       }
+      if (absent > 0 && (lowest < Identity.LEVEL || 2 * absent >= map.servers().size())) {
+        lowest = UNKNOWN;
+      }
     }
     return lowest;
+  }
+
+  /**
+   * Whether a server is a founder that this node has never heard, in a cluster that this program
+   * has founded. A majority does not wait for it, because the cluster needs its identity at once.
+   */
+  private boolean isLateFounder(int server) {
+    SuperblockNotes notes = kernel.wal().notes();
+    if (kernel.config().joined() || BootId.counter(notes.own().firstBootId()) != 1) {
+      return false;
+    }
+    for (Superblock.Voter voter : notes.voters()) {
+      if (voter.node() == server) {
+        return !voter.cameLater() && voter.heardBootId() == 0;
+      }
+    }
+    return false;
   }
 }

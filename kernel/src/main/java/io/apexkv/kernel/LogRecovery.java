@@ -16,10 +16,17 @@ final class LogRecovery implements RecoverySink {
 
   private final Kernel kernel;
   private final Groups groups;
+  private final long seed;
 
-  LogRecovery(Kernel kernel, Groups groups) {
+  LogRecovery(Kernel kernel, Groups groups, long seed) {
     this.kernel = kernel;
     this.groups = groups;
+    this.seed = seed;
+  }
+
+  @Override
+  public long firstBootId(long bootCounter) {
+    return BootId.first(bootCounter, seed);
   }
 
   private int place(long group) {

@@ -134,6 +134,7 @@ final class Membership implements MapService.Owner {
       changed(maps);
       tickAtNanos = nowNanos;
     }
+    saveLineage();
     if (nowNanos >= tickAtNanos) {
       Timing timing = kernel.config().timing();
       tickAtNanos =
@@ -145,6 +146,16 @@ final class Membership implements MapService.Owner {
     }
     if (hosting.isPending() && wal.idle()) {
       hosting.stage(map);
+    }
+  }
+
+  /** With unsafe durability, a map that is not on disk may still be lost, and another one drawn. */
+  private void saveLineage() {
+    long lineage = map.identity().lineage();
+    if (lineage != 0
+        && lineage != wal.notes().lineage()
+        && kernel.view(ClusterMap.GROUP).durableIndex() >= version) {
+      wal.notes().belongsTo(lineage);
     }
   }
 

@@ -1,19 +1,14 @@
 package io.apexkv.kernel;
 
-import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerGate;
-import io.apexkv.kernel.peer.PeerReceiver;
-import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.Wal;
-import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,9 +17,10 @@ import java.util.List;
  * directory, so it has forgotten votes and entries that others count on.
  *
  * <p>Each server remembers on its disk what it has {@linkplain HeardPeer heard} of every other one.
- * If a server comes back with less, nothing that it says counts. It is told so, and halts.
+ * If a server comes back with less, nothing that it says counts. It is told so, and {@linkplain
+ * PeerRefusals halts}.
  */
-final class RollbackGuard implements PeerGate, PeerReceiver {
+final class RollbackGuard implements PeerGate {
 
   /** How often all peers are told the log position, if it has changed. */
   private static final long ANNOUNCE_NANOS = 1_000_000_000L;
@@ -39,8 +35,6 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
 
   /** What POSITION tells besides: see {@link Levels}. */
   private final int level;
-
-  private final Crc crc = new Crc();
 
   /** All servers that it has known, this node too; none before recovery. */
   private HeardPeer[] voters = new HeardPeer[0];
@@ -110,6 +104,9 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
   @Override
   public boolean admits(int peer, long logPosition) {
     HeardPeer sender = voter(peer);
+    if (sender.isIgnored()) {
+      return false;
+    }
     if (sender.loss().isEmpty()) {
       if (sender.hear(logPosition)) {
         save();
@@ -163,27 +160,18 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
     wal.notes().heard(rows);
   }
 
-  /** A peer refuses this node. */
-  @Override
-  public @Nullable FrameError accept(
-      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
-    Refusal refusal = Refusal.read(buffer, offset, length, crc);
-    if (refusal != null && refusal.code() == Refusal.REMOVED) {
-      kernel.endAs(HaltReason.REMOVED, refusal.sentence());
-      return null;
-    }
-    if (refusal == null || refusal.code() != Refusal.OLDER_DISK) {
-      return FrameError.BODY;
-    }
-    if (PeerFrame.term(buffer, offset) != kernel.bootId()) {
-      return null; // it is about an earlier process, and this one may have the right disk
-    }
-    wal.notes().refused(); // later boots have higher numbers, and might be let in
-    kernel.endAs(HaltReason.DAMAGE, refusal.sentence() + ". " + Damage.ADVICE);
-    return null;
+  /** Whether the last that this node knows of a server is that a stranger has taken its place. */
+  boolean isStranger(int peer) {
+    HeardPeer known = find(peer);
+    return known != null && known.strangerBootId != 0 && (known.isIgnored() || !outbox.isUp(peer));
   }
 
-  private HeardPeer voter(int id) {
+  /** All servers that this node has known, itself too. */
+  List<HeardPeer> peers() {
+    return List.of(voters);
+  }
+
+  HeardPeer voter(int id) {
     HeardPeer voter = find(id);
     if (voter == null) {
       throw new InvariantViolation("frames come from connected peers only: " + id);
@@ -191,7 +179,8 @@ final class RollbackGuard implements PeerGate, PeerReceiver {
     return voter;
   }
 
-  private @Nullable HeardPeer find(int id) {
+  @Nullable
+  HeardPeer find(int id) {
     for (HeardPeer voter : voters) {
       if (voter.node() == id) {
         return voter;

@@ -71,6 +71,8 @@ public enum Trace {
   LOG_GIVEN_UP,
   /** A peer runs on an older copy of its disk, so nothing that it says counts: peer, its boot. */
   PEER_OUTDATED,
+  /** A peer may be of another cluster with the same id, and is not heard: peer, its boot. */
+  STRANGER,
   /** After a crash with unsafe durability, the log may lack its end: term, last log index. */
   IN_DOUBT,
   /** The replica has all committed entries again: term, last index that it holds. */

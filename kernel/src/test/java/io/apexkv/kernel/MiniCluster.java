@@ -136,7 +136,7 @@ final class MiniCluster {
     return periods[one][other];
   }
 
-  private boolean connected(int one, int other) {
+  boolean connected(int one, int other) {
     return periods[one][other] % 2 == 1;
   }
 
@@ -162,12 +162,23 @@ final class MiniCluster {
   }
 
   void connect(int one, int other) {
-    if (!connected(one, other)) {
+    if (connected(one, other)) {
+      return;
+    }
+    List<Claim> claims = List.of(server(one).kernel.claim(), server(other).kernel.claim());
+    boolean areMade = !server(one).isRelease && !server(other).isRelease;
+    boolean connects = !areMade || claims.get(0).objection(claims.get(1)).isEmpty();
+    if (connects) {
       turn(one, other);
-      for (MiniServer end : List.of(server(one), server(other))) {
-        int peer = one + other - end.node;
-        end.kernel.peerUp(now, peer, server(peer).kernel.bootId());
-        end.kernel.sendSpace(now, peer, CREDIT);
+    }
+    for (Claim peer : claims) {
+      Kernel kernel = server(one + other - peer.node()).kernel;
+      if (connects) {
+        kernel.peerUp(now, peer.node(), peer.bootId());
+        kernel.sendSpace(now, peer.node(), CREDIT);
+      }
+      if (areMade) {
+        kernel.greeted(now, peer);
       }
     }
   }

@@ -64,6 +64,9 @@ final class MiniServer extends BareHost {
   /** Of the program that the next boot starts. At level 0, group 0 begins only when it is used. */
   int level;
 
+  /** While set, its handshakes are those of a release: neither side makes a claim. */
+  boolean isRelease;
+
   /** Of the next boot. */
   Compatibility compatibility = Compatibility.DEFAULT;
 

@@ -16,6 +16,7 @@ final class InputCode {
   static final int ADMIN = 12;
   static final int FLUSH = 13;
   static final int MISSED = 14;
+  static final int GREETED = 15;
 
   private InputCode() {}
 }

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.record;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
 import java.nio.ByteBuffer;
@@ -45,6 +46,7 @@ public final class InputDecoder {
       case InputCode.TIME -> target.time(now, source.u64());
       case InputCode.MISSED -> target.missed(now, source.u64());
       case InputCode.PEER_UP -> target.peerUp(now, source.u32(), source.u64());
+      case InputCode.GREETED -> greeted(now);
       case InputCode.PEER_DOWN -> target.peerDown(now, source.u32());
       case InputCode.SEND_SPACE -> target.sendSpace(now, source.u32(), source.u32());
       case InputCode.MESSAGE -> {
@@ -70,6 +72,15 @@ public final class InputDecoder {
       default -> throw new IllegalArgumentException("no input has code " + code);
     }
     return code == InputCode.FLUSH;
+  }
+
+  private void greeted(long now) {
+    int length = source.u32();
+    Claim claim = Claim.decode(source.bytes(length), 0, length);
+    if (claim == null) {
+      throw new IllegalArgumentException("a claim has more than " + length + " bytes");
+    }
+    target.greeted(now, claim);
   }
 
   private void diskDone(long now) {

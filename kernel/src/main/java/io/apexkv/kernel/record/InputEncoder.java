@@ -1,6 +1,7 @@
 package io.apexkv.kernel.record;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
@@ -49,6 +50,18 @@ public final class InputEncoder implements Inputs {
   public void peerUp(long nowNanos, int peer, long bootId) {
     begin(InputCode.PEER_UP, nowNanos).u32(peer).u64(bootId).end();
     target.peerUp(nowNanos, peer, bootId);
+  }
+
+  @Override
+  public void greeted(long nowNanos, Claim peer) {
+    byte[] bytes = peer.encode();
+    begin(InputCode.GREETED, nowNanos).end(ByteBuffer.wrap(bytes), 0, bytes.length);
+    target.greeted(nowNanos, peer);
+  }
+
+  @Override
+  public @Nullable Claim claim() {
+    return target.claim();
   }
 
   @Override

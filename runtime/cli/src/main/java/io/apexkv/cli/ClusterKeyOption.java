@@ -18,9 +18,9 @@ final class ClusterKeyOption {
       names = "--cluster-key",
       paramLabel = "FILE",
       description =
-          "The secret that encrypts gossip: a line of 64 hexadecimal digits, equal on all servers."
-              + " A key in a second line is accepted too. Default: none, and then only loopback"
-              + " addresses gossip.")
+          "The secret that servers prove to each other, and that encrypts gossip: a line of 64"
+              + " hexadecimal digits, equal on all servers. A key in a second line is accepted too."
+              + " Default: none, and then only loopback addresses gossip.")
   private @Nullable Path file;
 
   /**

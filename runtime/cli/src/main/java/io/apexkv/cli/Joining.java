@@ -46,9 +46,10 @@ public final class Joining {
       requireSame(directory, row, address, labels);
       Superblock first =
           Superblock.joined(
-              new ClusterId(told.clusterHigh(), told.clusterLow()),
-              row.id(),
-              map.partitions().size());
+                  new ClusterId(told.clusterHigh(), told.clusterLow()),
+                  row.id(),
+                  map.partitions().size())
+              .withLineage(map.identity().lineage());
       files.finish(
           first,
           map.servers().stream()

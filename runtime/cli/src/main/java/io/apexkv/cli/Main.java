@@ -16,6 +16,7 @@ import io.apexkv.cli.local.StatusCommand;
 import io.apexkv.cli.local.TransferCommand;
 import io.apexkv.cli.local.UpCommand;
 import io.apexkv.cli.offline.InspectCommand;
+import io.apexkv.cli.offline.ReadmitCommand;
 import io.apexkv.cli.offline.VerifyCommand;
 import io.apexkv.cli.repl.CliArguments;
 import io.apexkv.cli.repl.CliCommand;
@@ -140,6 +141,7 @@ public final class Main {
           ImportCommand.class,
           MigrateCommand.class,
           VerifyCommand.class,
+          ReadmitCommand.class,
           InspectCommand.class,
           DistCommand.class,
           FormatCommand.class,

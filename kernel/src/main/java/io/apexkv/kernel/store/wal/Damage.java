@@ -17,6 +17,11 @@ public final class Damage {
           + " id, and add a new server with 'apex format --join'. See 'A damaged node' in"
           + " docs/runtime.md.";
 
+  /** For a directory that another node has refused. */
+  public static final String WAY_BACK =
+      "If this is the node's latest directory, and a node of another cluster has refused it, stop"
+          + " that node and run 'apex readmit' on this directory.";
+
   /** Behind what was found, where recovery or a read found it. */
   static final String WHAT_TO_DO = "nothing was changed. " + ADVICE;
 

@@ -31,6 +31,10 @@ final class LogReplay {
     this.lives = new long[groups.length];
   }
 
+  RecoverySink sink() {
+    return sink;
+  }
+
   /** Asks what snapshots there are among the files, and then goes on. */
   void findSnapshots(ByteBuffer rows, int length, Runnable then) {
     sink.files(

@@ -127,9 +127,14 @@ final class Recovery {
     if (!found.has(Superblock.REFUSED)) {
       readLog(found);
     } else {
-      damage(
+      halt.halt(
+          HaltReason.DAMAGE,
           "this data directory is an older copy: another node refused it in boot "
-              + found.bootCounter());
+              + found.bootCounter()
+              + "; "
+              + Damage.WHAT_TO_DO
+              + " "
+              + Damage.WAY_BACK);
     }
   }
 
@@ -241,7 +246,9 @@ final class Recovery {
     long sequence = SuperblockStore.nextSequence(found.sequence(), highestSeen);
     long bootCounter = Math.max(found.bootCounter(), highestBoot) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
-    settling.begin(known.booted(bootCounter, config.durability()), sequence, isUnrecorded, torn);
+    Superblock booted = known.booted(bootCounter, config.durability());
+    booted = OwnRow.of(known).goOn(known, booted, replay.sink().firstBootId(bootCounter));
+    settling.begin(booted, sequence, isUnrecorded, torn);
   }
 
   private boolean isOurs(Superblock found) {

@@ -52,6 +52,11 @@ public interface RecoverySink {
   /** The {@link Life} of a group, if it is not the first; after its hard state. */
   default void life(long group, long life) {}
 
+  /** Draws the {@link OwnRow#firstBootId} of a directory that has none. */
+  default long firstBootId(long bootCounter) {
+    return 0;
+  }
+
   /** What a crash left of a batch that was never acknowledged begins here; it is not used. */
   void tornTailCut(long file, long offset);
 

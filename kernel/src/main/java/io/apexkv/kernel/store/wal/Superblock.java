@@ -26,6 +26,7 @@ import java.util.List;
  * @param voters the servers that this one began with, ascending, and behind them those that came
  *     later; empty before the first boot
  * @param hardStates ascending by group; a group without a row has term 0 and no vote
+ * @param lineage of the cluster; 0 if this directory knows none yet
  */
 public record Superblock(
     long sequence,
@@ -39,7 +40,8 @@ public record Superblock(
     long durableSequence,
     long mapCommitIndex,
     List<Voter> voters,
-    List<HardState> hardStates) {
+    List<HardState> hardStates,
+    long lineage) {
 
   /**
    * A member of the cluster.
@@ -108,6 +110,9 @@ public record Superblock(
   /** A flag: the cluster has reached level 2, so the files may hold what that level adds. */
   public static final int AT_LEVEL_2 = 16;
 
+  /** A flag: the last boot has kept the directory's bits in its id. A release clears it. */
+  static final int KEEPS_BITS = 32;
+
   static final int MAGIC = 0x41505853; // "APXS"
 
   /** The version of the disk format in a cluster that was never changed. */
@@ -130,6 +135,7 @@ public record Superblock(
   private static final int ROW_BYTES = 32;
   private static final int GROUP_BITS = 16;
   private static final int FILE_ID_BYTES = 4;
+  private static final int HAS_LINEAGE = 1;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
 
@@ -144,7 +150,7 @@ public record Superblock(
    */
   public static Superblock formatted(ClusterId cluster, int node, int groups) {
     return new Superblock(
-        1, cluster, node, 0, 0, groups, groups, LogFiles.NONE, 0, 0, List.of(), List.of());
+        1, cluster, node, 0, 0, groups, groups, LogFiles.NONE, 0, 0, List.of(), List.of(), 0);
   }
 
   /** The same for a server that joins a cluster. */
@@ -184,7 +190,8 @@ public record Superblock(
         durableSequence,
         mapCommitIndex,
         voters,
-        hardStates);
+        hardStates,
+        lineage);
   }
 
   /** The same with other hard states. */
@@ -201,7 +208,8 @@ public record Superblock(
         durableSequence,
         mapCommitIndex,
         voters,
-        otherHardStates);
+        otherHardStates,
+        lineage);
   }
 
   /** The same with other segments. */
@@ -218,7 +226,8 @@ public record Superblock(
         durableSequence,
         mapCommitIndex,
         voters,
-        hardStates);
+        hardStates,
+        lineage);
   }
 
   /** The same, knowing that the log is durable up to a batch. */
@@ -235,7 +244,8 @@ public record Superblock(
         otherDurableSequence,
         mapCommitIndex,
         voters,
-        hardStates);
+        hardStates,
+        lineage);
   }
 
   /** The same, knowing that the log of group 0 is committed up to an entry. */
@@ -252,7 +262,8 @@ public record Superblock(
         durableSequence,
         index,
         voters,
-        hardStates);
+        hardStates,
+        lineage);
   }
 
   /** The same, with what is known of the members. */
@@ -269,7 +280,28 @@ public record Superblock(
         durableSequence,
         mapCommitIndex,
         otherVoters,
-        hardStates);
+        hardStates,
+        lineage);
+  }
+
+  /** The same in a cluster with a lineage, which only level 2 has; 0 changes nothing. */
+  public Superblock withLineage(long otherLineage) {
+    return otherLineage == 0
+        ? this
+        : new Superblock(
+            sequence,
+            cluster,
+            node,
+            bootCounter,
+            flags | AT_LEVEL_2,
+            partitions,
+            groups,
+            log,
+            durableSequence,
+            mapCommitIndex,
+            voters,
+            hardStates,
+            otherLineage);
   }
 
   /** The same, booted once more. */
@@ -294,7 +326,7 @@ public record Superblock(
     return with(bootCounter, flags & ~flag);
   }
 
-  private Superblock with(long newBootCounter, int newFlags) {
+  Superblock with(long newBootCounter, int newFlags) {
     return new Superblock(
         sequence,
         cluster,
@@ -307,7 +339,8 @@ public record Superblock(
         durableSequence,
         mapCommitIndex,
         voters,
-        hardStates);
+        hardStates,
+        lineage);
   }
 
   /** Where in the file the copy with this sequence stands. */
@@ -321,7 +354,8 @@ public record Superblock(
    * @return how many bytes to write at {@link #slotOffset}, a multiple of 4,096
    */
   public int encode(ByteBuffer buffer, int offset) {
-    int contentBytes = contentBytes(voters.size(), hardStates.size(), log.files().size());
+    int contentBytes =
+        contentBytes(voters.size(), hardStates.size(), log.files().size(), lineage != 0);
     int bytes = Sectors.sectoredBytes(contentBytes);
     if (bytes > SLOT_BYTES) {
       throw new IllegalArgumentException("a superblock is at most a slot, but got " + bytes);
@@ -332,7 +366,8 @@ public record Superblock(
     payload.putLong(cluster.high()).putLong(cluster.low()).putLong(node).putLong(bootCounter);
     payload.putInt(partitions).putInt(groups);
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
-    payload.putLong(durableSequence).putInt(voters.size()).putInt(0).putLong(mapCommitIndex);
+    payload.putLong(durableSequence).putInt(voters.size());
+    payload.putInt(lineage == 0 ? 0 : HAS_LINEAGE).putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
           voter.node() | (voter.cameLater() ? CAME_LATER : 0) | (voter.isGone() ? GONE : 0));
@@ -344,6 +379,9 @@ public record Superblock(
     }
     for (FileId file : log.files()) {
       payload.putInt((int) file.id());
+    }
+    if (lineage != 0) {
+      payload.putLong(lineage);
     }
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
     Sectors.pad(buffer, offset, bytes, contentBytes);
@@ -359,12 +397,13 @@ public record Superblock(
     int segments = buffer.getInt(offset + 72);
     int fileCount = buffer.getInt(offset + 76);
     int voterCount = buffer.getInt(offset + 88);
+    boolean hasLineage = (buffer.getInt(offset + 92) & HAS_LINEAGE) != 0;
     ClusterId cluster = cluster(buffer.getLong(offset + 24), buffer.getLong(offset + 32));
     boolean adds =
         Math.min(Math.min(rows, segments), Math.min(fileCount, voterCount)) >= 0
             && Math.max(rows, Math.max(fileCount, voterCount)) <= SLOT_BYTES
             && segments <= fileCount
-            && contentBytes == contentBytes(voterCount, rows, fileCount);
+            && contentBytes == contentBytes(voterCount, rows, fileCount, hasLineage);
     if (!adds || cluster == null) {
       return null;
     }
@@ -412,14 +451,19 @@ public record Superblock(
         buffer.getLong(offset + 80),
         buffer.getLong(offset + 96),
         voters,
-        hardStates);
+        hardStates,
+        hasLineage ? buffer.getLong(at) : 0);
   }
 
   private static @Nullable ClusterId cluster(long high, long low) {
     return high == 0 && low == 0 ? null : new ClusterId(high, low);
   }
 
-  private static int contentBytes(int voters, int rows, int files) {
-    return HEADER_BYTES + VOTER_BYTES * voters + ROW_BYTES * rows + FILE_ID_BYTES * files;
+  private static int contentBytes(int voters, int rows, int files, boolean hasLineage) {
+    return HEADER_BYTES
+        + VOTER_BYTES * voters
+        + ROW_BYTES * rows
+        + FILE_ID_BYTES * files
+        + (hasLineage ? Long.BYTES : 0);
   }
 }

@@ -23,6 +23,13 @@ public record SuperblockFile(SuperblockSlot even, SuperblockSlot odd) {
     return even.sequence() > odd.sequence() ? even.copy() : odd.copy();
   }
 
+  /** The sequence of the copy that is written next. */
+  public long nextSequence() {
+    return SuperblockStore.nextSequence(
+        Math.max(even.sequence(), odd.sequence()),
+        Math.max(even.highestSequence(), odd.highestSequence()));
+  }
+
   /** The version of an intact copy that this program can't read, or 0. */
   public int otherVersion() {
     return Math.max(even.otherVersion(), odd.otherVersion());

@@ -41,9 +41,25 @@ public final class SuperblockNotes {
 
   /** Saves what this node has heard of each voter, if that is news. */
   public void heard(List<Superblock.Voter> voters) {
-    if (!voters.equals(voters())) {
-      store.write(store.current().withVoters(voters));
+    Superblock next = own().putInto(store.current().withVoters(voters));
+    if (!next.voters().equals(voters())) {
+      store.write(next);
     }
+  }
+
+  /** What the directory notes of itself. */
+  public OwnRow own() {
+    return OwnRow.of(store.current());
+  }
+
+  /** The lineage of the cluster; 0 if this directory knows none yet. */
+  public long lineage() {
+    return store.current().lineage();
+  }
+
+  /** Saves the lineage, so that this node knows its cluster before it has read the map. */
+  public void belongsTo(long lineage) {
+    store.write(store.current().withLineage(lineage));
   }
 
   /** The log of group 0 was known to be committed up to this entry. */
@@ -95,10 +111,11 @@ public final class SuperblockNotes {
     return awaitedVersion;
   }
 
-  /** Another node has refused this directory as an older copy. */
-  public void refused() {
+  /** Another node has refused this directory as an older copy, in some boot. */
+  public void refused(long bootId) {
     if (!store.current().has(Superblock.REFUSED)) {
-      store.write(store.current().with(Superblock.REFUSED));
+      Superblock marked = store.current().with(Superblock.REFUSED);
+      store.write(new OwnRow(own().firstBootId(), bootId).putInto(marked));
     }
   }
 

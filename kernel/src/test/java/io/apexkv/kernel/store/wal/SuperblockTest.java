@@ -32,7 +32,8 @@ class SuperblockTest {
           5L << 40 | 77,
           0,
           List.of(new Voter(1, 6L << 40 | 5, 900), new Voter(2, 0, 0), new Voter(3, 1L << 40, 7)),
-          List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)));
+          List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
+          0);
 
   @Test
   void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
@@ -205,7 +206,8 @@ class SuperblockTest {
         0,
         0,
         List.of(),
-        states);
+        states,
+        0);
   }
 
   private static List<FileId> files(long... ids) {

@@ -66,8 +66,23 @@ public record LastHalt(int node, int exitCode, String why, Path data) {
    * @param toPaste what makes a command mean this cluster
    */
   String remark(String toPaste) {
-    String cause = Printable.of(why.replace(Damage.ADVICE, "")).replaceFirst("[. ]+$", "");
-    return "halted with exit code " + exitCode + ": " + cause + ". " + advice(toPaste);
+    String cause =
+        Printable.of(
+                why.replace(Damage.ADVICE, "")
+                    .replace(Damage.WAY_BACK, "")
+                    .replace(" Otherwise: ", ""))
+            .replaceFirst("[. ]+$", "");
+    return "halted with exit code " + exitCode + ": " + cause + ". " + advice(toPaste) + wayBack();
+  }
+
+  /** A release does not name the way back, so this goes by the cause. */
+  private String wayBack() {
+    boolean isMarked = why.contains("older copy of its data") || why.contains("node refused it");
+    return isMarked
+        ? ". If this is its latest directory, and a node of another cluster has refused it: stop"
+            + " that node, and run "
+            + ShellLine.apex("readmit", ShellLine.file(data))
+        : "";
   }
 
   private String advice(String toPaste) {

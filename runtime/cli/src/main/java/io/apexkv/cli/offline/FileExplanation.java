@@ -107,6 +107,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("kind", "superblock")
             .add("formatVersion", newest.version())
             .add("cluster", newest.cluster())
+            .add("lineage", Long.toHexString(newest.lineage()))
             .add("node", newest.node())
             .add("bootCounter", newest.bootCounter())
             .add("runsUnsafe", newest.has(Superblock.RUNS_UNSAFE))

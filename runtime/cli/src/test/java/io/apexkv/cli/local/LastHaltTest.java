@@ -51,6 +51,17 @@ class LastHaltTest {
   }
 
   @Test
+  void aRefusedDirectoryHasAWayBack() throws IOException {
+    String why = "node 2 runs on an older copy of its data directory: node 1 has heard its boot 3.";
+    Files.write(files().stderr(2), List.of(LastHalt.line(2, ExitCodes.DAMAGE, why)));
+    assertTrue(status().contains("./apex readmit "), status());
+
+    ApexRun unmarked = ApexRun.of(List.of("readmit", files().data(2).toString()));
+    assertTrue(unmarked.out().contains("nothing was changed"), unmarked::toString);
+    assertEquals(ExitCodes.WRONG_USE, ApexRun.of(List.of("readmit", root.toString())).exitCode());
+  }
+
+  @Test
   void aServerThatIsOutWouldNotStart() throws IOException {
     assertEquals(ExitCodes.OK, verify(1).exitCode());
     files().noteOut(1);

@@ -1,6 +1,7 @@
 package io.apexkv.server.meter;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
@@ -41,6 +42,16 @@ public final class MeteredInputs implements Inputs {
   @Override
   public void peerUp(long nowNanos, int peer, long bootId) {
     kernel.peerUp(nowNanos, peer, bootId);
+  }
+
+  @Override
+  public void greeted(long nowNanos, Claim peer) {
+    kernel.greeted(nowNanos, peer);
+  }
+
+  @Override
+  public @Nullable Claim claim() {
+    return kernel.claim();
   }
 
   @Override

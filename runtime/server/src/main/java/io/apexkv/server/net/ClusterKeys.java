@@ -9,7 +9,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secret that the servers of a cluster share. The first key seals datagrams. Both open them, so
- * that a key can be changed while the cluster runs.
+ * that a key can be changed while the cluster runs. A {@link Greeting} proves either.
  */
 public final class ClusterKeys {
 

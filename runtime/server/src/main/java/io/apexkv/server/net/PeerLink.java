@@ -18,7 +18,7 @@ final class PeerLink implements ConnectionRole {
   enum State {
     /** We dialled, and the other side has not accepted. */
     CONNECTING,
-    /** Nothing, or an incomplete HELLO, has come from the other side. */
+    /** The other side's HELLO or PROOF has not come yet. */
     GREETING,
     /** The kernel was told {@link Inputs#peerUp}. */
     UP
@@ -30,6 +30,7 @@ final class PeerLink implements ConnectionRole {
   private final Peers peers;
   private final Link link;
   private final NetBounds bounds;
+  private final Greeting greeting;
   private final ByteViews views = new ByteViews();
 
   /** The server at the other end: known from the start if we dialled, else by its HELLO. */
@@ -38,7 +39,7 @@ final class PeerLink implements ConnectionRole {
   private State state;
   private long sinceNanos;
 
-  /** Our HELLO's bytes that have not reached the socket; they were not sent on credit. */
+  /** Our handshake's bytes that have not reached the socket; they were not sent on credit. */
   private int greetingBytes;
 
   /** What the kernel may still send. */
@@ -52,11 +53,18 @@ final class PeerLink implements ConnectionRole {
 
   private long sentNanos;
 
-  PeerLink(Peers peers, Link link, NetBounds bounds, @Nullable Peer dialled, long nowNanos) {
+  PeerLink(
+      Peers peers,
+      Link link,
+      NetBounds bounds,
+      @Nullable Peer dialled,
+      Greeting greeting,
+      long nowNanos) {
     this.peers = peers;
     this.link = link;
     this.bounds = bounds;
     this.peer = dialled;
+    this.greeting = greeting;
     this.state = dialled == null ? State.GREETING : State.CONNECTING;
     this.sinceNanos = nowNanos;
   }
@@ -65,26 +73,35 @@ final class PeerLink implements ConnectionRole {
   void connected(long nowNanos) {
     state = State.GREETING;
     sinceNanos = nowNanos;
-    sendGreeting();
-  }
-
-  private void sendGreeting() {
-    greetingBytes += peers.sendHello(link, known().node);
+    greet(peers.hello(greeting, known().node));
   }
 
   /**
-   * The other side's HELLO was right: from now on the kernel sends, within a credit.
+   * Answers the HELLO of a server that has dialled us.
    *
    * @param buffers those of peers, which clients can't use up
    */
-  void up(Peer other, BufferPool buffers, Inputs kernel, long bootId, long nowNanos) {
-    boolean accepted = peer == null;
-    peer = other;
-    if (accepted) { // else our HELLO went first
+  void answer(BufferPool buffers) {
+    link.useBuffersOf(buffers);
+    greet(peers.hello(greeting, greeting.peer()));
+  }
+
+  /** Sends a frame of the handshake. */
+  void greet(ByteBuffer frame) {
+    link.send(frame, 0, frame.capacity());
+    greetingBytes += frame.capacity();
+  }
+
+  Greeting greeting() {
+    return greeting;
+  }
+
+  /** The other side's greeting was right: from now on the kernel sends, within a credit. */
+  void up(Peer other, Inputs kernel, long bootId, long nowNanos) {
+    if (peer == null) {
       link.place.leave();
-      link.useBuffersOf(buffers);
-      sendGreeting();
     }
+    peer = other;
     state = State.UP;
     link.joinPulse();
     creditBytes = bounds.peerCreditBytes();
@@ -152,9 +169,9 @@ final class PeerLink implements ConnectionRole {
 
   @Override
   public void written(int bytes, long nowNanos) {
-    int greeting = Math.min(bytes, greetingBytes);
-    greetingBytes -= greeting;
-    returnedBytes += bytes - greeting;
+    int ofGreeting = Math.min(bytes, greetingBytes);
+    greetingBytes -= ofGreeting;
+    returnedBytes += bytes - ofGreeting;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.apexkv.server.net;
 
 import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
@@ -46,6 +47,8 @@ final class Peers {
   private final SplittableRandom random = new SplittableRandom();
   private final Crc crc = new Crc();
   private final ByteBuffer frame = ByteBuffer.allocate(Refusal.MAX_FRAME_BYTES);
+
+  private ClusterKeys keys = ClusterKeys.NONE;
 
   /** This node's, as the kernel last told; 0 before it has recovered. */
   private long bootId;
@@ -100,20 +103,27 @@ final class Peers {
       link.close();
       return;
     }
-    PeerLink role = new PeerLink(this, link, bounds, null, nowNanos);
+    PeerLink role = new PeerLink(this, link, bounds, null, greeting(kernel), nowNanos);
     link.become(role);
     role.deliver(kernel, nowNanos);
   }
 
-  /** Queues our HELLO; returns its bytes. */
-  int sendHello(Link link, int receiver) {
-    Hello.put(frame, 0, cluster, self, receiver, bootId, layout, crc);
-    link.send(frame, 0, Hello.FRAME_BYTES);
-    return Hello.FRAME_BYTES;
+  /** Handshakes prove these keys from now on. */
+  void useKeys(ClusterKeys newKeys) {
+    keys = newKeys;
+  }
+
+  private Greeting greeting(Inputs kernel) {
+    return new Greeting(cluster, keys, kernel.claim());
+  }
+
+  /** Our HELLO. */
+  ByteBuffer hello(Greeting greeting, int receiver) {
+    return greeting.hello(self, receiver, bootId, layout);
   }
 
   /**
-   * Judges the first frame of the other side.
+   * Judges a frame of the other side's greeting.
    *
    * @param dialled the server that we meant to connect to, or null if it connected to us
    */
@@ -134,6 +144,12 @@ final class Peers {
       link.fail("it refused us: " + told.sentence());
       return;
     }
+    Greeting greeting = role.greeting();
+    Claim claim = greeting.claim();
+    if (claim != null) {
+      judge(role, dialled, claim, greeting.isProof(bytes, offset, length), kernel, nowNanos);
+      return;
+    }
     if (!Hello.isHello(bytes, offset, length, crc)) {
       link.fail("its first frame is not an intact HELLO");
       return;
@@ -147,16 +163,96 @@ final class Peers {
       refuse(role, link, dialled, refusal, Hello.node(bytes, offset), kernel, nowNanos);
       return;
     }
-    Peer other = dialled != null ? dialled : accept(Hello.node(bytes, offset), kernel, nowNanos);
+    greeting.take(bytes, offset, length);
+    boolean isRelease = greeting.claim() == null;
+    if (isRelease && greeting.needsClaim()) {
+      refuseRelease(role, dialled, kernel, nowNanos);
+      return;
+    }
+    if (dialled == null) {
+      role.answer(transport.peerBuffers());
+    }
+    if (isRelease) {
+      connect(role, dialled, kernel, nowNanos);
+    } else {
+      role.greet(greeting.proof(self));
+    }
+  }
+
+  /** Both sides have sent PROOF, and come to the same result. So neither sends REFUSED. */
+  private void judge(
+      PeerLink role,
+      @Nullable Peer dialled,
+      Claim claim,
+      boolean hasKey,
+      Inputs kernel,
+      long nowNanos) {
+    if (!hasKey) {
+      String sentence =
+          "nodes "
+              + self
+              + " and "
+              + claim.node()
+              + " have no cluster key in common. If they belong to one cluster, start both with"
+              + " the same --cluster-key";
+      turnAway(role, dialled, sentence, kernel, nowNanos);
+      return;
+    }
+    Refusal late = checkSide(dialled, claim.node()); // others may have connected since its HELLO
+    String objection = late == null ? role.greeting().objection() : late.sentence();
+    if (objection.isEmpty()) {
+      connect(role, dialled, kernel, nowNanos);
+    } else {
+      turnAway(role, dialled, objection, kernel, nowNanos);
+    }
+    kernel.greeted(nowNanos, claim);
+  }
+
+  /** A release that we have dialled gets no REFUSED: it would count that frame as its peer's. */
+  private void refuseRelease(PeerLink role, @Nullable Peer dialled, Inputs kernel, long nowNanos) {
+    int sender = role.greeting().peer();
+    String sentence =
+        "node "
+            + sender
+            + " runs an older version of ApexKV than the cluster of node "
+            + self
+            + " allows. If it belongs to this cluster, start it with the version that the others"
+            + " run";
+    if (dialled == null) {
+      int length = new Refusal(Refusal.LEVEL, sentence).put(frame, 0, cluster, self, sender, crc);
+      role.link().send(frame, 0, length);
+    }
+    turnAway(role, dialled, sentence, kernel, nowNanos);
+  }
+
+  /** Ends a handshake. An older connection of the same node id stays. */
+  private void turnAway(
+      PeerLink role, @Nullable Peer dialled, String sentence, Inputs kernel, long nowNanos) {
+    Lingering.begin(role.link(), bounds, nowNanos);
+    if (dialled == null) {
+      LOG.atWarn()
+          .addKeyValue("remote", role.link().remote())
+          .addKeyValue("sender", role.greeting().peer())
+          .log("refused a peer: {}", sentence);
+      return;
+    }
+    if (dialled.isGone) {
+      dialled.address = null;
+    }
+    forget(role, dialled, "we refused it: " + sentence, kernel, nowNanos);
+  }
+
+  private void connect(PeerLink role, @Nullable Peer dialled, Inputs kernel, long nowNanos) {
+    Peer other = dialled != null ? dialled : accept(role.greeting().peer(), kernel, nowNanos);
     other.link = role;
     other.failures = 0;
-    long itsBootId = Hello.bootId(bytes, offset);
+    long itsBootId = role.greeting().bootId();
     LOG.atInfo()
         .addKeyValue("peer", other.node)
         .addKeyValue("peerBoot", BootId.counter(itsBootId))
-        .addKeyValue("remote", link.remote())
+        .addKeyValue("remote", role.link().remote())
         .log("peer connected");
-    role.up(other, transport.peerBuffers(), kernel, itsBootId, nowNanos);
+    role.up(other, kernel, itsBootId, nowNanos);
   }
 
   /** A server has connected to us. That ends its older connection. */
@@ -287,19 +383,19 @@ final class Peers {
     for (int i = 0; i < others.size(); i++) {
       Peer peer = others.get(i);
       if (peer.address != null && peer.link == null && nowNanos - peer.dialAtNanos >= 0) {
-        dial(peer, peer.address, nowNanos);
+        dial(peer, peer.address, kernel, nowNanos);
       }
     }
   }
 
-  private void dial(Peer peer, PeerAddress address, long nowNanos) {
+  private void dial(Peer peer, PeerAddress address, Inputs kernel, long nowNanos) {
     Link link = transport.connect(address);
     if (link == null) {
       retry(peer, address, nowNanos);
       logFailure(peer, "its address is not known or not reachable");
       return;
     }
-    PeerLink role = new PeerLink(this, link, bounds, peer, nowNanos);
+    PeerLink role = new PeerLink(this, link, bounds, peer, greeting(kernel), nowNanos);
     peer.link = role;
     link.become(role);
   }

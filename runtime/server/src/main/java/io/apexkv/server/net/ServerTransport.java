@@ -110,6 +110,11 @@ public final class ServerTransport implements AutoCloseable {
     this.acceptKey = listener.register(selector, SelectionKey.OP_ACCEPT);
   }
 
+  /** Other servers must prove one of these keys. Call it before the loop runs. */
+  public void useKeys(ClusterKeys keys) {
+    peers.useKeys(keys);
+  }
+
   /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
   public void add(GossipPort port) throws IOException {
     port.register(selector);

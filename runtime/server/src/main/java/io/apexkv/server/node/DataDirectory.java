@@ -268,7 +268,7 @@ public final class DataDirectory implements Closeable {
     return superblock;
   }
 
-  private static SuperblockFile read(Path file) throws IOException {
+  static SuperblockFile read(Path file) throws IOException {
     ByteBuffer whole = ByteBuffer.allocate(Superblock.FILE_BYTES);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       while (whole.hasRemaining() && channel.read(whole) >= 0) {

@@ -178,6 +178,7 @@ public final class Node {
             config.members(),
             layout(config),
             clock.nowNanos());
+    transport.useKeys(settings.keys());
     gossip.addTo(transport);
     DiskCounters counters = new DiskCounters();
     String threadName = "disk-" + config.node();

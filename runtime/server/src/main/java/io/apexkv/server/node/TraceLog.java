@@ -88,7 +88,8 @@ public final class TraceLog implements RuntimeHost.Traces {
       case MAP_CHANGED -> say(Level.INFO, event, group, "version", first, "servers", second);
       case REFOUNDED -> say(Level.WARN, event, group, "term", first, "index", second);
       case SERVER_GONE -> say(Level.INFO, event, group, "server", first, "version", second);
-      case PEER_OUTDATED -> say(Level.WARN, event, group, "peer", first, "itsBoot", second);
+      case PEER_OUTDATED, STRANGER ->
+          say(Level.WARN, event, group, "peer", first, "itsBoot", second);
       case SERVER_SUSPECT -> say(Level.INFO, event, group, "server", first, "accuser", second);
       case SERVER_DEAD -> say(Level.WARN, event, group, "server", first, "suspectMillis", second);
       case SERVER_ALIVE -> say(Level.INFO, event, group, "server", first, "incarnation", second);

@@ -127,6 +127,9 @@ public enum RarePath implements Mark {
   PEER_OUTDATED(
       "a node runs on an older copy of its disk, and another one refuses to hear it",
       Needs.PEERS.and(Needs.any(FaultKind.OLD_DISK))),
+  STRANGER(
+      "a node of another cluster with the same id greets, and is not heard",
+      Needs.PEERS.and(Needs.any(FaultKind.STRANGER))),
   HANDS_OVER(
       "a leader begins to hand its group over to a follower (thesis, 3.10)",
       Needs.PEERS.and(Needs.any(FaultKind.TRANSFER, FaultKind.STOP))),

@@ -34,6 +34,8 @@ public enum Checker {
   FALSE_DEATH("false-death", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
+  /** No kernel halts without a cause. This check is never off. */
+  KERNEL_HALT("kernel-halt", false, Set.of(), Set.of()),
   NEWEST("newest", true),
   NO_GOING_BACK("no-going-back", true),
   WRITTEN("written", true),

@@ -61,6 +61,8 @@ public enum FaultFamily {
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
   BACKUP("B", FaultKind.RESTORE, FaultKind.OLD_DISK),
+  /** Nodes of another cluster with the same id. */
+  STRANGER("I", FaultKind.STRANGER),
   /** Servers that come and go, and replicas that move. */
   SERVERS(
       "S", Arrays.stream(FaultKind.values()).filter(FaultKind::isChange).toArray(FaultKind[]::new));

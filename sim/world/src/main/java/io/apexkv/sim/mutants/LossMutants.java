@@ -99,6 +99,26 @@ final class LossMutants {
               Checker.DURABILITY)
           .alsoIn("strict-leader-waits-for-its-disk");
 
+  private static final Mutant STRANGER_BELIEVED =
+      new Mutant(
+              181,
+              "stranger-believed",
+              "A node takes any server with its cluster's id for one of its own.",
+              "Two clusters can have one id, so only a proven witness may halt a node"
+                  + " (peer-protocol.md).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.Claim",
+                      "return mine.isEmpty() ? other.objectionTo(this) : mine;",
+                      "return \"\";"),
+                  new Edit(
+                      "io.apexkv.kernel.PeerRefusals",
+                      "peer.isWitness = other.isWitnessOf(own);",
+                      "peer.isWitness = true;")),
+              Set.of(FaultFamily.STRANGER),
+              Checker.KERNEL_HALT)
+          .alsoIn("stranger-halts-nobody");
+
   static final List<Mutant> ALL =
       List.of(
           OLD_DISK_WELCOME,
@@ -106,7 +126,8 @@ final class LossMutants {
           MATCH_KEPT,
           DOUBT_ENDED_BY_HEARTBEAT,
           TERM_BEGINS_IN_MEMORY,
-          STRICT_IGNORED);
+          STRICT_IGNORED,
+          STRANGER_BELIEVED);
 
   private LossMutants() {}
 }

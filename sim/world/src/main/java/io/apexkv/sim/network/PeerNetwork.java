@@ -1,5 +1,6 @@
 package io.apexkv.sim.network;
 
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.EventQueue;
@@ -406,11 +407,24 @@ public final class PeerNetwork {
       retry(link);
       return;
     }
+    Claim lower = port(link, 0).claim();
+    Claim higher = port(link, 1).claim();
+    if (lower != null && higher != null && !lower.objection(higher).isEmpty()) {
+      port(link, 0).greeted(higher, false);
+      port(link, 1).greeted(lower, false);
+      retry(link);
+      return;
+    }
     link.epoch++;
     for (int side = 0; side < 2; side++) {
       link.up[side] = true;
       PeerPort port = port(link, side);
-      port.peerUp(link.nodes[1 - side], side == 0 ? higherBoot : lowerBoot);
+      Claim claim = side == 0 ? higher : lower;
+      if (claim == null) {
+        port.peerUp(link.nodes[1 - side], side == 0 ? higherBoot : lowerBoot);
+      } else {
+        port.greeted(claim, true);
+      }
       port.sendSpace(link.nodes[1 - side], shapes.creditBytes());
     }
   }

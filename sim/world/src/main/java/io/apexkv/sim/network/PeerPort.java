@@ -1,5 +1,8 @@
 package io.apexkv.sim.network;
 
+import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.base.Nullable;
+
 /** What the network asks of a node and tells it about its peers. */
 public interface PeerPort {
 
@@ -10,6 +13,14 @@ public interface PeerPort {
   default boolean connectsTo(int peer) {
     return true;
   }
+
+  /** See {@link io.apexkv.kernel.Inputs#claim}. */
+  default @Nullable Claim claim() {
+    return null;
+  }
+
+  /** A handshake with claims has ended. If it is up, this stands for {@link #peerUp} too. */
+  default void greeted(Claim peer, boolean isUp) {}
 
   /** See {@link io.apexkv.kernel.Inputs#peerUp}. */
   void peerUp(int peer, long bootId);

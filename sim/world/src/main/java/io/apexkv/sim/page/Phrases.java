@@ -100,6 +100,7 @@ final class Phrases {
               + lasts
               + (fault.magnitude() == 1 ? " and uses each once" : " and uses none");
       case DISK_ERROR -> who + (plural ? " get" : " gets") + " a disk error within " + lasts;
+      case STRANGER -> "a node of another cluster takes the place of " + who + ", for " + lasts;
       case OLD_DISK -> who + " restarts with an older copy of its disk, for " + lasts;
       case JOIN ->
           who

@@ -101,7 +101,12 @@ public enum FaultKind {
    * A backup is taken. When the run is over it is restored, for clients that remember the numbers
    * that they were given since.
    */
-  RESTORE;
+  RESTORE,
+  /**
+   * A node of another cluster with the same id runs at a founder's address. In the end the right
+   * one is back.
+   */
+  STRANGER;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {

@@ -136,6 +136,13 @@ final class FaultPlanner {
           faults.add(new Fault(kind, at, at + span(100 * MILLI, 2000 * MILLI), node(), 0, 0, 0));
         }
       }
+      case STRANGER -> {
+        for (int left = between ? count(1, 2) : 0; left > 0; left--) {
+          long at = prng.chance(1, 3) ? 0 : moment(); // or while the cluster is founded
+          long until = at + span(2 * electionNanos, 12 * electionNanos);
+          faults.add(new Fault(kind, at, until, node(), 0, 0, below(3)));
+        }
+      }
       case SLOW_LINK -> {
         for (int left = between ? count(1, 3) : 0; left > 0; left--) {
           slowLink(moment(), faults);

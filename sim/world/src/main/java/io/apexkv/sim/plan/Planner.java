@@ -5,6 +5,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.sim.event.DelayShape;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
@@ -122,6 +123,7 @@ public final class Planner {
     for (FaultKind kind : FaultKind.values()) {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
       isOn &= kind != FaultKind.RESTORE || (cluster.level() >= 2 && !cluster.hasFewChunks());
+      isOn &= kind != FaultKind.STRANGER || (cluster.level() >= Identity.LEVEL && !changes);
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
         if (story.stream().anyMatch(fault -> fault.kind() == kind)) {
           enabled.add(kind);

@@ -53,6 +53,9 @@ record Magnitudes(int least, int most, String unit) {
       case DEAD_AFTER ->
           new Magnitudes(
               (int) ClusterMap.Policy.MIN_DEAD_AFTER_MILLIS, Integer.MAX_VALUE, "milliseconds");
+      case STRANGER ->
+          new Magnitudes(
+              0, 2, "0 for a stranger with an identity, 1 for one below level 2, 2 for a new one");
       case OLD_DISK -> new Magnitudes(0, Integer.MAX_VALUE, "milliseconds");
     };
   }

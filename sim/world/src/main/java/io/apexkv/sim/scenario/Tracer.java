@@ -103,6 +103,7 @@ final class Tracer implements WorldObserver {
           DRAINED,
           FRAME_DROPPED,
           PEER_OUTDATED,
+          STRANGER,
           BUSY,
           LOG_FULL,
           MEMORY_FULL ->
@@ -182,6 +183,7 @@ final class Tracer implements WorldObserver {
       case REFOUNDED -> "makes itself the only voter in term " + first;
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
+      case STRANGER -> "does not listen to a stranger that says it is node " + first;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";
     };
   }

@@ -249,14 +249,28 @@ final class Deaths {
 
   private void swapDisk(Fault fault, SimNode node) {
     crashFor(node, MILLI);
-    if (node.takeOldDisk(fault.magnitude() == 0)) {
-      agenda.untilLiveness(
-          fault.untilNanos(),
-          () -> {
-            crashFor(node, MILLI);
-            node.takeRightDisk();
-          });
+    if (!world.hasStranger() && node.takeOldDisk(fault.magnitude() == 0)) {
+      returnRightDisk(fault, node);
     }
+  }
+
+  /** A node of another cluster runs at the machine's address, and later the right one again. */
+  void replaceByStranger(Fault fault, SimNode node) {
+    if (Strangers.mayReplace(world, node)) {
+      crashFor(node, MILLI);
+      if (Strangers.replace(world, node, fault)) {
+        returnRightDisk(fault, node);
+      }
+    }
+  }
+
+  private void returnRightDisk(Fault fault, SimNode node) {
+    agenda.untilLiveness(
+        fault.untilNanos(),
+        () -> {
+          crashFor(node, MILLI);
+          node.takeRightDisk();
+        });
   }
 
   /** Keeps a node down, once it is, until then. */

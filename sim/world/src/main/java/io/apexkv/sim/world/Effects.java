@@ -133,9 +133,11 @@ final class Effects implements Host {
     owes(credit[peer] >= length, "sends stay within their credit");
     credit[peer] -= length;
     if (happens(1, peer, frames, offset, length)) {
-      world.observer().sent(node, peer, frames, offset, length);
-      world.lookout().sent(node, frames, offset, length);
-      world.changes().sent(node, frames, offset, length);
+      if (!node.isStranger()) {
+        world.observer().sent(node, peer, frames, offset, length);
+        world.lookout().sent(node, frames, offset, length);
+        world.changes().sent(node, frames, offset, length);
+      }
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
     }
   }
@@ -261,7 +263,7 @@ final class Effects implements Host {
     }
     if (isGone || diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
       node.isAware = isDamage;
-      world.observer().halted(node, message);
+      world.observerOf(node).halted(node, message);
       crashed = true;
       return;
     }

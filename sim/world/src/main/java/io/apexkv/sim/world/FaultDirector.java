@@ -148,6 +148,7 @@ public final class FaultDirector {
       case HOARD_SESSIONS -> {} // a client of its own does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
+      case STRANGER -> each(struck, node -> deaths.replaceByStranger(fault, node));
       case LATE_ENGINE -> {
         lateEngines.add(fault);
         agenda.untilLiveness(fault.untilNanos(), () -> lateEngines.remove(fault));

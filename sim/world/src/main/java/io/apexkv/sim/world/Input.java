@@ -39,5 +39,8 @@ record Input(
   /** No call of its own: the bytes that a disk gave, which the kernel sees with DISK_DONE. */
   static final int DISK_BYTES = 14;
 
+  /** A claim without a connection. With one, the claim is the bytes of PEER_UP. */
+  static final int GREETED = 15;
+
   static final byte[] NO_BYTES = {};
 }

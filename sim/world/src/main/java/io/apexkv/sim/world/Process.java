@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
@@ -159,12 +160,12 @@ final class Process implements DiskListener, Lateness {
 
   @Override
   public void becameDurable(FileId file, long offset, int length) {
-    world.observer().becameDurable(node, file, offset, length);
+    world.observerOf(node).becameDurable(node, file, offset, length);
   }
 
   @Override
   public void synced(FileId file) {
-    world.observer().synced(node, file);
+    world.observerOf(node).synced(node, file);
   }
 
   @Override
@@ -225,7 +226,8 @@ final class Process implements DiskListener, Lateness {
       throw new Violation("kernel-exception", "node " + node.id() + ": " + bug, bug);
     }
     world.changes().flushed(node);
-    world.observer().flushed(node); // also if it dies now: some of its answers may be on their way
+    // also if it dies now: some of its answers may be on their way
+    world.observerOf(node).flushed(node);
     if (effects.crashed()) {
       node.crash();
       return;
@@ -311,7 +313,9 @@ final class Process implements DiskListener, Lateness {
       case Input.PEER_UP -> {
         effects.peerUp((int) input.number());
         kernel.peerUp(now, (int) input.number(), input.argument());
+        greet(now, frame);
       }
+      case Input.GREETED -> greet(now, frame);
       case Input.PEER_DOWN -> {
         effects.peerDown((int) input.number());
         kernel.peerDown(now, (int) input.number());
@@ -333,6 +337,13 @@ final class Process implements DiskListener, Lateness {
               now, input.number(), input.status(), input.buffer(), (int) input.argument());
       case Input.ADMIN -> kernel.admin(now, AdminOrder.values()[(int) input.number()]);
       default -> throw new IllegalStateException("no input has code " + input.code());
+    }
+  }
+
+  private void greet(long now, ByteBuffer bytes) {
+    Claim claim = Claim.decode(bytes, 0, bytes.capacity());
+    if (claim != null) {
+      kernel.greeted(now, claim);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -43,6 +44,9 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
 
   /** A process died on the old disk before it knew, and its next boot could pass for a new one. */
   private boolean diedUnaware;
+
+  /** Whether the disk in place of the right one is of another cluster. */
+  private boolean isStranger;
 
   /** Whether a kernel has found out that the disk is old. */
   boolean isAware;
@@ -101,10 +105,10 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return lostPower;
   }
 
-  /** The kernel that runs here, or null. */
+  /** The kernel of this world's cluster that runs here, or null. */
   public @Nullable Subject subject() {
     Process running = process;
-    return running == null ? null : running.subject();
+    return running == null || isStranger ? null : running.subject();
   }
 
   @Nullable
@@ -154,7 +158,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
       Process started = new Process(world, this, lives);
       process = started;
       started.start();
-      world.observer().booted(this);
+      world.observerOf(this).booted(this);
     }
   }
 
@@ -195,12 +199,25 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return true;
   }
 
+  /** The disk of another cluster's node takes the place of the right one, while no process runs. */
+  void takeStrangersDisk(SimDisk.Copy theirs) {
+    rightDisk = disk.copy();
+    disk.restore(theirs);
+    isStranger = true;
+  }
+
+  /** Whether it runs a node of another cluster. Only servers reach it, and no oracle watches it. */
+  boolean isStranger() {
+    return isStranger;
+  }
+
   /** The right disk is back. */
   void takeRightDisk() {
     SimDisk.Copy right = rightDisk;
     if (right != null) {
       disk.restore(right);
       rightDisk = null;
+      isStranger = false;
       diedUnaware = false;
       isAware = false;
     }
@@ -228,7 +245,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   private void end(boolean losesPower) {
     Process dying = process;
     diedUnaware = isOutdated() && !isAware;
-    if (dying != null) {
+    if (dying != null && !isStranger) {
       world.lookout().dying(this, dying.subject(), losesPower);
       world.changes().dying(this, dying.subject());
     }
@@ -270,10 +287,25 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   @Override
+  public @Nullable Claim claim() {
+    Process running = process;
+    return running == null ? null : running.subject().inputs().claim();
+  }
+
+  @Override
   public void peerUp(int peer, long bootId) {
     Process running = process;
     if (running != null) {
       running.arrived(Input.PEER_UP, peer, bootId, Input.NO_BYTES);
+    }
+  }
+
+  @Override
+  public void greeted(Claim peer, boolean isUp) {
+    Process running = process;
+    if (running != null) {
+      int code = isUp ? Input.PEER_UP : Input.GREETED;
+      running.arrived(code, peer.node(), peer.bootId(), peer.encode());
     }
   }
 
@@ -311,7 +343,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
 
   @Override
   public boolean listens() {
-    return process != null;
+    return process != null && !isStranger;
   }
 
   @Override

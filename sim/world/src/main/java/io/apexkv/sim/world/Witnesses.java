@@ -28,18 +28,20 @@ final class Witnesses {
   }
 
   private static boolean knows(@Nullable Superblock other, int node, @Nullable Superblock own) {
-    if (other == null || own == null) {
-      return false;
-    }
-    boolean knows = false;
-    for (Superblock.Voter voter : other.voters()) {
-      long heard = BootId.counter(voter.heardBootId());
-      knows |= voter.node() == node && heard > own.bootCounter();
-    }
-    return knows;
+    return other != null && own != null && heardBoot(other, node) > own.bootCounter();
   }
 
-  private static @Nullable Superblock superblock(SimNode node) {
+  /** The last start of a node that another one remembers; 0 if it remembers none. */
+  static long heardBoot(Superblock other, int node) {
+    for (Superblock.Voter voter : other.voters()) {
+      if (voter.node() == node) {
+        return BootId.counter(voter.heardBootId());
+      }
+    }
+    return 0;
+  }
+
+  static @Nullable Superblock superblock(SimNode node) {
     if (node.isSpare()) {
       return null;
     }

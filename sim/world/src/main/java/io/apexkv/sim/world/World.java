@@ -32,12 +32,13 @@ public final class World {
   /** The cluster that every world simulates. */
   public static final ClusterId CLUSTER = new ClusterId(0x41706578L, 0x73696DL);
 
+  private static final WorldObserver NOBODY = new WorldObserver() {};
   private static final int FIRST_PORT = 7000;
   private static final long WALL_START_MILLIS = 1_700_000_000_000L;
 
   private final Plan plan;
   private final SubjectFactory factory;
-  private WorldObserver observer = new WorldObserver() {};
+  private WorldObserver observer = NOBODY;
   private final EventQueue queue = new EventQueue();
   private final Luck luck;
   private final TraceHash traceHash = new TraceHash();
@@ -255,6 +256,20 @@ public final class World {
     return observer;
   }
 
+  /** Who hears what a node does. */
+  WorldObserver observerOf(SimNode node) {
+    return node.isStranger() ? NOBODY : observer;
+  }
+
+  boolean hasStranger() {
+    for (SimNode node : nodes) {
+      if (node.isStranger()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   SimMemory newMemory() {
     return new SimMemory(memoryPool, plan.cluster().memoryChunks());
   }
@@ -281,6 +296,9 @@ public final class World {
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (node.isStranger()) {
+      return;
+    }
     traces[event.ordinal()]++;
     mark(RarePath.of(event));
     if (group != Config.LOCAL_GROUP) {
@@ -298,6 +316,6 @@ public final class World {
   void processEnded(SimNode node) {
     peers.processEnded(node.id());
     clients.processEnded(node.id());
-    observer.died(node);
+    observerOf(node).died(node);
   }
 }

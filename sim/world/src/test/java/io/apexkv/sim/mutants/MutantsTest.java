@@ -42,7 +42,7 @@ class MutantsTest {
             93, 94, 95, 96, 97, 98, 101, 102, 103, 104, 110, 111, 112, 113, 114, 115, 116, 117, 118,
             119, 120, 121, 122, 123, 124, 130, 131, 132, 133, 134, 140, 141, 142, 143, 144, 145,
             146, 147, 150, 151, 152, 153, 154, 155, 156, 157, 158, 159, 160, 161, 162, 163, 164,
-            165, 166, 167, 168, 169, 170, 190, 191),
+            165, 166, 167, 168, 169, 170, 181, 190, 191),
         Mutants.ALL.stream().map(Mutant::number).toList());
   }
 
@@ -77,7 +77,8 @@ class MutantsTest {
 
   @Test
   void aCheckerHuntsAloneUnderTheNameOfARealCheck() {
-    for (Checker checker : Checker.values()) {
+    assertEquals(new TreeSet<>(Checks.NAMES), Checker.KERNEL_HALT.offWhileHunting());
+    for (Checker checker : EnumSet.complementOf(EnumSet.of(Checker.KERNEL_HALT))) {
       assertTrue(Checks.NAMES.contains(checker.check()), checker.check());
       Set<String> on = new TreeSet<>(Checks.NAMES);
       on.removeAll(checker.offWhileHunting());

@@ -376,7 +376,7 @@ final class PlantedBugs {
 
   /** What the kernel did until seed 8720 was looked at. */
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
-      edit("RollbackGuard", "PeerFrame.term(buffer, offset) != kernel.bootId()", "false");
+      edit("PeerRefusals", "PeerFrame.term(buffer, offset) != kernel.bootId()", "false");
 
   /** A group that remembers that it was full, and refuses under a condition that knows it. */
   private static List<Edit> onceFull(String refuses) {

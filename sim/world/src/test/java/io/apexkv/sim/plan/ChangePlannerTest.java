@@ -34,6 +34,7 @@ class ChangePlannerTest {
       modes.add(plan.cluster().durability());
     }
     kinds.add(FaultKind.UNEVEN_MEMORY);
+    kinds.add(FaultKind.STRANGER);
     assertEquals(Set.of(FaultKind.values()), kinds);
     assertEquals(Set.of(DurabilityMode.values()), modes);
   }

@@ -32,7 +32,8 @@ class PlannerTest {
       for (long seed = 0; seed < SEEDS; seed++) {
         on += Planner.plan(seed, false).enabled().contains(kind) ? 1 : 0;
       }
-      int count = kind == FaultKind.RESTORE ? 2 * on : on; // half of the seeds stay below level 2
+      boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
+      int count = needsLevel ? 2 * on : on; // half of the seeds stay below level 2
       // Memory is uneven only where it can run full: clusters of their own, one in twelve.
       boolean isSpecial = kind == FaultKind.UNEVEN_MEMORY;
       int least = isSpecial ? SEEDS / 24 : SEEDS / 3;

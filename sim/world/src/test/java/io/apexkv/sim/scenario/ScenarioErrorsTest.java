@@ -122,7 +122,7 @@ class ScenarioErrorsTest {
             + " drained, memory-full, disk-full, disk-has-room, disk-hangs, disk-goes-on,"
             + " replica-stalled, replica-goes-on, session-refused, snapshot-written,"
             + " snapshot-loaded, snapshot-damaged, snapshot-without-room, fetch-resumed,"
-            + " snapshot-fetched, log-given-up, peer-outdated, in-doubt, doubt-ended,"
+            + " snapshot-fetched, log-given-up, peer-outdated, stranger, in-doubt, doubt-ended,"
             + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"

@@ -1,0 +1,164 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a server says of itself in a handshake. Both sides {@linkplain #objection judge} the same
+ * two claims, so they agree on whether they belong together. The rules are in {@code
+ * docs/peer-protocol.md}.
+ *
+ * @param sinceBoot all its boots from this counter on have had the same bits for the directory
+ * @param lineage of its cluster; 0 if it knows none
+ * @param refusedBootId the boot in which its directory was refused before an operator readmitted
+ *     it; 0 if that never happened
+ * @param others the other servers that it knows
+ */
+public record Claim(
+    int node, long bootId, long sinceBoot, long lineage, long refusedBootId, List<Heard> others) {
+
+  /**
+   * Another server.
+   *
+   * @param bootId the last of its boots that was heard; 0 if none was
+   */
+  public record Heard(int node, long bootId) {}
+
+  /** Most other servers that a claim names. */
+  static final int MOST_OTHERS = 80;
+
+  private static final int HEAD_BYTES = 36;
+  private static final int ROW_BYTES = 10;
+
+  public Claim {
+    others = List.copyOf(others);
+  }
+
+  /** Why the two servers must not be connected; empty if they may be. */
+  public String objection(Claim other) {
+    String mine = objectionTo(other);
+    return mine.isEmpty() ? other.objectionTo(this) : mine;
+  }
+
+  private String objectionTo(Claim other) {
+    boolean bothKnow = lineage != 0 && other.lineage != 0;
+    if (bothKnow && lineage != other.lineage) {
+      return "nodes "
+          + node
+          + " and "
+          + other.node
+          + " belong to different clusters that have the same id";
+    }
+    if (knowsLostBoot(other)) {
+      return "node "
+          + other.node
+          + " runs on an older copy of its data directory: node "
+          + node
+          + " has heard its boot "
+          + BootId.counter(heard(other.node))
+          + ", which this copy never had";
+    }
+    if (!bothKnow && knowsAnotherDirectory(other)) {
+      return "node "
+          + node
+          + " has heard a node "
+          + other.node
+          + " with another data directory. This one is of another cluster with the same id, or"
+          + " newly formatted, or an older copy";
+    }
+    if (lineage != 0 && other.lineage == 0 && !other.isNew() && !sharesDirectory(other)) {
+      return "node "
+          + other.node
+          + " has run with other servers than those of node "
+          + node
+          + ", so it belongs to another cluster that has the same id";
+    }
+    return "";
+  }
+
+  /** Whether this server has heard a boot of the other that a readmitted directory never had. */
+  boolean knowsLostBoot(Claim other) {
+    return other.refusedBootId != 0 && BootId.isSkipped(heard(other.node), other.refusedBootId);
+  }
+
+  /**
+   * Whether the other server's directory can't be the one that this server has heard. Other bits in
+   * an earlier boot id do not show that, because a release draws all of them at each boot.
+   */
+  boolean knowsAnotherDirectory(Claim other) {
+    long heard = heard(other.node);
+    return heard != 0
+        && !BootId.isOfSameDirectory(heard, other.bootId)
+        && BootId.counter(heard) >= other.sinceBoot;
+  }
+
+  /** Whether all that this server remembers under the other's id is about the other. */
+  boolean isWitnessOf(Claim other) {
+    if (lineage != 0 && other.lineage != 0) {
+      return lineage == other.lineage;
+    }
+    long heard = heard(other.node);
+    return heard == 0 || BootId.isOfSameDirectory(heard, other.bootId);
+  }
+
+  /** Whether it has never heard any of its peers. */
+  private boolean isNew() {
+    for (Heard each : others) {
+      if (each.bootId != 0) {
+        return false;
+      }
+    }
+    return !others.isEmpty();
+  }
+
+  /** Whether both know the directory of some server, which may be one of the two. */
+  private boolean sharesDirectory(Claim other) {
+    boolean shares = BootId.isOfSameDirectory(bootId, other.heard(node));
+    for (Heard each : others) {
+      shares |= BootId.isOfSameDirectory(each.bootId, other.heard(each.node));
+    }
+    return shares;
+  }
+
+  /** The last boot of a server that this one knows; 0 if it knows none. */
+  private long heard(int server) {
+    for (Heard each : others) {
+      if (each.node == server) {
+        return each.bootId;
+      }
+    }
+    return server == node ? bootId : 0;
+  }
+
+  /** Its bytes, as HELLO and recordings have them. */
+  public byte[] encode() {
+    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ROW_BYTES * others.size());
+    out.putChar((char) node).putChar((char) others.size());
+    out.putLong(bootId).putLong(sinceBoot).putLong(lineage).putLong(refusedBootId);
+    for (Heard each : others) {
+      out.putChar((char) each.node).putLong(each.bootId);
+    }
+    return out.array();
+  }
+
+  /** Reads a claim, and skips what follows it; null if the bytes are too few. */
+  public static @Nullable Claim decode(ByteBuffer buffer, int offset, int length) {
+    if (length < HEAD_BYTES || length < HEAD_BYTES + ROW_BYTES * buffer.getChar(offset + 2)) {
+      return null;
+    }
+    List<Heard> others = new ArrayList<>();
+    for (int row = 0; row < buffer.getChar(offset + 2); row++) {
+      int at = offset + HEAD_BYTES + ROW_BYTES * row;
+      others.add(new Heard(buffer.getChar(at), buffer.getLong(at + 2)));
+    }
+    return new Claim(
+        buffer.getChar(offset),
+        buffer.getLong(offset + 4),
+        buffer.getLong(offset + 12),
+        buffer.getLong(offset + 20),
+        buffer.getLong(offset + 28),
+        others);
+  }
+}

@@ -1,0 +1,70 @@
+package io.apexkv.cli.offline;
+
+import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.Version;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.node.Readmission;
+import io.apexkv.server.node.StartRefused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex readmit}: lets a node start again with a directory that was wrongly refused. */
+@Command(
+    name = "readmit",
+    description = {
+      "Lets a stopped node start again with a data directory that was refused as an older copy.",
+      "Use it if the directory is the node's latest one, and a node of another cluster has refused"
+          + " it. The servers of its own cluster judge it again, and still refuse an older copy."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {"0:The directory is not marked as refused.", ExitCodes.WRONG_USE_TEXT},
+    footerHeading = HelpText.EXAMPLES,
+    footer = "  ./apex readmit .apex/node-1/data")
+public final class ReadmitCommand implements Callable<Integer> {
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "The node's data directory.")
+  private Path directory;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    Optional<Superblock> readmitted;
+    try {
+      readmitted = Readmission.of(directory);
+    } catch (StartRefused refused) {
+      throw new UserMistake(refused.problem(), refused.remedy());
+    }
+    String text =
+        readmitted
+            .map(ReadmitCommand::whatFollows)
+            .orElse("The directory is not marked as refused, so nothing was changed.");
+    Screen screen = Screen.of(spec);
+    Paragraph.lines(text, TerminalWidth.of(screen)).forEach(screen::say);
+    return ExitCodes.OK;
+  }
+
+  private static String whatFollows(Superblock superblock) {
+    String doubt =
+        " It begins in doubt: until it has caught up, an election needs a majority of the other"
+            + " servers, or all servers.";
+    return "Node "
+        + superblock.node()
+        + " may start again."
+        + (superblock.has(Superblock.IN_DOUBT) ? doubt : "")
+        + " If its own cluster refuses it once more, replace it with 'apex server replace'.";
+  }
+}

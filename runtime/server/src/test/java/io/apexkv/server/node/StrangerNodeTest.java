@@ -1,0 +1,110 @@
+package io.apexkv.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.wire.Hello;
+import io.apexkv.kernel.wire.Layout;
+import io.apexkv.kernel.wire.Refusal;
+import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.net.ClusterKeys;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole nodes, and others that have their cluster's id. */
+@Tag("full")
+class StrangerNodeTest {
+
+  private static final ClusterKeys KEYS = ClusterKeys.parse(ClusterKeys.generate());
+
+  @TempDir Path temporary;
+
+  private NodeSettings settings(String name, int node, List<Member> members) throws StartRefused {
+    DataDirectory.format(temporary.resolve(name), RunningNode.CLUSTER, node, 1);
+    return RunningNode.settings(node, members, temporary.resolve(name)).withKeys(KEYS);
+  }
+
+  private Path file(String name) {
+    return temporary.resolve(name).resolve(FileNames.of(Superblock.FILE));
+  }
+
+  private Superblock await(String name, Predicate<Superblock> condition) throws Exception {
+    long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (true) {
+      Superblock found = DataDirectory.read(file(name)).newest();
+      if (found != null && condition.test(found)) {
+        return found;
+      }
+      assertTrue(System.nanoTime() < until, () -> String.valueOf(found));
+      Thread.sleep(10);
+    }
+  }
+
+  /** What node 2 answers to the HELLO of a released node 1. */
+  private static Refusal greetAsRelease(int port) throws IOException {
+    ByteBuffer hello = ByteBuffer.allocate(Hello.FRAME_BYTES);
+    Layout layout = new Layout(1, new int[] {1, 2, 3});
+    Hello.put(hello, 0, RunningNode.CLUSTER, 1, 2, 9L << 40, layout, new Crc());
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(30_000);
+      socket.getOutputStream().write(hello.array());
+      byte[] answer = socket.getInputStream().readAllBytes();
+      return Objects.requireNonNull(
+          Refusal.read(ByteBuffer.wrap(answer), 0, answer.length, new Crc()));
+    }
+  }
+
+  @Test
+  void strangersAreRefusedAndAnOlderCopyIsStopped() throws Exception {
+    List<Member> members = RunningNode.members(3);
+    NodeSettings first = settings("first", 1, members);
+    NodeSettings second = settings("second", 2, members);
+    ClusterKeys otherKeys = ClusterKeys.parse(ClusterKeys.generate());
+    try (RunningNode _ = RunningNode.start(first);
+        RunningNode _ = RunningNode.start(settings("stray", 3, members).withKeys(otherKeys))) {
+      try (RunningNode _ = RunningNode.start(second);
+          KeyValueClient client = KeyValueClient.await(first.port())) {
+        await("second", found -> found.lineage() != 0);
+        assertEquals(Refusal.LEVEL, greetAsRelease(second.port()).code());
+        client.put("k", "v");
+      }
+      assertEquals(0, await("first", _ -> true).voters().get(2).heardBootId());
+
+      byte[] older = Files.readAllBytes(file("second"));
+      Files.createDirectory(temporary.resolve("copy"));
+      try (var files = Files.list(temporary.resolve("second"))) {
+        for (Path each : files.toList()) {
+          Files.copy(each, temporary.resolve("copy").resolve(each.getFileName()));
+        }
+      }
+      long heard = await("first", _ -> true).voters().get(1).heardBootId();
+      try (RunningNode _ = RunningNode.start(second)) {
+        await("first", found -> found.voters().get(1).heardBootId() != heard);
+      }
+      assertTrue(Readmission.of(temporary.resolve("copy")).isEmpty());
+      assertEquals(ByteBuffer.wrap(older), ByteBuffer.wrap(Files.readAllBytes(file("copy"))));
+
+      NodeSettings copy =
+          RunningNode.settings(2, members, temporary.resolve("copy")).withKeys(KEYS);
+      for (int attempt = 0; attempt < 2; attempt++) {
+        String ending = RunningNode.start(copy).awaitEnding().toString();
+        assertTrue(ending.contains("runs on an older copy"), ending);
+        assertTrue(Readmission.of(temporary.resolve("copy")).isPresent());
+      }
+    }
+  }
+}
