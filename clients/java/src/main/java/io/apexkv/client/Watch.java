@@ -85,6 +85,7 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
 
   /** Whether an event waits, now or within a time. It stays before the {@link #position}. */
   private boolean awaitEvent(Duration timeout) {
+    letGo();
     if (!hasEvent() && timeout.compareTo(Duration.ZERO) > 0) {
       client.requireMayWait();
       news = client.newFuture();
@@ -156,7 +157,15 @@ public final class Watch implements AutoCloseable, Iterable<WatchEvent> {
     return false;
   }
 
+  /** The reader asks for more, so it is done with what it has taken. */
+  private void letGo() {
+    if (inbox.letGo()) {
+      client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));
+    }
+  }
+
   private @Nullable WatchEvent take() {
+    letGo();
     WatchEvent event = inbox.poll();
     if (inbox.isTimeForCredit()) {
       client.withWatches((watches, nowNanos) -> watches.taken(nowNanos, inbox));

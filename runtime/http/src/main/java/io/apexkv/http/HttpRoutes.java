@@ -13,8 +13,6 @@ final class HttpRoutes {
   /** Each may hold a small value. */
   private static final int MOST_REQUESTS = 512;
 
-  private static final int MOST_WATCHES = 16;
-
   /** For all but health, metrics and watches. */
   private final Quota requests;
 
@@ -39,7 +37,7 @@ final class HttpRoutes {
   HttpRoutes(HttpSettings settings, ServedNode node, int connections) {
     // Both keep their connections. So they get only a share, and health checks always find room.
     requests = new Quota(Math.min(MOST_REQUESTS, connections / 2), "requests");
-    int mostWatches = Math.min(MOST_WATCHES, Math.ceilDiv(connections, 8));
+    int mostWatches = Math.ceilDiv(connections, 4);
 
     guard = new BrowserGuard(settings, node.settings());
     client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));

@@ -18,21 +18,31 @@ final class Quota {
 
   /** A claim that holds nothing yet. */
   Claim claim() {
-    return new Claim();
+    return claim(1);
+  }
+
+  /** The same for a request that counts as several. */
+  Claim claim(int places) {
+    return new Claim(places);
   }
 
   /** Of one request. Closing it gives back what it holds. */
   final class Claim implements AutoCloseable {
+    private final int places;
     private boolean held;
 
+    private Claim(int places) {
+      this.places = places;
+    }
+
     boolean tryTake() {
-      held = held || free.tryAcquire();
+      held = held || free.tryAcquire(places);
       return held;
     }
 
     void take() throws HttpRefusal {
       try {
-        held = held || free.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS);
+        held = held || free.tryAcquire(places, WAIT_SECONDS, TimeUnit.SECONDS);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -54,7 +64,7 @@ final class Quota {
     public void close() {
       if (held) {
         held = false;
-        free.release();
+        free.release(places);
       }
     }
   }

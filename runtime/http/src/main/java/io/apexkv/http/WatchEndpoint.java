@@ -31,12 +31,23 @@ final class WatchEndpoint {
   /** Of all groups of a watch together. */
   private static final int WINDOW_BYTES = 256 << 10;
 
+  /** These have that window, and room for long changes of their own. */
+  private static final int MOST_WIDE = 16;
+
+  /** All others have a small window, and take turns with long changes. */
+  private static final int MOST_NARROW = 1024;
+
+  private static final int NARROW_WINDOW_BYTES = 4 << 10;
+  private static final int GROUPS_A_NARROW_PLACE = 4;
+
   private final Supplier<ApexClient> client;
-  private final Quota watches;
+  private final Quota wide;
+  private final Quota narrow;
 
   WatchEndpoint(Supplier<ApexClient> client, int mostWatches) {
     this.client = client;
-    watches = new Quota(mostWatches, "watches");
+    wide = new Quota(Math.min(MOST_WIDE, mostWatches), "watches");
+    narrow = new Quota(Math.clamp(mostWatches - (long) MOST_WIDE, 0, MOST_NARROW), "more watches");
   }
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
@@ -59,10 +70,24 @@ final class WatchEndpoint {
   }
 
   private void serve(HttpCall call) throws IOException, HttpRefusal {
-    try (Quota.Claim claim = watches.claim()) {
-      claim.takeAtOnce();
+    WatchRequest request = request(call);
+    int groups = groups(call);
+    int places = Math.ceilDiv(groups, GROUPS_A_NARROW_PLACE);
+    try (Quota.Claim widePlace = wide.claim();
+        Quota.Claim narrowPlaces = narrow.claim(places)) {
+      if (!widePlace.tryTake() && narrowPlaces.tryTake()) {
+        request =
+            request
+                .withWindow(places * NARROW_WINDOW_BYTES / groups)
+                .withLongChangesInSharedTurns();
+      } else if (widePlace.tryTake()) {
+        request = request.withWindow(WINDOW_BYTES / groups).withLongChangesInTurn();
+      } else {
+        throw new HttpRefusal(
+            503, "BUSY", "This node has no room for more watches. Try again, or ask another node.");
+      }
       call.connection().keep();
-      try (Watch watch = open(call)) {
+      try (Watch watch = open(request)) {
         call.setHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
         StreamedAnswer answer = call.stream(TYPE);
         if (!call.isHead()) {
@@ -73,23 +98,25 @@ final class WatchEndpoint {
     }
   }
 
-  private Watch open(HttpCall call) throws HttpRefusal {
+  private Watch open(WatchRequest request) throws HttpRefusal {
     try {
-      return client.get().watch(request(call));
+      return client.get().watch(request);
     } catch (ApexException failed) {
       throw HttpRefusal.of(failed);
     }
   }
 
-  private WatchRequest request(HttpCall call) throws HttpRefusal {
-    QueryString query = new QueryString(call, "prefix", "after", "previous");
+  private static WatchRequest request(HttpCall call) throws HttpRefusal {
+    QueryString query = query(call);
     boolean isOfKey = !call.path().equals(PATH);
     if (isOfKey == query.has("prefix")) {
       throw HttpRefusal.malformed(
           "A watch has either a key or a prefix. Use /v1/watch/greeting or /v1/watch?prefix=user:");
     }
     WatchRequest request =
-        isOfKey ? WatchRequest.key(call.keyAfter(PATH + "/")) : ofPrefix(query.key("prefix"));
+        isOfKey
+            ? WatchRequest.key(call.keyAfter(PATH + "/"))
+            : WatchRequest.prefix(query.key("prefix"));
     request = query.flag("previous") ? request.withPrevious() : request;
 
     // A browser connects again with its first URL, so the header must come first.
@@ -98,9 +125,19 @@ final class WatchEndpoint {
     return start == null ? request : after(request, start);
   }
 
-  private WatchRequest ofPrefix(byte[] prefix) {
-    int groups = client.get().groups(Scan.prefix(prefix)).size();
-    return WatchRequest.prefix(prefix).withWindow(WINDOW_BYTES / groups).withLongChangesInTurn();
+  private int groups(HttpCall call) throws HttpRefusal {
+    if (!call.path().equals(PATH)) {
+      return 1;
+    }
+    try {
+      return client.get().groups(Scan.prefix(query(call).key("prefix"))).size();
+    } catch (ApexException failed) {
+      throw HttpRefusal.of(failed);
+    }
+  }
+
+  private static QueryString query(HttpCall call) throws HttpRefusal {
+    return new QueryString(call, "prefix", "after", "previous");
   }
 
   private static WatchRequest after(WatchRequest request, String start) throws HttpRefusal {

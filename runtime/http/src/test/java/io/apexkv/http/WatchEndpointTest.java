@@ -141,6 +141,10 @@ class WatchEndpointTest {
 
   @Test
   void watchesLeaveRoomForOthersAndQuietOnesNoticeThatTheirReadersHaveLeft() throws Exception {
+    node.front().close();
+    HttpFront small =
+        HttpFront.open(NodeWithHttp.SETTINGS, node.served(), 80, Duration.ofMinutes(2));
+    node = new NodeWithHttp(node.running(), node.served(), small);
     try (EventReader stays = new EventReader(node, "/v1/watch/%7Bq%7Dquiet")) {
       String firstId = stays.lastId;
       node.put("%7Bq%7Dother", "v");
@@ -148,7 +152,7 @@ class WatchEndpointTest {
       while (node.ask("HEAD /v1/watch/a").status() == 200) {
         crowd.add(stalledWatch("/v1/watch/a"));
       }
-      assertTrue(crowd.size() <= 16, crowd.size() + " watches");
+      assertTrue(crowd.size() <= 20, crowd.size() + " watches");
       node.ask("GET /v1/watch/a").assertRefused(503, "BUSY");
       RawAnswer again =
           node.ask("GET /v1/watch/a", "Accept: text/event-stream", "Last-Event-ID: " + firstId);
@@ -211,6 +215,37 @@ class WatchEndpointTest {
       node.ask("GET /v1/watch/a", "Last-Event-ID: " + slow.lastId)
           .assertRefused(410, "HISTORY_GONE");
     }
+  }
+
+  @Test
+  void aHundredWatchesGetShortAndLongChanges() throws IOException {
+    List<EventReader> readers = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      readers.add(new EventReader(node, i % 2 == 0 ? "/v1/watch/k" : "/v1/watch?prefix=k"));
+    }
+    List<String> values = List.of("a", "b".repeat(12_000), "c".repeat(4_500), "d");
+    values.forEach(value -> client.put("k", value));
+    for (EventReader reader : readers) {
+      for (String value : values) {
+        assertEquals(value, reader.next().get("value").asString());
+      }
+      reader.close();
+    }
+
+    WatchRequest shared = WatchRequest.key("long").withWindow(4096).withLongChangesInSharedTurns();
+    List<Watch> watches = IntStream.range(0, 10).mapToObj(_ -> client.watch(shared)).toList();
+    client.put("long", "v".repeat(20_000));
+    List<Watch> served = new ArrayList<>();
+    List<Watch> others = new ArrayList<>(watches);
+    while (served.size() < 8) {
+      others.stream().filter(it -> it.next(Duration.ofMillis(1)).isPresent()).forEach(served::add);
+      others.removeAll(served);
+    }
+    IntStream.range(0, 100).forEach(i -> client.ping()); // a long change needs 5 round trips
+    assertEquals(2, others.stream().filter(it -> it.next(Duration.ZERO).isEmpty()).count());
+    served.get(0).close();
+    assertTrue(served.get(1).next(Duration.ZERO).isEmpty());
+    others.forEach(it -> assertTrue(it.next(Duration.ofSeconds(30)).isPresent()));
   }
 
   @Test

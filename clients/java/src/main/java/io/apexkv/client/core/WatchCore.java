@@ -62,6 +62,8 @@ public final class WatchCore {
   /** By the sequences of their WATCH and of their unanswered WATCH_MORE. */
   final LongMap<WatchStream> bySequence = new LongMap<>();
 
+  final SharedTurns sharedTurns = new SharedTurns();
+
   private final Backoff backoff;
   private final TimerQueue timers = new TimerQueue();
   private final List<@Nullable Sleeper> sleepers = new ArrayList<>();
@@ -96,7 +98,7 @@ public final class WatchCore {
   public void taken(long nowNanos, WatchInbox inbox) {
     advance(nowNanos);
     if (inbox.subscription != null) {
-      inbox.subscription.streams.forEach(WatchStream::renewCredit);
+      inbox.subscription.streams.forEach(WatchStream::taken);
     }
   }
 

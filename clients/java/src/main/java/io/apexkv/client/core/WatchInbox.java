@@ -59,6 +59,11 @@ public final class WatchInbox {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private final SortedMap<Long, Lane> lanes = new TreeMap<>();
   private long freedBytes;
+  private long addedEvents;
+
+  /** Whether the event that was taken last has a shared turn, and the reader may still need it. */
+  private boolean isLongOneOut;
+
   private int cluster;
   private long timeoutNanos;
   private boolean hasBegun;
@@ -93,7 +98,27 @@ public final class WatchInbox {
     lane.taken = next.behind;
     lane.waitingBytes -= next.bytes;
     freedBytes += next.bytes;
+    isLongOneOut = request.sharesTurns() && next.bytes > request.windowBytes();
     return next.event;
+  }
+
+  /**
+   * The reader no longer needs the events that it has taken. If this returns true, call {@link
+   * WatchCore#taken}. Only a watch with shared turns needs this.
+   */
+  public synchronized boolean letGo() {
+    boolean wasOut = isLongOneOut;
+    isLongOneOut = false;
+    return wasOut;
+  }
+
+  synchronized long addedEvents() {
+    return addedEvents;
+  }
+
+  /** How many events the reader has taken, without a long one that it may still need. */
+  synchronized long finishedEvents() {
+    return addedEvents - waiting.size() - (isLongOneOut ? 1 : 0);
   }
 
   /** Whether an event waits. */
@@ -134,6 +159,7 @@ public final class WatchInbox {
     lane.received = behind;
     lane.waitingBytes += bytes;
     waiting.add(new Waiting(event, behind, bytes));
+    addedEvents++;
     if (hasBegun) {
       onNews.run();
     }

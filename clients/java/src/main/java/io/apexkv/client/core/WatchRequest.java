@@ -19,12 +19,19 @@ public final class WatchRequest {
   private static final int LEAST_WINDOW_BYTES = 64;
   private static final long NO_VERSION = -1;
 
+  /** With whom a group takes turns for long changes. */
+  private enum Turns {
+    NONE,
+    OWN,
+    SHARED
+  }
+
   private final byte[] key;
   private final int options;
   private final long version;
   private final @Nullable WatchPosition position;
   private final int windowBytes;
-  private final boolean takesTurns;
+  private final Turns turns;
 
   private WatchRequest(
       byte[] key,
@@ -32,19 +39,19 @@ public final class WatchRequest {
       long version,
       @Nullable WatchPosition position,
       int windowBytes,
-      boolean takesTurns) {
+      Turns turns) {
     this.key = key;
     this.options = options;
     this.version = version;
     this.position = position;
     this.windowBytes = windowBytes;
-    this.takesTurns = takesTurns;
+    this.turns = turns;
   }
 
   /** Watches one key of 1 to 4,096 bytes. */
   public static WatchRequest key(byte[] key) {
     ClientRequest.checkKey(key);
-    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES, false);
+    return new WatchRequest(key.clone(), 0, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE);
   }
 
   /** See {@link #key(byte[])}. */
@@ -59,7 +66,7 @@ public final class WatchRequest {
           "a prefix has at most 4096 bytes, this one has " + prefix.length);
     }
     return new WatchRequest(
-        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES, false);
+        prefix.clone(), WatchFrames.PREFIX, NO_VERSION, null, USUAL_WINDOW_BYTES, Turns.NONE);
   }
 
   /** See {@link #prefix(byte[])}. */
@@ -70,7 +77,7 @@ public final class WatchRequest {
   /** Each event also has the value that the key had before. */
   public WatchRequest withPrevious() {
     return new WatchRequest(
-        key, options | WatchFrames.PREVIOUS, version, position, windowBytes, takesTurns);
+        key, options | WatchFrames.PREVIOUS, version, position, windowBytes, turns);
   }
 
   /**
@@ -89,12 +96,12 @@ public final class WatchRequest {
           "each group counts its own versions, so a prefix without a part in braces needs a"
               + " position such as 1:57,2:13");
     }
-    return new WatchRequest(key, options, version, null, windowBytes, takesTurns);
+    return new WatchRequest(key, options, version, null, windowBytes, turns);
   }
 
   /** Goes on where an earlier watch of the same key or prefix was. */
   public WatchRequest after(WatchPosition position) {
-    return new WatchRequest(key, options, NO_VERSION, position, windowBytes, takesTurns);
+    return new WatchRequest(key, options, NO_VERSION, position, windowBytes, turns);
   }
 
   /**
@@ -105,7 +112,7 @@ public final class WatchRequest {
     if (bytes < LEAST_WINDOW_BYTES || bytes > WatchFrames.MOST_CREDIT_BYTES) {
       throw new IllegalArgumentException("a window is 64 bytes to 16 MiB, this one is " + bytes);
     }
-    return new WatchRequest(key, options, version, position, bytes, takesTurns);
+    return new WatchRequest(key, options, version, position, bytes, turns);
   }
 
   /**
@@ -113,11 +120,24 @@ public final class WatchRequest {
    * many groups holds one long change, and not one for each group. Default: all groups at once.
    */
   public WatchRequest withLongChangesInTurn() {
-    return new WatchRequest(key, options, version, position, windowBytes, true);
+    return new WatchRequest(key, options, version, position, windowBytes, Turns.OWN);
+  }
+
+  /**
+   * The same, and all such watches of a client hold only eight long changes together. So their
+   * number does not decide how much memory they may need. A reader holds a change until it asks for
+   * the next one. One that stops reading delays the long changes of the others.
+   */
+  public WatchRequest withLongChangesInSharedTurns() {
+    return new WatchRequest(key, options, version, position, windowBytes, Turns.SHARED);
+  }
+
+  boolean sharesTurns() {
+    return turns == Turns.SHARED;
   }
 
   boolean takesTurns() {
-    return takesTurns;
+    return turns != Turns.NONE;
   }
 
   int windowBytes() {

@@ -39,6 +39,9 @@ final class WatchStream extends WatchCore.Sleeper {
   /** Its version when the {@link LagCheck} asked. The answer cannot be lower. */
   private long checkedVersion;
 
+  /** Its shared turn ends when the reader has finished so many events; 0 if none is used up. */
+  private long turnEndsAt;
+
   // The round.
   private final List<NodeLink> tried = new ArrayList<>();
   private long goneFloor = UNKNOWN;
@@ -160,10 +163,40 @@ final class WatchStream extends WatchCore.Sleeper {
   }
 
   private int roomBytes() {
-    if (isInLongChange() && !subscription.isTurnOf(this)) {
+    if (isInLongChange() && !(subscription.isTurnOf(this) && hasSharedTurn())) {
       return 0;
     }
     return (int) Math.max(0, inbox.request.windowBytes() - inbox.waitingBytes(group));
+  }
+
+  private boolean hasSharedTurn() {
+    return !inbox.request.sharesTurns() || (turnEndsAt == 0 && watches.sharedTurns.ask(this));
+  }
+
+  void getsSharedTurn() {
+    if (visit != null && visit.link.state == NodeLink.State.CONNECTED) {
+      renewCredit();
+    }
+  }
+
+  /** A long change has come whole, or never will. If the reader gets it, it keeps the turn. */
+  private void endLongChange(boolean isInInbox) {
+    if (inbox.request.sharesTurns() && turnEndsAt == 0) {
+      if (isInInbox && watches.sharedTurns.isHeldBy(this)) {
+        turnEndsAt = inbox.addedEvents();
+      } else {
+        watches.sharedTurns.release(this);
+      }
+    }
+  }
+
+  /** The reader has taken events, or let go of one. */
+  void taken() {
+    if (turnEndsAt != 0 && inbox.finishedEvents() >= turnEndsAt) {
+      turnEndsAt = 0;
+      endLongChange(false);
+    }
+    renewCredit();
   }
 
   private void ask(Visit at, int command, ByteBuffer frame) {
@@ -275,7 +308,8 @@ final class WatchStream extends WatchCore.Sleeper {
       if (event.version() <= reached.version() || !at.isTaken) {
         return false;
       }
-      if (at.repeats > 0 && event.version() == reached.version() + 1) {
+      boolean isRepeat = at.repeats > 0 && event.version() == reached.version() + 1;
+      if (isRepeat) {
         at.repeats--;
       } else {
         at.repeats = 0;
@@ -283,6 +317,9 @@ final class WatchStream extends WatchCore.Sleeper {
         place = reached;
         endRound();
         inbox.add(event, reached, at.events.lastBytes());
+      }
+      if (at.events.lastBytes() > inbox.request.windowBytes()) {
+        endLongChange(!isRepeat);
       }
     }
     if (at.events.isBroken()) {
@@ -345,6 +382,7 @@ final class WatchStream extends WatchCore.Sleeper {
       tried.remove(at.link);
     }
     visit = null;
+    endLongChange(false);
     subscription.trouble = why;
     wakeAt(watches.nowNanos());
   }
@@ -352,6 +390,8 @@ final class WatchStream extends WatchCore.Sleeper {
   /** Its watch has ended. */
   void end() {
     Visit at = visit;
+    turnEndsAt = 0;
+    endLongChange(false);
     if (at != null) {
       unwatch(at);
       leave(at, "the watch has ended");
