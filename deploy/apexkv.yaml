@@ -7,7 +7,7 @@ port: 7001
 data-dir: /var/lib/apexkv/data
 memory: 2g
 bootstrap: true
-groups: 16
+groups: 16  # Redis' MSET and MULTI then fail with CROSSSLOT; for a cache, add 'redis-atomic: partition'
 
 nodes:
   1:

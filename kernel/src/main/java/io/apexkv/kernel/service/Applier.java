@@ -1,6 +1,7 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.EntryRef;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.store.Ahead;
@@ -8,6 +9,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Applies committed entries in log order, and serves each confirmed read exactly between the
@@ -43,6 +45,7 @@ final class Applier {
   private final Group group;
   private final StateMachine machine;
   private final Transactions transactions;
+  private final LongTransaction.Target target;
   private final WaitingReads reads;
   private final EntryRun entryRun;
   private final Results results;
@@ -60,10 +63,14 @@ final class Applier {
   /** Whether the entry that was found last is a transaction. */
   private boolean isTransaction;
 
+  /** The next entry, if it is a long transaction that has begun. */
+  private @Nullable LongTransaction running;
+
   Applier(
       Group group,
       StateMachine machine,
       Transactions transactions,
+      LongTransaction.Target target,
       WaitingReads reads,
       EntryRun entryRun,
       Ahead ahead,
@@ -71,6 +78,7 @@ final class Applier {
     this.group = group;
     this.machine = machine;
     this.transactions = transactions;
+    this.target = target;
     this.reads = reads;
     this.entryRun = entryRun;
     this.ahead = ahead;
@@ -79,6 +87,7 @@ final class Applier {
 
   /** The state is that after an entry; those behind it are applied from now on. */
   void beginBehind(long index) {
+    endLong();
     applied = index;
     touched = index;
     awaitedTicket = Engine.READY;
@@ -128,14 +137,23 @@ final class Applier {
   int run(int budgetBytes, long lastIndex) {
     int used = 0;
     while (awaitedTicket == Engine.READY && used < budgetBytes) {
-      if (reads.firstIndex() <= applied) {
+      if (reads.firstIndex() <= applied && !isChanging()) {
         used += serveRead();
+      } else if (running != null) {
+        used += goOn(running, budgetBytes - used);
+        if (running != null) {
+          entryRun.release();
+          return used;
+        }
       } else if (applied == group.view().commitIndex()) {
         entryRun.release();
         return used;
       } else if (isDue(lastIndex) && mayHaveRoom() && results.mayChange() && findEntry()) {
         touchNext();
         int entryBytes = EntryCodec.bytes(entry.buffer(), entry.offset());
+        if (beginsLong()) {
+          continue;
+        }
         if (!applyEntry()) {
           return used;
         }
@@ -150,6 +168,47 @@ final class Applier {
 
   private boolean isDue(long lastIndex) {
     return applied < lastIndex && results.mayApply(applied + 1);
+  }
+
+  private boolean beginsLong() {
+    ByteBuffer buffer = entry.buffer();
+    int payload = entry.offset() + EntryCodec.HEADER_BYTES;
+    if (EntryCodec.kind(buffer, entry.offset()) == EntryCodec.COMMAND
+        && LogEntry.operation(buffer, payload) == ClientCommand.LONG_TXN) {
+      running = new LongTransaction(target, versions().at(applied + 1), buffer, entry.offset());
+    }
+    return running != null;
+  }
+
+  private int goOn(LongTransaction transaction, int budgetBytes) {
+    int usedBytes = transaction.run(budgetBytes, results);
+    awaitedTicket = transaction.ticket();
+    stalled = transaction.isStalled();
+    if (transaction.isDone()) {
+      results.applying(applied + 1);
+      ByteBuffer buffer = transaction.entry();
+      finish(applied + 1, StateMachine.Outcome.LONG_ENDED, buffer, EntryCodec.HEADER_BYTES);
+      endLong();
+    }
+    return usedBytes;
+  }
+
+  /** Answers the long transaction that has just been applied. */
+  void answerLong(Request request) {
+    Objects.requireNonNull(running).answer(request);
+  }
+
+  /** Forgets a long transaction: it is done, or the state is given up. */
+  void endLong() {
+    if (running != null) {
+      running.end();
+      running = null;
+    }
+  }
+
+  /** Whether a long transaction has made only a part of its changes. Nobody may see this state. */
+  boolean isChanging() {
+    return running != null && running.isChanging();
   }
 
   /** Whether the next entry is worth being read again, if it was found to have no room. */
@@ -241,6 +300,7 @@ final class Applier {
 
   private boolean applyTransaction(long index, ByteBuffer buffer, int payload, int payloadBytes) {
     stalled = false;
+    transactions.flags(EntryCodec.flags(buffer, entry.offset()));
     awaitedTicket = transactions.prefetch(index, buffer, payload, payloadBytes);
     if (awaitedTicket != Engine.READY) {
       return false;

@@ -29,22 +29,22 @@ final class Draft {
   /** In the place of an item: the key is as the engine has it. */
   private static final int UNCHANGED = -2;
 
-  private final Clauses clauses = new Clauses();
-  private final long[] hashes = new long[Clauses.MOST];
+  private final Clauses clauses;
+  private final long[] hashes;
 
   /** By clause: where its key's item is after it, in {@link #items}. */
-  private final int[] itemAfter = new int[Clauses.MOST];
+  private final int[] itemAfter;
 
   /** By clause: the clause that made that item, or removed the key. */
-  private final int[] writer = new int[Clauses.MOST];
+  private final int[] writer;
 
   /** By clause: whether it is the last one that changes its key. */
-  private final boolean[] isFinal = new boolean[Clauses.MOST];
+  private final boolean[] isFinal;
 
   private final ValueRef current = new ValueRef();
+  private final DraftResults results = new DraftResults();
   private final LockQueue queue = new LockQueue();
   private ByteBuffer items = ByteBuffer.allocate(0);
-  private ByteBuffer results = ByteBuffer.allocate(0);
   private int itemsEnd;
   private int entryEnd;
   private long version;
@@ -60,6 +60,39 @@ final class Draft {
   // The lease that is renewed or revoked.
   private long changedLease;
   private long changedLeaseEndMillis;
+
+  /** The bound of all values of a {@link LongDraft}; -1 if an entry has the bounds. */
+  private int longValueBytes;
+
+  Draft() {
+    this(new Clauses());
+  }
+
+  Draft(Clauses clauses) {
+    this.clauses = clauses;
+    hashes = new long[clauses.capacity()];
+    itemAfter = new int[clauses.capacity()];
+    writer = new int[clauses.capacity()];
+    isFinal = new boolean[clauses.capacity()];
+  }
+
+  /** Begins a new instance that will {@link #take} clauses. The caller sets the status. */
+  void beginLong(long entryVersion, long entryMillis, int maxValueBytes) {
+    version = entryVersion;
+    logTimeMillis = entryMillis;
+    longValueBytes = maxValueBytes;
+    results.begin(Integer.MAX_VALUE);
+  }
+
+  /** Runs one clause; false if it does not hold, or if the transaction must not change anything. */
+  boolean take(Engine engine, int clause) {
+    hashes[clause] =
+        engine.hash(clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
+    boolean isPresent = find(engine, clause);
+    return clauses.kind(clause).compares()
+        ? holds(clause, isPresent)
+        : run(engine, clause, isPresent);
+  }
 
   /** Takes up the flags of an entry. */
   void flags(int flags) {
@@ -92,7 +125,7 @@ final class Draft {
     for (int i = 0; holds && i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
       holds = holds(i, find(engine, i));
     }
-    results.put((byte) (holds ? ResultCodes.THEN_RAN : ResultCodes.ELSE_RAN));
+    results.setBranch(holds);
     int branch = holds ? Clauses.THEN : Clauses.ELSE;
     for (int i = 0; i < clauses.count(); i++) {
       if (clauses.section(i) == branch && !run(engine, i, find(engine, i))) {
@@ -110,16 +143,13 @@ final class Draft {
       writer[i] = i;
       itemBytes += clauses.kind(i).stores() ? promisedBytes(i) : 0;
     }
-    items = atLeast(items, itemBytes);
-    results = atLeast(results, Math.max(resultsBound(), 2)).clear();
+    items = DraftResults.atLeast(items, itemBytes);
+    results.begin(resultsBound());
     itemsEnd = 0;
+    longValueBytes = -1;
     isOutgrown = false;
     guardedLeaseKeys = 0;
     forgetChanges();
-  }
-
-  private static ByteBuffer atLeast(ByteBuffer buffer, int bytes) {
-    return buffer.capacity() >= bytes ? buffer : ByteBuffer.allocate(bytes + bytes / 2);
   }
 
   private void forgetChanges() {
@@ -182,7 +212,7 @@ final class Draft {
   /** Runs an operation; false if the transaction must not change anything. */
   private boolean run(Engine engine, int clause, boolean isPresent) {
     return switch (clauses.kind(clause)) {
-      case GET -> isPresent ? addItem() : addFound(false);
+      case GET -> isPresent ? results.addItem(current) : results.addFound(false);
       case PUT -> write(clause, isPresent, 0, newExpiry(clause), Items.NO_LEASE);
       case PUT_KEEP_TTL -> write(clause, isPresent, 0, keptExpiry(isPresent), keptLease(isPresent));
       case APPEND -> {
@@ -200,9 +230,10 @@ final class Draft {
           readQueue(isPresent)
               ? changeLock(clause, isPresent)
               : abort(ResultCodes.NOT_A_LOCK, clause);
-      case EXPIRE, PERSIST -> isPresent ? setExpiry(clause, newExpiry(clause)) : addFound(false);
-      case EXPIRE_IF -> isPresent ? expireIf(clause) : addFound(false);
-      case TTL -> isPresent ? addTimeToLive() : addFound(false);
+      case EXPIRE, PERSIST ->
+          isPresent ? setExpiry(clause, newExpiry(clause)) : results.addFound(false);
+      case EXPIRE_IF -> isPresent ? expireIf(clause) : results.addFound(false);
+      case TTL -> isPresent ? addTimeToLive() : results.addFound(false);
       case INCR -> increment(clause, isPresent);
       case DEL -> delete(clause, isPresent);
       default -> throw new IllegalStateException("clause " + clause + " is no operation");
@@ -221,7 +252,7 @@ final class Draft {
       Bytes.copy(current.buffer(), current.offset(), items, value, keptBytes);
     }
     Bytes.copy(clauses.buffer(), clauses.valueOffset(clause), items, value + keptBytes, ownBytes);
-    return addNumber(version, keptBytes + ownBytes);
+    return results.addNumber(version, keptBytes + ownBytes);
   }
 
   private long newExpiry(int clause) {
@@ -254,7 +285,7 @@ final class Draft {
   private boolean changeLease(boolean isPresent, long endMillis) {
     changedLease = keptLease(isPresent);
     changedLeaseEndMillis = endMillis;
-    return addFound(changedLease != Items.NO_LEASE);
+    return results.addFound(changedLease != Items.NO_LEASE);
   }
 
   /** False if the key is no lock. */
@@ -272,14 +303,16 @@ final class Draft {
       place = queue.add(token, clauses.number(clause));
     }
     if (place < 0) {
-      return kind == ClauseKind.LOCK ? abort(ResultCodes.LOCK_FULL, clause) : addFound(false);
+      return kind == ClauseKind.LOCK
+          ? abort(ResultCodes.LOCK_FULL, clause)
+          : results.addFound(false);
     }
     if (kind == ClauseKind.UNLOCK) {
       queue.remove(place);
-      return writeQueue(clause, isPresent) && addFound(true);
+      return writeQueue(clause, isPresent) && results.addFound(true);
     }
     queue.renew(place);
-    return writeQueue(clause, isPresent) && addNumber(token, queue.waitMillis(place));
+    return writeQueue(clause, isPresent) && results.addNumber(token, queue.waitMillis(place));
   }
 
   private boolean writeQueue(int clause, boolean isPresent) {
@@ -296,7 +329,7 @@ final class Draft {
 
   private boolean delete(int clause, boolean isPresent) {
     change(clause, ABSENT);
-    return addFound(isPresent);
+    return results.addFound(isPresent);
   }
 
   private boolean expireIf(int clause) {
@@ -307,7 +340,7 @@ final class Draft {
             ? ExpiryCondition.NEVER
             : ExpiryCondition.caseOf(oldMillis, newMillis);
     if ((ExpiryCondition.cases(clauses.number(clause)) & keysCase) == 0) {
-      return addFound(false);
+      return results.addFound(false);
     }
     return newMillis == logTimeMillis ? delete(clause, true) : setExpiry(clause, newMillis);
   }
@@ -321,12 +354,12 @@ final class Draft {
     Items.setHistory(items, item, current.created(), current.changed());
     int value = Items.valueOffset(items, item);
     Bytes.copy(current.buffer(), current.offset(), items, value, current.length());
-    return addFound(true);
+    return results.addFound(true);
   }
 
   private boolean addTimeToLive() {
     long expiresAtMillis = current.expiresAtMillis();
-    return addNumber(
+    return results.addNumber(
         current.changed(),
         expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
   }
@@ -345,7 +378,7 @@ final class Draft {
       return false;
     }
     Decimal.write(sum, items, Items.valueOffset(items, itemAfter[clause]));
-    return addNumber(version, sum);
+    return results.addNumber(version, sum);
   }
 
   /** Makes a clause's item, but for the bytes of its value; false if these are too many. */
@@ -356,6 +389,9 @@ final class Draft {
       return false;
     }
     int item = itemsEnd;
+    items =
+        DraftResults.atLeast(
+            items, item + Items.bytes(clauses.keyLength(clause), valueLength) + 16);
     int key = clauses.keyOffset(clause);
     Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
     Items.setHistory(items, item, isPresent ? current.created() : version, version);
@@ -377,42 +413,14 @@ final class Draft {
   }
 
   private boolean abort(int status, int clause) {
-    results.clear().put((byte) status).put((byte) clause);
+    results.abort(status, clause);
     return false;
   }
 
-  private boolean addFound(boolean isFound) {
-    if (resultFits(1)) {
-      results.put((byte) (isFound ? ResultCodes.DONE : ResultCodes.NOT_FOUND));
-    }
-    return !isOutgrown;
-  }
-
-  private boolean addNumber(long version, long number) {
-    if (resultFits(ResultCodes.NUMBER_BYTES)) {
-      results.put((byte) ResultCodes.NUMBER).putLong(version).putLong(number);
-    }
-    return !isOutgrown;
-  }
-
-  private boolean addItem() {
-    int length = current.length();
-    if (resultFits(ResultCodes.ITEM_BYTES + length)) {
-      results.put((byte) ResultCodes.ITEM).putLong(current.changed()).putLong(current.created());
-      results.putInt(length);
-      Bytes.copy(current.buffer(), current.offset(), results, results.position(), length);
-      results.position(results.position() + length);
-    }
-    return !isOutgrown;
-  }
-
-  private boolean resultFits(int bytes) {
-    isOutgrown = results.position() + bytes > resultsBound();
-    return !isOutgrown;
-  }
-
   private int valueBound(int clause) {
-    return TransactionEntry.valueBound(clauses.buffer(), entryEnd, clause);
+    return longValueBytes < 0
+        ? TransactionEntry.valueBound(clauses.buffer(), entryEnd, clause)
+        : longValueBytes;
   }
 
   Clauses clauses() {
@@ -421,7 +429,7 @@ final class Draft {
 
   /** Whether it would exceed a bound of its entry. Then it has no changes and no results. */
   boolean isOutgrown() {
-    return isOutgrown;
+    return isOutgrown || results.isOutgrown();
   }
 
   /** Whether a clause makes the last change of its key. */
@@ -460,11 +468,11 @@ final class Draft {
 
   /** The payload of RESULTS, from 0 to {@link #resultsLength}. */
   ByteBuffer results() {
-    return results;
+    return results.buffer();
   }
 
   int resultsLength() {
-    return results.position();
+    return results.length();
   }
 
   int resultsBound() {

@@ -73,6 +73,11 @@ final class GroupContents implements GroupState {
   }
 
   @Override
+  public boolean isChanging() {
+    return applier.isChanging();
+  }
+
+  @Override
   public long durableIndex() {
     return raft.view().durableIndex();
   }

@@ -38,6 +38,7 @@ final class GroupService implements Applier.Results {
   private final EntryRun entryRun;
   private final Ahead ahead;
   private final Applier applier;
+  private final WriteAnswers writeAnswers;
   private final Request answering = new Request();
   private final ReadSlot confirmed = new ReadSlot();
   private final ReadTurns turns;
@@ -67,7 +68,10 @@ final class GroupService implements Applier.Results {
     congestion = new Congestion(raft, context);
     ticks = new ExpiryTicks(raft, engine, sessions, machine.freshTime(), context);
     Transactions transactions = new Transactions(engine, sessions, slabs, context.draft);
-    applier = new Applier(raft, machine, transactions, waiting, entryRun, ahead, this);
+    LongTransaction.Target target =
+        new LongTransaction.Target(number, engine, sessions, slabs, context);
+    applier = new Applier(raft, machine, transactions, target, waiting, entryRun, ahead, this);
+    writeAnswers = new WriteAnswers(context, sessions, newSessions, applier);
     ReadAnswers answers = new ReadAnswers(number, context, engine, sessions, applier);
     turns = new ReadTurns(raft, context, writes, answers);
   }
@@ -87,6 +91,10 @@ final class GroupService implements Applier.Results {
   /** See {@link Versions}. */
   long version() {
     return applier.version();
+  }
+
+  boolean isChanging() {
+    return applier.isChanging();
   }
 
   Engine engine() {
@@ -261,6 +269,7 @@ final class GroupService implements Applier.Results {
   int flush(int budgetBytes, long lastIndex) {
     if (raft.view().isLoading()) {
       entryRun.release(); // others need the log meanwhile, maybe before this state may be loaded
+      applier.endLong();
       refuseReplicaReads();
       return 0;
     }
@@ -271,7 +280,8 @@ final class GroupService implements Applier.Results {
       ahead.add(context.reads.hash(slot));
     }
     ahead.touch();
-    int usedBytes = turns.flush(budgetBytes, applier.run(budgetBytes, lastIndex));
+    int usedBytes = applier.run(budgetBytes, lastIndex);
+    usedBytes = applier.isChanging() ? usedBytes : turns.flush(budgetBytes, usedBytes);
     ticks.flush(applier.applied());
     if (applier.hasMore() || !turns.isEmpty()) {
       raft.visitAgain();
@@ -308,6 +318,7 @@ final class GroupService implements Applier.Results {
    */
   void drop() {
     dropped = true;
+    applier.endLong();
     settleDeposed();
     refuseReplicaReads();
     entryRun.release();
@@ -393,7 +404,7 @@ final class GroupService implements Applier.Results {
     }
     if (outcome == StateMachine.Outcome.OPENED) {
       context.traces.add(
-          Trace.SESSION_OPENED, number, sessionOpened(index, buffer, payload), index);
+          Trace.SESSION_OPENED, number, WriteAnswers.sessionOpened(index, buffer, payload), index);
     }
     if (outcome == StateMachine.Outcome.TOO_MANY_SESSIONS) {
       context.traces.add(Trace.SESSION_REFUSED, number, sessions.size(), index);
@@ -409,50 +420,7 @@ final class GroupService implements Applier.Results {
     if (EntryCodec.kind(buffer, payload - EntryCodec.HEADER_BYTES) == EntryCodec.COMMAND) {
       context.metrics.put(context.nowNanos - answering.startedNanos);
     }
-    answer(outcome, index, buffer, payload);
-  }
-
-  private static long sessionOpened(long index, ByteBuffer buffer, int payload) {
-    int payloadBytes = EntryCodec.payloadBytes(buffer, payload - EntryCodec.HEADER_BYTES);
-    return LogEntry.sessionOpened(index, buffer, payload, payloadBytes);
-  }
-
-  private void answer(StateMachine.Outcome outcome, long index, ByteBuffer buffer, int payload) {
-    Answers answers = context.answers;
-    if (outcome == StateMachine.Outcome.OPENED
-        || outcome == StateMachine.Outcome.TOO_MANY_SESSIONS) {
-      newSessions.applied();
-    }
-    switch (outcome) {
-      case OK, NOT_FOUND, CAS_FAILED -> answers.empty(answering, StateMachine.answer(outcome));
-      case RESULTS ->
-          answers.results(answering, context.draft.results(), 0, context.draft.resultsLength());
-      case KEPT_RESULTS ->
-          answers.results(
-              answering,
-              sessions.results(
-                  LogEntry.session(buffer, payload), LogEntry.number(buffer, payload)));
-      case OUTGROWN ->
-          answers.error(answering, "BUSY: values grew while the transaction waited; send it again");
-      case OPENED ->
-          answers.session(
-              answering,
-              sessionOpened(index, buffer, payload),
-              LogEntry.window(buffer, payload),
-              LogEntry.timeToLiveMillis(buffer, payload));
-      case TOO_MANY_SESSIONS -> answers.error(answering, newSessions.tooMany());
-      case SESSION_EXPIRED ->
-          answers.error(
-              answering,
-              "SESSION_EXPIRED: the group knows no such session; what was in flight is unknown");
-      case ALREADY_ANSWERED ->
-          answers.error(
-              answering, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
-      case BEYOND_WINDOW ->
-          answers.error(answering, "BUSY: the number is beyond the session's window");
-      case NONE, JUMPED ->
-          throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
-    }
+    writeAnswers.answer(answering, outcome, index, buffer, payload);
   }
 
   @Override

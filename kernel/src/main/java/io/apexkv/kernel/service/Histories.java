@@ -6,8 +6,8 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.watch.ChangeRing;
 import io.apexkv.kernel.watch.GroupHistory;
+import io.apexkv.kernel.watch.HidingEngine;
 import io.apexkv.kernel.watch.ReadyWatches;
-import io.apexkv.kernel.watch.RecordingEngine;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
@@ -79,7 +79,7 @@ final class Histories {
     if (demands.containsKey(group)) {
       history.startRecording();
     }
-    return new RecordingEngine(contents, history);
+    return new HidingEngine(contents, history, context.placement);
   }
 
   /** A client wants to watch a group here. */

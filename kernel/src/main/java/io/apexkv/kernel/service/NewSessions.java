@@ -1,7 +1,10 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Slabs;
@@ -18,6 +21,16 @@ final class NewSessions {
 
   /** And those of all groups together take one part in so many of the reserve. */
   private static final int RESERVE_PARTS = 4;
+
+  /**
+   * While a group has few sessions left, a connection may ask for a 200th of all of them in the
+   * time that a fresh one is safe, and at least for so many, and for one of each partition.
+   */
+  private static final int SHARES = 200;
+
+  private static final int PURPOSE_SALT = 0x5A17;
+
+  private static final int LEAST_SHARE = 8;
 
   private final Group raft;
   private final SessionTable sessions;
@@ -108,5 +121,29 @@ final class NewSessions {
   /** This node does not lead any more. */
   void deposed() {
     opening = 0;
+  }
+
+  /** What makes the id of the next session differ from those of other clusters and times. */
+  long salt() {
+    ClusterId cluster = context.config.cluster();
+    return Streams.draw(
+        cluster.high(), PURPOSE_SALT, cluster.low(), raft.view().group(), context.wallMillis);
+  }
+
+  /** Counts a request for a scarce session; returns the error if it had its share, else null. */
+  @Nullable
+  String countShare(Connection connection) {
+    Limits limits = context.config.limits();
+    int most = Math.max(context.placement.partitions(), limits.sessions() / SHARES);
+    int share = Math.max(LEAST_SHARE, most);
+    long periodMillis = SessionTable.freshMillis(limits.sessionMillis());
+    if (connection.askForScarceSession(share, periodMillis * 1_000_000, context.nowNanos)) {
+      return null;
+    }
+    return "BUSY: the group has few sessions left, and this connection asked for "
+        + share
+        + " within "
+        + periodMillis
+        + " ms; use the ones that it has, or try again later";
   }
 }

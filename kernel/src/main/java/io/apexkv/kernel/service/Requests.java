@@ -1,10 +1,8 @@
 package io.apexkv.kernel.service;
 
-import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
@@ -16,6 +14,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
@@ -30,16 +29,6 @@ final class Requests {
 
   /** Bytes before the operation in a COMMAND: group, session, number, lowest unanswered. */
   private static final int COMMAND_HEAD = 32;
-
-  /**
-   * While a group has few sessions left, a connection may ask for a 200th of all of them in the
-   * time that a fresh one is safe, and at least for so many, and for one of each partition.
-   */
-  private static final int SHARES = 200;
-
-  private static final int PURPOSE_SALT = 0x5A17;
-
-  private static final int LEAST_SHARE = 8;
 
   private final ServiceContext context;
   private final Routes routes;
@@ -140,6 +129,7 @@ final class Requests {
           ClientCommand.CAS ->
           plain(command, frame, offset, length);
       case ClientCommand.TXN -> transaction(frame, offset, length);
+      case ClientCommand.LONG_TXN -> longTransaction(frame, offset, length);
       case ClientCommand.SCAN -> scan(frame, offset, length);
       case ClientCommand.COMMAND -> command(frame, offset, length);
       case ClientCommand.OPEN_SESSION -> openSession(connection, frame, offset, length);
@@ -214,6 +204,21 @@ final class Requests {
       LogEntry.putSessionless(head, 0, ClientCommand.TXN);
       entry.propose(head, 0, proposal);
       group.write(request, proposal, entry.room(0));
+    }
+  }
+
+  /** It needs no room, because its parts have it. */
+  private void longTransaction(ByteBuffer frame, int offset, int length) {
+    int payload = offset + PAYLOAD;
+    if (isRefused(LongTxn.problem(frame, payload, length - PAYLOAD, maps.map().level()))
+        || isRefused(parse(ClientCommand.GET, frame, payload, LongTxn.PARTS))) {
+      return;
+    }
+    GroupService group = lead(groupOf(frame), false, frame, offset, length);
+    if (group != null) {
+      int maxValueBytes = context.config.limits().maxValueBytes();
+      ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
+      group.write(request, proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity()), Room.NONE);
     }
   }
 
@@ -307,17 +312,11 @@ final class Requests {
       Limits limits = context.config.limits();
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
       long index = group.raft().view().lastIndex() + 1;
-      long salt = id == 0 ? salt(named.number()) : LogEntry.saltOf(id, index);
+      long salt = id == 0 ? group.newSessions().salt() : LogEntry.saltOf(id, index);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
       proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
       group.write(request, proposal, group.newSessions().room(atMost));
     }
-  }
-
-  private long salt(long groupNumber) {
-    ClusterId cluster = context.config.cluster();
-    return Streams.draw(
-        cluster.high(), PURPOSE_SALT, cluster.low(), groupNumber, context.wallMillis);
   }
 
   /**
@@ -332,20 +331,7 @@ final class Requests {
     if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
       return false;
     }
-    Limits limits = context.config.limits();
-    int most = Math.max(context.placement.partitions(), limits.sessions() / SHARES);
-    int share = Math.max(LEAST_SHARE, most);
-    long periodMillis = SessionTable.freshMillis(limits.sessionMillis());
-    if (connection.askForScarceSession(share, periodMillis * 1_000_000, context.nowNanos)) {
-      return false;
-    }
-    refuse(
-        "BUSY: the group has few sessions left, and this connection asked for "
-            + share
-            + " within "
-            + periodMillis
-            + " ms; use the ones that it has, or try again later");
-    return true;
+    return isRefused(group.newSessions().countShare(connection));
   }
 
   private void closeSession(ByteBuffer frame, int offset, int length) {

@@ -23,6 +23,7 @@ final class ServiceContext {
   final PendingReads reads = new PendingReads();
   final Metrics metrics = new Metrics();
   final Draft draft = new Draft();
+  final LongTransaction.Turn longTurn = new LongTransaction.Turn();
   final TransactionEntry transactionEntry;
   final Scans scans;
   final TraceQueue traces;

@@ -33,6 +33,8 @@ final class StateMachine {
     RESULTS,
     /** A transaction had run before; its session has the results. */
     KEPT_RESULTS,
+    /** A {@link LongTransaction} has ended, and knows its answer. */
+    LONG_ENDED,
     /** A transaction did not run, because it would exceed the bounds of its entry. */
     OUTGROWN,
     /** A session was opened; its id is the entry's index. */

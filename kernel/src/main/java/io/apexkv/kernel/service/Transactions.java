@@ -7,7 +7,6 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.Clauses;
-import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -60,10 +59,14 @@ final class Transactions {
     leaseKeys = new LeaseKeys(engine);
   }
 
+  /** Takes up the flags in the header of the next entry. */
+  void flags(int flags) {
+    draft.flags(flags);
+  }
+
   /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
   long prefetch(long index, ByteBuffer entry, int payload, int length) {
     Clauses clauses = draft.parse(entry, payload, length);
-    draft.flags(EntryCodec.flags(entry, payload - EntryCodec.HEADER_BYTES));
     session = LogEntry.session(entry, payload);
     number = LogEntry.number(entry, payload);
     lowestUnanswered = LogEntry.lowestUnanswered(entry, payload);

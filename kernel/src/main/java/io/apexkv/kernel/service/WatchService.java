@@ -119,6 +119,9 @@ final class WatchService {
     if (refusal != null) {
       return refusal;
     }
+    if (group.isChanging()) {
+      return "BUSY: this node is in the middle of a long transaction; watch again";
+    }
     GroupHistory history = context.history(number);
     if (isPrefix && !history.takesPrefix(key.limit())) {
       return "BUSY: the watched prefixes of a group have at most 128 different lengths on a node";

@@ -13,6 +13,7 @@
  * <ul>
  *   <li><b>origin</b>: who waits for an answer: a connection, or a peer that forwarded for one.
  *   <li><b>pending</b>: admitted and not answered; bounded in bytes.
+ *   <li><b>part</b>: a hidden key with a piece of a {@code LongTransaction}.
  *   <li><b>turn</b> of a read: its index is applied and the next one is not.
  * </ul>
  */

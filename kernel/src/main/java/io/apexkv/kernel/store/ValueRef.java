@@ -66,6 +66,11 @@ public final class ValueRef {
     return Items.keyLength(buffer, item);
   }
 
+  /** What its item needs in memory. */
+  public int slotBytes() {
+    return Items.slotBytes(buffer, item);
+  }
+
   /** Where in the buffer the item begins that the value is in. */
   int item() {
     return item;

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * before the change, while the previous value is still there. While the history does not record, a
  * change costs one comparison and one store.
  */
-public final class RecordingEngine extends ForwardingEngine {
+public class RecordingEngine extends ForwardingEngine {
   private final GroupHistory history;
   private final ValueRef old = new ValueRef();
   private final ValueRef next = new ValueRef();

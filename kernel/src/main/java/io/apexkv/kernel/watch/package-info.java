@@ -1,5 +1,5 @@
 /**
- * What watches read: the recent changes of keys on this node. None of it is replicated state.
+ * What watches read: the recent changes of keys on this node. Changes are no replicated state.
  *
  * <ul>
  *   <li>A <i>change</i> is what one entry did to one key. {@link
@@ -11,6 +11,8 @@
  *   <li>A <i>topic</i> is a key or prefix that somebody watches. {@code Topics} finds those of a
  *       key.
  *   <li>A {@link io.apexkv.kernel.watch.WatchCursor} is one watch: a place in a chain.
+ *   <li>{@link io.apexkv.kernel.watch.HidingEngine} keeps hidden keys away from all this. One kind
+ *       of them is the <i>mark</i> with which Redis' WATCH notices changes; that is replicated.
  * </ul>
  *
  * <p>Requests and answers are in {@code service.WatchService}. See {@code docs/watches.md}.

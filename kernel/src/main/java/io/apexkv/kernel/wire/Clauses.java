@@ -36,11 +36,32 @@ public final class Clauses {
   private static final int VALUE_LENGTH = 10;
   private static final int VALUE = 14;
 
-  private final int[] starts = new int[MOST];
-  private final ClauseKind[] kinds = new ClauseKind[MOST];
+  private final int[] starts;
+  private final ClauseKind[] kinds;
+
+  /** Only for more than {@link #MOST}: by a key's hash, 1 + the last clause that had it. */
+  private final int[] lastOfKey;
+
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int count;
   private int leaseGuard;
+
+  /** Room for {@link #MOST} clauses. */
+  public Clauses() {
+    this(MOST);
+  }
+
+  /** Room for the clauses of a {@link LongTxn}. Such an instance is used only once. */
+  public Clauses(int most) {
+    starts = new int[most];
+    kinds = new ClauseKind[most];
+    lastOfKey = new int[most > MOST ? Integer.highestOneBit(2 * most - 1) * 2 : 0];
+  }
+
+  /** How many clauses it has room for. */
+  public int capacity() {
+    return starts.length;
+  }
 
   /**
    * Parses clauses, which must fill the range exactly.
@@ -53,8 +74,10 @@ public final class Clauses {
     leaseGuard = -1;
     int end = offset + length;
     for (int at = offset; at < end; at = valueOffset(count) + valueLength(count++)) {
-      if (count == MOST) {
-        return "TOO_LARGE: a transaction has at most 64 comparisons and operations; split it";
+      if (count == capacity()) {
+        return "TOO_LARGE: a transaction has at most "
+            + capacity()
+            + " comparisons and operations; split it";
       }
       starts[count] = at;
       String refusal = fits(end - at) ? sizeProblem(maxValueBytes) : malformed("is cut short");
@@ -134,7 +157,7 @@ public final class Clauses {
     return buffer;
   }
 
-  /** 1 to {@link #MOST}. */
+  /** 1 to its {@link #capacity}. */
   public int count() {
     return count;
   }
@@ -169,20 +192,38 @@ public final class Clauses {
   }
 
   /**
-   * The last clause before this one that has the same key and section; -1 if there is none.
+   * The last clause before this one that has the same key and section; -1 if there is none. With
+   * room for more than {@link #MOST}, ask once for each clause of a section, in their order.
    *
    * @param hashes of the keys, by clause, at least up to this one
    */
   public int previous(int clause, long[] hashes) {
-    int length = keyLength(clause);
+    if (lastOfKey.length > 0) {
+      return replaceLast(clause, hashes);
+    }
     for (int other = clause - 1; other >= 0 && section(other) == section(clause); other--) {
-      if (hashes[other] == hashes[clause]
-          && keyLength(other) == length
-          && Bytes.equal(buffer, keyOffset(other), buffer, keyOffset(clause), length)) {
+      if (haveOneKey(other, clause, hashes)) {
         return other;
       }
     }
     return -1;
+  }
+
+  private int replaceLast(int clause, long[] hashes) {
+    int mask = lastOfKey.length - 1;
+    int place = (int) (hashes[clause] >>> 16) & mask;
+    while (lastOfKey[place] > 0 && !haveOneKey(lastOfKey[place] - 1, clause, hashes)) {
+      place = (place + 1) & mask;
+    }
+    int other = lastOfKey[place] - 1;
+    lastOfKey[place] = clause + 1;
+    return other >= 0 && section(other) == section(clause) ? other : -1;
+  }
+
+  private boolean haveOneKey(int one, int other, long[] hashes) {
+    return hashes[one] == hashes[other]
+        && keyLength(one) == keyLength(other)
+        && Bytes.equal(buffer, keyOffset(one), buffer, keyOffset(other), keyLength(one));
   }
 
   private int afterKey(int clause) {

@@ -67,5 +67,8 @@ public final class ClientCommand {
   /** A GET, PUT or DEL in a quorum keyspace: see {@link KeyspaceFrames}. */
   public static final int IN_KEYSPACE = 0x45;
 
+  /** A transaction whose clauses were stored before: see {@link LongTxn}. */
+  public static final int LONG_TXN = 0x46;
+
   private ClientCommand() {}
 }

@@ -56,6 +56,7 @@ class DraftTest {
       fresh.make(engine, index, logTimeMillis);
 
       scramble();
+      transactions.flags(0);
       transactions.prefetch(index, entry, 0, entry.limit());
       transactions.draft(index, logTimeMillis);
       assertEquals(effects(fresh), effects(used), "transaction " + index);

@@ -112,6 +112,7 @@ public final class NodeOptions {
   @Mixin private CompatibilityOptions compatibility;
   @Mixin private GossipOptions gossip;
   @Mixin private HttpOptions http;
+  @Mixin private RedisOptions redis;
 
   /**
    * Reads options that {@code up} saved.
@@ -168,6 +169,7 @@ public final class NodeOptions {
     durability();
     compatibility.chosen();
     gossip.timing();
+    redis.atomicity();
     http.settings();
   }
 
@@ -208,6 +210,7 @@ public final class NodeOptions {
       return settings
           .withLimits(limits, timing, memoryBytes)
           .withDurability(durability())
+          .withRedisAtomicity(redis.atomicity())
           .withCompatibility(compatibility.chosen());
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new UserMistake(

@@ -32,6 +32,11 @@ public interface GroupState {
   /** The state that was loaded has this offset. {@link #loaded} follows. */
   default void setVersionOffset(long offset) {}
 
+  /** Whether the entry behind the last applied one has made a part of its changes. */
+  default boolean isChanging() {
+    return false;
+  }
+
   /** The last entry that this node's disk has. */
   long durableIndex();
 

@@ -14,6 +14,7 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,7 +89,8 @@ public final class Snapshots {
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);
     Limits limits = config.limits();
-    longestItemBytes = Items.longestBytes(limits.maxValueBytes());
+    int markBytes = Items.bytes(HiddenKeys.BYTES, 0) + Long.BYTES; // it changes with its key
+    longestItemBytes = Items.longestBytes(limits.maxValueBytes()) + markBytes;
     pace = Pace.ofSave(wal);
   }
 
@@ -364,7 +366,7 @@ public final class Snapshots {
   private void beginSaving(long nowNanos) {
     GroupState due = demand.next(nowNanos, groups, files, reservedGroup);
     GroupState state = due != null ? due : requested(nowNanos);
-    if (state == null) {
+    if (state == null || state.isChanging()) {
       return;
     }
     long group = state.group();

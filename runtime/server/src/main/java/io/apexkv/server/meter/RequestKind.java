@@ -38,7 +38,7 @@ public enum RequestKind {
       case ClientCommand.PUT -> PUT;
       case ClientCommand.DEL -> DEL;
       case ClientCommand.CAS -> CAS;
-      case ClientCommand.TXN -> TXN;
+      case ClientCommand.TXN, ClientCommand.LONG_TXN -> TXN;
       case ClientCommand.SCAN -> SCAN;
       default -> OTHER;
     };

@@ -27,6 +27,8 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   /** What a request needs in the kernel, to wait for room in the log and be answered. */
   private static final long KERNEL_NANOS = 2_000_000_000L;
 
+  private static final long NAP_NANOS = 5_000_000;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   final long id;
@@ -51,6 +53,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** If its only request had to wait for its turn: when the answer is too late to be sent. */
   private long lateAtNanos = NEVER;
+
+  /** When the codec's nap ends, or {@link #NEVER} if it takes none. */
+  private long wakeAtNanos = NEVER;
 
   /** Too many answers wait for the client to read them. */
   private boolean backlogged;
@@ -186,6 +191,35 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     link.fail(reason);
   }
 
+  @Override
+  public void readMore() {
+    if (!link.isOver()) {
+      link.read();
+    }
+  }
+
+  @Override
+  public boolean nap() {
+    wakeAtNanos = clients.nowNanos() + NAP_NANOS;
+    clients.naps(this);
+    return true;
+  }
+
+  @Override
+  public boolean napForBytes() {
+    return !link.isOver() && nap();
+  }
+
+  long wakeAtNanos() {
+    return wakeAtNanos;
+  }
+
+  /** Its nap is over. */
+  void wake() {
+    wakeAtNanos = NEVER;
+    proceed();
+  }
+
   /** Of the codec: bytes of answers. */
   @Override
   public void send(ByteBuffer bytes, int offset, int length) {
@@ -302,7 +336,12 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Whether requests have to wait, whatever the reason. */
   private boolean isHeld() {
-    return paused || waitsForTurn || backlogged || full || codec.isWaiting();
+    return paused
+        || waitsForTurn
+        || backlogged
+        || full
+        || wakeAtNanos != NEVER
+        || codec.isWaiting();
   }
 
   @Override

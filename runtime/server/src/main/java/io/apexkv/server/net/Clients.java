@@ -7,6 +7,7 @@ import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +29,9 @@ final class Clients {
 
   /** Those whose next request the kernel does not want yet, in the order in which they get on. */
   private final Set<Client> waiting = new LinkedHashSet<>();
+
+  /** Those whose codec naps. All naps are equally long, so the first one ends first. */
+  private final ArrayDeque<Client> napping = new ArrayDeque<>();
 
   private final ServerTransport transport;
   private final NetBounds bounds;
@@ -87,6 +91,9 @@ final class Clients {
 
   /** After a flush: clients whose requests the kernel wants now are first in the next batch. */
   void callWaiting(Inputs flushed) {
+    while (untilWakeNanos(nowNanos()) <= 0) {
+      napping.removeFirst().wake();
+    }
     if (waiting.isEmpty()) {
       return;
     }
@@ -95,6 +102,15 @@ final class Clients {
         client.call();
       }
     }
+  }
+
+  void naps(Client client) {
+    napping.addLast(client);
+  }
+
+  /** The time until the next nap ends. */
+  long untilWakeNanos(long nowNanos) {
+    return napping.isEmpty() ? Long.MAX_VALUE : napping.getFirst().wakeAtNanos() - nowNanos;
   }
 
   /** Delivers a request. */

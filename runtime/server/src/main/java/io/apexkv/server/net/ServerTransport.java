@@ -140,6 +140,7 @@ public final class ServerTransport implements AutoCloseable {
       throws IOException {
     long wait = Math.min(deadlineNanos - clockNanos, sweepAtNanos - clockNanos);
     wait = Math.min(wait, peers.nextDialNanos(clockNanos));
+    wait = Math.min(wait, clients.untilWakeNanos(clockNanos));
     if (wait <= 0 || !toDeliver.isEmpty() || !toWrite.isEmpty() || peers.owesCredit()) {
       selector.selectNow(onReady);
       return;

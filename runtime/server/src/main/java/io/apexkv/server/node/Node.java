@@ -195,18 +195,20 @@ public final class Node {
     RuntimeHost host = new RuntimeHost(transport, disk, new TraceLog(), meters);
     long seed = new SecureRandom().nextLong();
     Recorder recorder = null;
+    Kernel core;
     Inputs kernel;
     if (file == null) {
-      Kernel plain = new Kernel(config, seed, host, EngineFactory.MEMORY);
-      host.follow(plain::map);
-      kernel = plain;
+      core = new Kernel(config, seed, host, EngineFactory.MEMORY);
+      kernel = core;
     } else {
       recorder = new Recorder(file, Recording.head(config, seed), settings.recordBytes());
       EffectHash effects = new EffectHash(host);
-      Kernel recorded = new Kernel(config, seed, effects, EngineFactory.MEMORY);
-      host.follow(recorded::map);
-      kernel = new InputEncoder(recorded, effects, recorder);
+      core = new Kernel(config, seed, effects, EngineFactory.MEMORY);
+      kernel = new InputEncoder(core, effects, recorder);
     }
+    host.follow(core::map);
+    protocols.serveRedis(
+        settings.redisAtomicity(), new RedisFacts(settings, bounds, core, meters, clock));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
     Inputs metered =
         new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);

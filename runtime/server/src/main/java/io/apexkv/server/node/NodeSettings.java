@@ -9,6 +9,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
+import io.apexkv.server.protocol.RedisAtomicity;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -27,6 +28,7 @@ import java.util.List;
  * @param recordBytes the longest recording
  * @param keys what seals its gossip
  * @param compatibility what it does for the programs of earlier releases
+ * @param redisAtomicity what its Redis port does with keys of several partitions
  */
 public record NodeSettings(
     int node,
@@ -44,7 +46,8 @@ public record NodeSettings(
     @Nullable Path record,
     long recordBytes,
     ClusterKeys keys,
-    Compatibility compatibility) {
+    Compatibility compatibility,
+    RedisAtomicity redisAtomicity) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -56,6 +59,44 @@ public record NodeSettings(
 
   public NodeSettings {
     members = List.copyOf(members);
+  }
+
+  /** Settings whose Redis commands are atomic as a whole. */
+  public NodeSettings(
+      int node,
+      String bind,
+      int port,
+      List<Member> members,
+      Path dataDirectory,
+      @Nullable ClusterId cluster,
+      Limits limits,
+      Timing timing,
+      DurabilityMode durability,
+      NetBounds bounds,
+      long memoryBytes,
+      long drainMillis,
+      @Nullable Path record,
+      long recordBytes,
+      ClusterKeys keys,
+      Compatibility compatibility) {
+    this(
+        node,
+        bind,
+        port,
+        members,
+        dataDirectory,
+        cluster,
+        limits,
+        timing,
+        durability,
+        bounds,
+        memoryBytes,
+        drainMillis,
+        record,
+        recordBytes,
+        keys,
+        compatibility,
+        RedisAtomicity.WHOLE);
   }
 
   /** A node with the usual bounds. */
@@ -98,7 +139,8 @@ public record NodeSettings(
         record,
         recordBytes,
         keys,
-        compatibility);
+        compatibility,
+        redisAtomicity);
   }
 
   /** The same with other bounds of the kernel. */
@@ -119,7 +161,8 @@ public record NodeSettings(
         record,
         recordBytes,
         keys,
-        compatibility);
+        compatibility,
+        redisAtomicity);
   }
 
   /** The same with another rule for when an entry is stored. */
@@ -140,7 +183,8 @@ public record NodeSettings(
         record,
         recordBytes,
         keys,
-        compatibility);
+        compatibility,
+        redisAtomicity);
   }
 
   /** The same, recorded. */
@@ -161,7 +205,8 @@ public record NodeSettings(
         file,
         bytes,
         keys,
-        compatibility);
+        compatibility,
+        redisAtomicity);
   }
 
   /** The same with the cluster's keys. */
@@ -182,7 +227,8 @@ public record NodeSettings(
         record,
         recordBytes,
         others,
-        compatibility);
+        compatibility,
+        redisAtomicity);
   }
 
   /** The same with other help for the programs of earlier releases. */
@@ -203,6 +249,29 @@ public record NodeSettings(
         record,
         recordBytes,
         keys,
+        other,
+        redisAtomicity);
+  }
+
+  /** The same with another rule for Redis commands about several partitions. */
+  public NodeSettings withRedisAtomicity(RedisAtomicity other) {
+    return new NodeSettings(
+        node,
+        bind,
+        port,
+        members,
+        dataDirectory,
+        cluster,
+        limits,
+        timing,
+        durability,
+        bounds,
+        memoryBytes,
+        drainMillis,
+        record,
+        recordBytes,
+        keys,
+        compatibility,
         other);
   }
 }

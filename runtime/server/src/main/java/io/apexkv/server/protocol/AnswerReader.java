@@ -38,6 +38,35 @@ final class AnswerReader {
     left = code == ClientAnswer.RESULTS ? Integer.MAX_VALUE : 1;
   }
 
+  /** A new reader of a payload of RESULTS that fills its buffer. */
+  static AnswerReader ofResults(ByteBuffer results) {
+    AnswerReader reader = new AnswerReader();
+    reader.buffer = results;
+    reader.code = ClientAnswer.RESULTS;
+    reader.at = 1;
+    reader.end = results.capacity();
+    reader.left = Integer.MAX_VALUE;
+    return reader;
+  }
+
+  /** A copy of RESULTS' payload. The answer to a GET_ITEM becomes one with a single result. */
+  ByteBuffer copyResults() {
+    boolean isPlain = code != ClientAnswer.RESULTS;
+    ByteBuffer copy = ByteBuffer.allocate(payloadBytes() + (isPlain ? 2 : 0));
+    if (isPlain) {
+      copy.put((byte) ResultCodes.THEN_RAN);
+      copy.put((byte) (code == ClientAnswer.ITEM ? ResultCodes.ITEM : ResultCodes.NOT_FOUND));
+    }
+    return copy.put(copy.position(), buffer, payload, payloadBytes());
+  }
+
+  /** Moves to the next result of RESULTS, and appends its bytes to a buffer. */
+  void copyNext(ByteBuffer target) {
+    int first = at;
+    next();
+    target.put(buffer.slice(first, at - first));
+  }
+
   /** One of {@link ClientAnswer}. */
   int code() {
     return code;
@@ -160,6 +189,13 @@ final class AnswerReader {
 
   long number() {
     return number;
+  }
+
+  /** A copy of this result's value. */
+  byte[] value() {
+    byte[] value = new byte[valueLength];
+    buffer.get(valueOffset, value);
+    return value;
   }
 
   int valueOffset() {

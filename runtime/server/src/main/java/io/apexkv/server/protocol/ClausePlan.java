@@ -1,42 +1,79 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The clauses of one request, in any order of sections. All connections share one.
+ * The clauses that one command or one EXEC needs, in any order of sections.
  *
  * <p>A command that runs <em>alone</em> makes its conditions, as in SETNX, comparisons of the
  * transaction. The commands of an EXEC can't: the others run also if one's condition does not hold.
- * There the plan <em>guesses</em> whether a key is present, and compares the guess. If a guess was
- * wrong, nothing changes, and the else-operations tell the truth for the next attempt.
+ * They rely on {@link Guesses}.
  */
 final class ClausePlan {
 
   /** In the place of a value's word. */
   static final int NO_VALUE = -1;
 
-  private static final RedisWords NONE = new RedisWords();
+  /** The longest value of a server. */
+  static final int MOST_VALUE_BYTES = 1 << 20;
+
+  private static final int FIRST_CAPACITY = 4;
+
+  /** One clause. Its key and its value are words. */
+  static final class Clause {
+    private static final RedisWords NONE = new RedisWords();
+
+    int section;
+    ClauseKind kind = ClauseKind.GET;
+    long number;
+    RedisWords keys = NONE;
+    int key;
+    RedisWords values = NONE;
+    int value;
+
+    int keyLength() {
+      return keys.length(key);
+    }
+
+    int valueLength() {
+      return value == NO_VALUE ? 0 : values.length(value);
+    }
+
+    int bytes() {
+      return Clauses.FIXED_BYTES + keyLength() + valueLength();
+    }
+
+    /** Writes it at an offset; returns the offset behind it. */
+    int put(ByteBuffer target, int offset) {
+      int at = keys.putString(key, target, offset);
+      target.put(at, (byte) section).put(at + 1, (byte) kind.code()).putLong(at + 2, number);
+      if (value == NO_VALUE) {
+        target.putInt(at + 2 + Long.BYTES, 0);
+      } else {
+        values.putString(value, target, at + 2 + Long.BYTES);
+      }
+      return offset + bytes();
+    }
+  }
 
   private final Placement placement;
-  private final RedisWords[] commands = new RedisWords[Clauses.MOST];
-  private final ClauseKind[] kinds = new ClauseKind[Clauses.MOST];
-  private final int[] sections = new int[Clauses.MOST];
-  private final int[] keys = new int[Clauses.MOST];
-  private final int[] values = new int[Clauses.MOST];
-  private final long[] numbers = new long[Clauses.MOST];
+
+  /** Those behind {@link #count} are used again. */
+  private Clause[] clauses = new Clause[FIRST_CAPACITY];
+
   private int count;
   private int operations;
   private boolean hasTooMany;
-  private boolean isAlone;
 
-  /** Bit i is set if guess i says "present". */
-  private long guessed;
-
-  private int guesses;
+  /** Null for a command that runs alone. */
+  private @Nullable Guesses guesses;
 
   ClausePlan(Placement placement) {
     this.placement = placement;
@@ -44,27 +81,20 @@ final class ClausePlan {
 
   /** Begins the plan of a command that runs alone. */
   void beginAlone() {
-    beginMany(0);
-    isAlone = true;
-  }
-
-  /**
-   * Begins the plan of an EXEC.
-   *
-   * @param presentKeys bit i is set if the key of guess i shall be taken as present
-   */
-  void beginMany(long presentKeys) {
-    Arrays.fill(commands, 0, count, NONE);
     count = 0;
     operations = 0;
-    guesses = 0;
     hasTooMany = false;
-    isAlone = false;
-    guessed = presentKeys;
+    guesses = null;
+  }
+
+  /** Begins a plan that relies on guesses. */
+  void begin(Guesses itsGuesses) {
+    beginAlone();
+    guesses = itsGuesses;
   }
 
   boolean isAlone() {
-    return isAlone;
+    return guesses == null;
   }
 
   /** Adds an operation without a number and a value. */
@@ -74,22 +104,39 @@ final class ClausePlan {
 
   /** Adds an operation; key and value are words. */
   void then(ClauseKind kind, RedisWords words, int key, long number, int value) {
-    add(Clauses.THEN, kind, words, key, number, value);
+    add(Clauses.THEN, kind, words, key, number).value = value;
     operations++;
+  }
+
+  /** Adds an operation whose value is no word of the command. */
+  void then(ClauseKind kind, RedisWords words, int key, long number, byte[] value) {
+    Clause clause = add(Clauses.THEN, kind, words, key, number);
+    clause.values = RedisWords.of(value);
+    clause.value = 0;
+    operations++;
+  }
+
+  /** Adds a read that runs if a comparison does not hold. */
+  Clause otherwise(ClauseKind kind, RedisWords words, int key) {
+    return add(Clauses.ELSE, kind, words, key, 0);
   }
 
   /** Adds a GET that also runs if the command's condition does not hold. */
   void getInAnyCase(RedisWords words, int key) {
     then(ClauseKind.GET, words, key);
-    if (isAlone) {
-      add(Clauses.ELSE, ClauseKind.GET, words, key, 0, NO_VALUE);
+    if (isAlone()) {
+      otherwise(ClauseKind.GET, words, key);
     }
   }
 
   /** Lets everything depend on a key's version; 0 stands for an absent key. */
   void ifVersion(RedisWords words, int key, long version) {
-    ClauseKind kind = version == 0 ? ClauseKind.ABSENT : ClauseKind.VERSION;
-    add(Clauses.IF, kind, words, key, version, NO_VALUE);
+    add(Clauses.IF, version == 0 ? ClauseKind.ABSENT : ClauseKind.VERSION, words, key, version);
+  }
+
+  /** Lets everything depend on whether a key is present. */
+  void ifPresent(RedisWords words, int key, boolean present) {
+    add(Clauses.IF, present ? ClauseKind.PRESENT : ClauseKind.ABSENT, words, key, 0);
   }
 
   /**
@@ -98,49 +145,39 @@ final class ClausePlan {
    * @return whether the command shall add its operations
    */
   boolean require(RedisWords words, int key, boolean present) {
-    if (isAlone) {
-      compare(words, key, present);
+    if (guesses == null) {
+      ifPresent(words, key, present);
+      return true;
     }
-    return isAlone || isPresent(words, key) == present;
+    return guesses.isPresent(words, key) == present;
   }
 
-  private void compare(RedisWords words, int key, boolean present) {
-    add(Clauses.IF, present ? ClauseKind.PRESENT : ClauseKind.ABSENT, words, key, 0, NO_VALUE);
+  private Clause add(int section, ClauseKind kind, RedisWords words, int key, long number) {
+    hasTooMany |= count == LongTxn.MOST_CLAUSES;
+    if (count == clauses.length && !hasTooMany) {
+      clauses = Arrays.copyOf(clauses, 2 * count);
+    }
+    int place = hasTooMany ? count - 1 : count++;
+    if (clauses[place] == null) {
+      clauses[place] = new Clause();
+    }
+    Clause clause = clauses[place];
+    clause.section = section;
+    clause.kind = kind;
+    clause.number = number;
+    clause.keys = words;
+    clause.key = key;
+    clause.values = words;
+    clause.value = NO_VALUE;
+    return clause;
   }
 
-  /** After the operations so far. */
-  private boolean isPresent(RedisWords words, int key) {
-    for (int i = count - 1; i >= 0; i--) {
-      if (words.isSame(key, commands[i], keys[i])) {
-        switch (kinds[i]) {
-          case PUT, PUT_KEEP_TTL, INCR, APPEND, PRESENT, VERSION, VALUE -> {
-            return true;
-          }
-          case DEL, ABSENT -> {
-            return false;
-          }
-          default -> {} // it neither tells nor changes that
-        }
-      }
-    }
-    boolean guess = (guessed >>> guesses++ & 1) != 0;
-    compare(words, key, guess);
-    add(Clauses.ELSE, ClauseKind.TTL, words, key, 0, NO_VALUE);
-    return guess;
+  int count() {
+    return count;
   }
 
-  private void add(
-      int section, ClauseKind kind, RedisWords words, int key, long number, int value) {
-    if (count == Clauses.MOST) {
-      hasTooMany = true;
-      return;
-    }
-    commands[count] = words;
-    kinds[count] = kind;
-    sections[count] = section;
-    keys[count] = key;
-    values[count] = value;
-    numbers[count++] = number;
+  Clause get(int clause) {
+    return clauses[clause];
   }
 
   /** The then-operations so far. Each will have a result. */
@@ -148,98 +185,75 @@ final class ClausePlan {
     return operations;
   }
 
+  /** Whether clauses were left out, because no transaction can have so many. */
   boolean hasTooMany() {
     return hasTooMany;
   }
 
-  boolean isEmpty() {
-    return count == 0;
-  }
-
-  /** Whether the kernel may answer BUSY only because a value has grown meanwhile. */
-  boolean mayBeOutgrown() {
-    for (int i = 0; i < count; i++) {
-      if (kinds[i].stores() && kinds[i].keepsValue()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Whether one transaction can have so many clauses, and these keys. */
-  boolean isOneTransaction() {
-    return !hasTooMany && isInOneGroup();
-  }
-
-  private boolean isInOneGroup() {
-    for (int i = 1; i < count && placement.partitions() > 1; i++) {
-      if (groupOf(i) != groupOf(0)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private long groupOf(int clause) {
-    RedisWords words = commands[clause];
-    int key = keys[clause];
-    return placement.groupOf(words.buffer(), words.offset(key), words.length(key));
+  long groupOf(RedisWords words, int key) {
+    return placement.partitions() == 1
+        ? placement.groupAt(0)
+        : placement.groupOf(words.buffer(), words.offset(key), words.length(key));
   }
 
   /**
-   * Builds the request: GET, PUT or DEL if that says it all, else TXN. The plan is not empty.
-   *
-   * @throws RedisError if no request can have these clauses
+   * Whether one short request is all that it will ever need. The kernel may answer BUSY if a value
+   * that is copied has grown meanwhile, or TOO_LARGE if it stores and returns too much.
    */
-  void build(RequestFrame frame) {
-    requireOneRequest();
-    if (count == 1 && kinds[0] == ClauseKind.GET) {
-      frame.begin(ClientCommand.GET).putString(commands[0], keys[0]);
-    } else if (count == 1 && kinds[0] == ClauseKind.DEL) {
-      frame.begin(ClientCommand.DEL).putString(commands[0], keys[0]);
-    } else if (count == 1 && kinds[0] == ClauseKind.PUT && numbers[0] == 0) {
-      frame.begin(ClientCommand.PUT).putString(commands[0], keys[0]);
-      frame.putString(commands[0], values[0]);
-    } else {
-      frame.begin(ClientCommand.TXN);
-      for (int section = Clauses.IF; section <= Clauses.ELSE; section++) {
-        putClauses(section, frame);
+  boolean isOneRequest() {
+    long bytes = 0;
+    boolean returnsValue = false;
+    for (int i = 0; i < count; i++) {
+      Clause clause = clauses[i];
+      if ((clause.kind.stores() && clause.kind.keepsValue())
+          || (i > 0 && groupOf(clause.keys, clause.key) != groupOf(get(0).keys, get(0).key))) {
+        return false;
+      }
+      bytes += clause.kind.stores() ? clause.keyLength() + clause.valueLength() : 0;
+      returnsValue |= clause.kind == ClauseKind.GET;
+    }
+    int mostBytes = RequestFrame.MOST_KEY_BYTES + (returnsValue ? 0 : MOST_VALUE_BYTES);
+    return count <= Clauses.MOST && (count == 1 || bytes <= mostBytes);
+  }
+
+  /**
+   * Checks keys and values.
+   *
+   * @throws RedisError if the store can't have one
+   */
+  void requireValid() {
+    for (int i = 0; i < count; i++) {
+      RequestFrame.requireKey(clauses[i].keyLength());
+      int bytes = clauses[i].valueLength();
+      if (bytes > MOST_VALUE_BYTES) {
+        throw RedisError.failed(
+            "TOO_LARGE: a value has at most " + MOST_VALUE_BYTES + " bytes, this one has " + bytes);
       }
     }
   }
 
-  private void requireOneRequest() {
-    if (hasTooMany) {
-      throw tooMany();
-    }
-    long bytes = 0;
-    for (int i = 0; i < count; i++) {
-      RequestFrame.requireKey(commands[i].length(keys[i]));
-      bytes += Clauses.FIXED_BYTES + commands[i].length(keys[i]);
-      bytes += values[i] == NO_VALUE ? 0 : commands[i].length(values[i]);
-    }
-    if (bytes > RequestFrame.MOST_PAYLOAD_BYTES) {
-      throw RedisError.failed("TOO_LARGE: the keys and values have " + bytes + " bytes; split it");
-    }
-    if (!isInOneGroup()) {
-      throw new RedisError("CROSSSLOT Keys in request don't hash to the same slot");
-    }
-  }
-
-  static RedisError tooMany() {
-    return RedisError.failed(
-        "TOO_LARGE: one atomic step has at most 64 comparisons and operations; split it");
-  }
-
-  private void putClauses(int section, RequestFrame frame) {
-    for (int i = 0; i < count; i++) {
-      if (sections[i] == section) {
-        frame.putString(commands[i], keys[i]);
-        frame.putByte(section).putByte(kinds[i].code()).putLong(numbers[i]);
-        if (values[i] == NO_VALUE) {
-          frame.putInt(0);
-        } else {
-          frame.putString(commands[i], values[i]);
+  /**
+   * Builds a short request: GET, PUT or DEL if that says it all, else TXN. The plan is not empty.
+   *
+   * @throws RedisError if a key or a value is invalid
+   */
+  void build(RequestFrame frame) {
+    requireValid();
+    Clause first = clauses[0];
+    if (count == 1 && first.kind == ClauseKind.GET) {
+      frame.begin(ClientCommand.GET).putString(first.keys, first.key);
+    } else if (count == 1 && first.kind == ClauseKind.DEL) {
+      frame.begin(ClientCommand.DEL).putString(first.keys, first.key);
+    } else if (count == 1 && first.kind == ClauseKind.PUT && first.number == 0) {
+      frame.begin(ClientCommand.PUT).putString(first.keys, first.key);
+      frame.putString(first.values, first.value);
+    } else {
+      frame.begin(ClientCommand.TXN);
+      for (int section = Clauses.IF; section <= Clauses.ELSE; section++) {
+        for (int i = 0; i < count; i++) {
+          if (clauses[i].section == section) {
+            frame.put(clauses[i]);
+          }
         }
       }
     }

@@ -96,6 +96,19 @@ public interface Codec {
     /** The client wants to leave. The connection closes after all answers. */
     void end();
 
+    /** Reads what the client has sent by now, also if it had to wait. Received bytes may move. */
+    default void readMore() {}
+
+    /** Lets about 5 ms pass before the next call of {@link Codec#next}; false if it can't. */
+    default boolean nap() {
+      return false;
+    }
+
+    /** The same, but false if the client will send nothing more. */
+    default boolean napForBytes() {
+      return false;
+    }
+
     /** Closes the connection at once, without a word. The reason goes to the log. */
     void drop(String reason);
   }

@@ -11,13 +11,16 @@ final class CommandFramer {
   static final int INCOMPLETE = 0;
 
   /** Most bytes of an array with its strings. */
-  static final int MOST_BYTES = 2 << 20;
+  static final int MOST_BYTES = 16 << 20;
 
   /** Most strings of an array. */
-  static final int MOST_WORDS = 1 << 16;
+  static final int MOST_WORDS = 1 << 19;
 
   /** Most bytes of a line with its end, as in Redis. */
   static final int MOST_LINE_BYTES = 64 << 10;
+
+  /** Redis itself refuses a longer string, in the same words. */
+  private static final int REDIS_MOST_BYTES = 512 << 20;
 
   private static final int MOST_DIGITS = 18;
   private static final int NO_HEAD_YET = -1;
@@ -69,7 +72,7 @@ final class CommandFramer {
         return INCOMPLETE;
       }
       if (number > MOST_WORDS) {
-        throw invalid(INVALID_COUNT);
+        throw invalid(INVALID_COUNT + "; a command has at most " + MOST_WORDS + " words");
       }
       wordsLeft = (int) Math.max(0, number);
       at = behindNumber;
@@ -92,8 +95,11 @@ final class CommandFramer {
     if (!readNumber(in, at + 1, INVALID_LENGTH)) {
       return false;
     }
-    if (number < 0 || behindNumber + number + 2 > MOST_BYTES) {
+    if (number < 0 || number > REDIS_MOST_BYTES) {
       throw invalid(INVALID_LENGTH);
+    }
+    if (behindNumber + number + 2 > MOST_BYTES) {
+      throw invalid(INVALID_LENGTH + "; a command has at most 16 MiB");
     }
     int end = behindNumber + (int) number + 2;
     if (end > in.size()) {

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** The state of one Redis or text connection, and its way to the kernel. */
 final class Conversation {
@@ -13,6 +14,7 @@ final class Conversation {
   final RedisPort port;
   final long id;
   final MultiQueue multi;
+  final FailedWatch failedWatch;
   boolean isResp3;
 
   /** Of CLIENT SETNAME; empty if there is none. */
@@ -24,20 +26,25 @@ final class Conversation {
   /** The last cursor that it got. Other clients can't push this one out. */
   ScanCursors.@Nullable Cursor lastCursor;
 
-  private final HeldMemory.Account account;
+  final HeldMemory.Account account;
+  private final Consumer<String> drop;
   private Codec.@Nullable RequestSink sink;
   private int requests;
   private int owed;
   private long errandBytes;
 
   /**
-   * @param giveWay ends the connection, because others need the memory that it holds
+   * @param drop ends the connection at once, for a reason
    */
-  Conversation(RedisPort port, Runnable giveWay) {
+  Conversation(RedisPort port, Consumer<String> drop) {
+    this.drop = drop;
     this.port = port;
     id = port.nextId();
-    account = port.memory.open(giveWay);
-    multi = new MultiQueue(account);
+    account =
+        port.memory.open(
+            () -> drop("others need the memory that its commands hold, and it held most"));
+    failedWatch = new FailedWatch(port.wallMillis);
+    multi = new MultiQueue(account, failedWatch);
   }
 
   void use(Codec.RequestSink to) {
@@ -46,6 +53,11 @@ final class Conversation {
 
   Codec.RequestSink sink() {
     return Objects.requireNonNull(sink);
+  }
+
+  /** Ends the connection at once, without a word. The reason goes to the log. */
+  void drop(String reason) {
+    drop.accept(reason);
   }
 
   boolean isInQuorumKeyspace() {
@@ -66,6 +78,11 @@ final class Conversation {
   /** Sends the port's frame for an errand, which reads the answer itself. */
   void request() {
     request(ReplyForm.OK);
+  }
+
+  /** The same for a request about a hidden key, whatever keyspace is selected. */
+  void requestInDefault() {
+    send(ReplyForm.OK);
   }
 
   /** Asks for the node's map, for an errand. */
@@ -96,7 +113,7 @@ final class Conversation {
    *
    * @throws RedisError if there is no room
    */
-  void hold(int bytes) {
+  void hold(long bytes) {
     account.take(bytes);
     errandBytes += bytes;
   }
@@ -114,9 +131,19 @@ final class Conversation {
 
   /** The errand has ended, or has not begun. */
   void releaseErrand() {
-    if (errandBytes > 0) {
-      account.give(errandBytes);
-      errandBytes = 0;
+    releaseErrandTo(0);
+  }
+
+  /** What the errand holds now. */
+  long errandBytes() {
+    return errandBytes;
+  }
+
+  /** The errand holds only so many bytes from now on. */
+  void releaseErrandTo(long bytes) {
+    if (errandBytes > bytes) {
+      account.give(errandBytes - bytes);
+      errandBytes = bytes;
     }
   }
 

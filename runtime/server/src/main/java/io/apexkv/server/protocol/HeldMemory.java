@@ -4,17 +4,17 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds the heap that connections hold between two calls: commands that wait for EXEC or for the
- * kernel, and keys that wait for the end of KEYS. If it is used up, the connection that holds most
- * gives way. So a client that needs little is always served.
+ * Bounds the heap that connections hold between two calls: commands that are long or wait for EXEC
+ * or for the kernel, the values of an MGET, and keys that wait for the end of KEYS. If it is used
+ * up, the connection that holds most gives way. So a client that needs little is always served.
  */
 final class HeldMemory {
 
   /** Bytes of all connections of a node together. */
-  static final int NODE_BYTES = 32 << 20;
+  static final int NODE_BYTES = 64 << 20;
 
   /** Bytes of one connection. */
-  static final int CONNECTION_BYTES = 24 << 20;
+  static final int CONNECTION_BYTES = 48 << 20;
 
   /** What one connection holds. */
   final class Account {
@@ -31,7 +31,7 @@ final class HeldMemory {
      *
      * @throws RedisError if this connection would hold too much
      */
-    void take(int wanted) {
+    void take(long wanted) {
       if (bytes + wanted > connectionBytes) {
         throw tooMuch();
       }

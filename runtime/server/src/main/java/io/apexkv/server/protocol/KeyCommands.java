@@ -58,10 +58,11 @@ final class KeyCommands {
     return switch (command) {
       case GET -> eachKey(ClauseKind.GET, words, ReplyForm.VALUE);
       case SET -> set(words);
+      case GETEX -> getAndExpire(words);
       case MGET -> eachKey(ClauseKind.GET, words, ReplyForm.VALUES);
       case STRLEN -> eachKey(ClauseKind.GET, words, ReplyForm.LENGTH);
       case DEL, UNLINK -> eachKey(ClauseKind.DEL, words, ReplyForm.COUNT);
-      case EXISTS -> eachKey(presenceTest(words), words, ReplyForm.COUNT);
+      case EXISTS, TOUCH -> eachKey(presenceTest(words), words, ReplyForm.COUNT);
       case TYPE -> eachKey(presenceTest(words), words, ReplyForm.TYPE);
       case TTL -> eachKey(ClauseKind.TTL, words, ReplyForm.SECONDS);
       case PTTL -> eachKey(ClauseKind.TTL, words, ReplyForm.MILLIS);
@@ -126,10 +127,7 @@ final class KeyCommands {
     }
     boolean holds = true;
     for (int key = KEY; key < words.count() && command != RedisCommand.MSET; key += 2) {
-      holds &= plan.require(words, key, false); // for each key, so that each attempt guesses alike
-      if (plan.hasTooMany()) {
-        return form;
-      }
+      holds &= plan.require(words, key, false); // for each key, so that one attempt learns all
     }
     for (int key = KEY; key < words.count() && holds; key += 2) {
       plan.then(ClauseKind.PUT, words, key, NO_EXPIRY, key + 1);
@@ -183,6 +181,40 @@ final class KeyCommands {
       put(words, KEY + 1, millis);
     }
     return gets ? ReplyForm.VALUE : ReplyForm.OK;
+  }
+
+  /** {@code GETEX key [EX seconds | PX ms | EXAT date | PXAT date | PERSIST]}. */
+  private ReplyForm getAndExpire(RedisWords words) {
+    boolean persists = false;
+    Expiry expiry = null;
+    int time = 0;
+    for (int i = KEY + 1; i < words.count(); i++) {
+      Expiry named = expiryNamed(words, i);
+      if (words.is(i, "PERSIST") && expiry == null) {
+        persists = true;
+      } else if (named == null || persists || (expiry != null && expiry != named)) {
+        throw RedisError.syntax();
+      } else {
+        expiry = named;
+        time = ++i;
+      }
+    }
+    if (time == words.count()) {
+      throw RedisError.syntax();
+    }
+    long millis =
+        expiry == null
+            ? NO_EXPIRY
+            : positiveTimeToLive(RedisCommand.GETEX, words.number(time), expiry);
+    plan.then(ClauseKind.GET, words, KEY);
+    if (persists) {
+      plan.then(ClauseKind.PERSIST, words, KEY);
+    } else if (millis == OVER) {
+      plan.then(ClauseKind.DEL, words, KEY);
+    } else if (expiry != null) {
+      plan.then(ClauseKind.EXPIRE, words, KEY, millis, ClausePlan.NO_VALUE);
+    }
+    return ReplyForm.VALUE;
   }
 
   private static @Nullable Expiry expiryNamed(RedisWords words, int word) {

@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -15,7 +16,9 @@ final class KeyListing implements Errand {
   /** A SCAN ends when it has looked at so many keys, whatever its COUNT is. */
   private static final int MOST_SCANNED_KEYS = 8 * ScanRange.MOST_KEYS;
 
-  private static final int USUAL_COUNT = 10;
+  /** More than Redis' 10, because each cursor takes a log entry. */
+  private static final int USUAL_COUNT = 100;
+
   private static final int PAGE_OBJECT_BYTES = 96;
 
   /** Of a cursor: Redis' have 64 bits. */
@@ -37,6 +40,15 @@ final class KeyListing implements Errand {
 
   /** False for a SCAN of a type that no key has. */
   private boolean wantsStrings = true;
+
+  /** With which the client has asked. */
+  private long cursorNumber;
+
+  /** Whether the cluster has to tell what that number stands for. */
+  private boolean isLookingUp;
+
+  /** Where the next SCAN goes on. */
+  private ScanCursors.@Nullable Cursor next;
 
   private int count;
   private boolean isWriting;
@@ -82,7 +94,7 @@ final class KeyListing implements Errand {
     KeyListing scan = new KeyListing(talk, Kind.SCAN, pattern, count);
     scan.wantsStrings = wantsStrings;
     if (number != 0) {
-      scan.walk.goOnAt(cursor(talk, number));
+      scan.goOnAt(number);
     }
     return scan;
   }
@@ -98,16 +110,23 @@ final class KeyListing implements Errand {
     throw RedisError.failed("invalid cursor");
   }
 
-  private static ScanCursors.Cursor cursor(Conversation talk, long number) {
+  private void goOnAt(long number) {
+    cursorNumber = number;
     ScanCursors.Cursor known = talk.port.cursors.use(number);
     if (known != null) {
-      return known;
+      walk.goOnAt(known);
+    } else if (talk.lastCursor != null && talk.lastCursor.number() == number) {
+      walk.goOnAt(talk.lastCursor);
+    } else if (ScanCursors.mayBeCursor(number)) {
+      isLookingUp = true;
+    } else {
+      throw unknownCursor();
     }
-    if (talk.lastCursor != null && talk.lastCursor.number() == number) {
-      return talk.lastCursor;
-    }
-    throw RedisError.failed(
-        "invalid cursor: it is too old, or of another node or an earlier start; begin again at 0");
+  }
+
+  private static RedisError unknownCursor() {
+    return RedisError.failed(
+        "invalid cursor: it is too old, or only the node that gave it knows it; begin again at 0");
   }
 
   @Override
@@ -117,7 +136,15 @@ final class KeyListing implements Errand {
     }
     if (isWriting) {
       write(pages.removeFirst());
+    } else if (isLookingUp) {
+      talk.port.sharedCursors.ask(cursorNumber, talk);
     } else if (walk.hasEnded() || walk.seenKeys() >= mostKeys) {
+      if (!walk.hasEnded() && next == null) {
+        next = walk.pause(cursorNumber);
+        if (talk.port.sharedCursors.store(next, talk)) {
+          return true;
+        }
+      }
       writeHead();
       isWriting = true;
     } else {
@@ -131,10 +158,23 @@ final class KeyListing implements Errand {
 
   @Override
   public void answered(AnswerReader answer) {
-    if (answer.isFailure()) {
+    if (next != null) {
+      talk.port.sharedCursors.stored(answer);
+    } else if (answer.isFailure()) {
       throw answer.failure();
+    } else if (isLookingUp) {
+      ScanCursors.Cursor found = SharedCursors.read(cursorNumber, answer);
+      if (found == null) {
+        throw unknownCursor();
+      }
+      walk.goOnAt(found);
+      isLookingUp = false;
+    } else {
+      keep(walk.read(answer));
     }
-    List<byte[]> keys = walk.read(answer);
+  }
+
+  private void keep(List<byte[]> keys) {
     if (keys.isEmpty() || !wantsStrings) {
       return;
     }
@@ -153,7 +193,6 @@ final class KeyListing implements Errand {
       return;
     }
     if (kind == Kind.SCAN) {
-      ScanCursors.Cursor next = walk.hasEnded() ? null : walk.pause();
       talk.lastCursor = next;
       out.array(2);
       out.bulk(Long.toString(next == null ? 0 : next.number()));

@@ -39,8 +39,8 @@ final class KeyWalk {
   }
 
   /** A new cursor for the rest of the walk, which has not ended. */
-  ScanCursors.Cursor pause() {
-    return talk.port.cursors.add(partition, from);
+  ScanCursors.Cursor pause(long previous) {
+    return talk.port.cursors.add(previous, partition, from);
   }
 
   boolean hasEnded() {

@@ -19,6 +19,7 @@ final class LocalCommands {
     switch (command) {
       case PING -> ping(words, out);
       case ECHO -> out.bulk(words.buffer(), words.offset(1), words.length(1));
+      case TIME -> time(talk.port.wallMillis.getAsLong(), out);
       case HELLO -> hello(words, talk);
       case SELECT -> {
         talk.keyspace = null; // only SELECT of the default keyspace comes here, from EXEC
@@ -29,9 +30,9 @@ final class LocalCommands {
         talk.multi.discard();
         out.ok();
       }
-      case INFO -> ServerFacts.info(words, out);
+      case INFO -> ServerFacts.info(words, talk.port);
       case COMMAND -> ServerFacts.command(words, out);
-      case CONFIG -> ServerFacts.config(words, out);
+      case CONFIG -> ServerFacts.config(words, talk.port);
       // Cluster clients would place keys by another hash.
       case CLUSTER -> throw RedisError.failed("This instance has cluster support disabled");
       default -> throw new IllegalArgumentException(command + " needs the kernel");
@@ -44,6 +45,12 @@ final class LocalCommands {
       case 2 -> out.bulk(words.buffer(), words.offset(1), words.length(1));
       default -> throw RedisError.wrongNumberOfArguments("ping");
     }
+  }
+
+  private static void time(long millis, RespWriter out) {
+    out.array(2);
+    out.bulk(Long.toString(Math.floorDiv(millis, 1000)));
+    out.bulk(Integer.toString(1000 * Math.floorMod(millis, 1000)));
   }
 
   /** {@code HELLO [2 | 3 [SETNAME name]]}. */

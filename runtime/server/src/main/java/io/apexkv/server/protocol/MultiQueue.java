@@ -1,8 +1,11 @@
 package io.apexkv.server.protocol;
 
-import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.server.protocol.KeyWatches.Watched;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What a connection has watched, and what it has queued since MULTI. */
 final class MultiQueue {
@@ -12,25 +15,22 @@ final class MultiQueue {
    */
   record Queued(RedisCommand command, RedisWords words) {}
 
-  /**
-   * @param key has the key as its only word
-   * @param version 0 if the key was absent
-   */
-  record Watched(RedisWords key, long version) {}
-
-  private static final int WATCHED_BYTES = 48;
+  /** Heap for a watched key, besides its bytes. */
+  static final int WATCHED_BYTES = 512;
 
   private final HeldMemory.Account account;
-  private final List<Queued> commands = new ArrayList<>();
-  private final List<Watched> watched = new ArrayList<>();
+  private final FailedWatch failedWatch;
+  private List<Queued> commands = new ArrayList<>();
+  private Map<ByteBuffer, Watched> watched = new LinkedHashMap<>();
   private long heldBytes;
   private boolean isOpen;
 
-  /** A command was refused after MULTI, or a WATCH has failed. EXEC must not run. */
+  /** A command was refused after MULTI. EXEC must not run. */
   private boolean isSpoiled;
 
-  MultiQueue(HeldMemory.Account account) {
+  MultiQueue(HeldMemory.Account account, FailedWatch failedWatch) {
     this.account = account;
+    this.failedWatch = failedWatch;
   }
 
   /** Whether MULTI has come, and neither EXEC nor DISCARD. */
@@ -43,17 +43,17 @@ final class MultiQueue {
   }
 
   boolean isSpoiled() {
-    return isSpoiled;
+    return isSpoiled || failedWatch.counts();
   }
 
-  void setSpoiled(boolean spoiled) {
-    isSpoiled = spoiled;
+  void spoil() {
+    isSpoiled = true;
   }
 
   /**
    * Queues a command.
    *
-   * @throws RedisError if no transaction can have it
+   * @throws RedisError if no transaction can have it, or there is no room
    */
   void add(RedisCommand command, RedisWords words) {
     if (command.family == RedisCommand.Family.WALK) {
@@ -62,47 +62,38 @@ final class MultiQueue {
     if (command == RedisCommand.SELECT && !SelectErrand.isOfDefault(words)) {
       throw KeyspaceCommands.refusal("transactions");
     }
-    if (commands.size() == Clauses.MOST) {
-      throw ClausePlan.tooMany();
-    }
     if (!isSpoiled) {
       hold(words.copyBytes());
       commands.add(new Queued(command, words.copy()));
     }
   }
 
-  /**
-   * Notes the version of a key, unless it is watched already.
-   *
-   * @throws RedisError if too many are watched
-   */
-  void watch(RedisWords words, int key, long version) {
-    for (Watched earlier : watched) {
-      if (words.isSame(key, earlier.key(), 0)) {
-        return;
-      }
-    }
-    if (watched.size() == Clauses.MOST) {
-      throw ClausePlan.tooMany();
-    }
-    RedisWords one = new RedisWords();
-    one.begin(words.buffer());
-    one.add(words.offset(key), words.length(key));
-    hold(WATCHED_BYTES + one.copyBytes());
-    watched.add(new Watched(one.copy(), version));
+  boolean isWatched(RedisWords words, int key) {
+    return watched.containsKey(words.slice(key));
   }
 
-  private void hold(int bytes) {
+  /**
+   * Notes keys, all or none.
+   *
+   * @throws RedisError if there is no room
+   */
+  void watch(List<Watched> keys) {
+    hold(keys.stream().mapToLong(each -> WATCHED_BYTES + each.key().length(0)).sum());
+    keys.forEach(each -> watched.putIfAbsent(each.key().slice(0), each));
+  }
+
+  private void hold(long bytes) {
     account.take(bytes);
     heldBytes += bytes;
   }
 
+  /** Nobody changes the list after {@link #handOver}. */
   List<Queued> commands() {
-    return List.copyOf(commands);
+    return commands;
   }
 
   List<Watched> watched() {
-    return List.copyOf(watched);
+    return List.copyOf(watched.values());
   }
 
   /** Forgets everything. */
@@ -114,10 +105,11 @@ final class MultiQueue {
   long handOver() {
     long bytes = heldBytes;
     heldBytes = 0;
-    commands.clear();
-    watched.clear();
+    commands = new ArrayList<>();
+    watched = new LinkedHashMap<>();
     isOpen = false;
     isSpoiled = false;
+    failedWatch.forget();
     return bytes;
   }
 }

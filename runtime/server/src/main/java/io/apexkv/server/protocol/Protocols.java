@@ -5,6 +5,7 @@ import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The protocols that clients may speak on a node's port. Used by the event loop's thread. */
 public final class Protocols {
@@ -12,6 +13,9 @@ public final class Protocols {
   private final int node;
   private final Placement placement;
   private final LongSupplier wallMillis;
+
+  private RedisAtomicity atomicity = RedisAtomicity.WHOLE;
+  private Supplier<NodeFacts> facts = () -> NodeFacts.atLevel(0);
 
   /** Made for the first client that needs it. */
   private @Nullable RedisPort redis;
@@ -38,6 +42,12 @@ public final class Protocols {
     wideSessions = new WideSessions(placement, nowNanos);
   }
 
+  /** Tells the Redis port its setting and its node, before the first connection. */
+  public void serveRedis(RedisAtomicity itsAtomicity, Supplier<NodeFacts> itsFacts) {
+    atomicity = itsAtomicity;
+    facts = itsFacts;
+  }
+
   /**
    * A codec for a new connection.
    *
@@ -53,7 +63,7 @@ public final class Protocols {
       return null;
     }
     if (redis == null) {
-      redis = new RedisPort(placement, wallMillis);
+      redis = new RedisPort(placement, wallMillis, atomicity, facts);
     }
     return new RedisCodec(redis);
   }

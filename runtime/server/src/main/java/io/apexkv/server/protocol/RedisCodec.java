@@ -23,6 +23,12 @@ final class RedisCodec implements Codec {
   /** Of the first command in the input. */
   private int commandBytes;
 
+  /** Null unless that command is long. */
+  private @Nullable LongCommand longCommand;
+
+  /** Null when it is known that the connection's lines of text are meant as such. */
+  private @Nullable PipeOfLines pipe = new PipeOfLines();
+
   private boolean isText;
   private boolean hasHadCommand;
   private boolean isHttp;
@@ -38,7 +44,7 @@ final class RedisCodec implements Codec {
 
   RedisCodec(RedisPort port) {
     this.port = port;
-    this.talk = new Conversation(port, this::giveWay);
+    this.talk = new Conversation(port, this::drop);
   }
 
   /** Whether a connection that begins with this byte is one of Redis or text. */
@@ -50,19 +56,30 @@ final class RedisCodec implements Codec {
   public boolean next(Received in, RequestSink to) {
     talk.use(to);
     port.out.begin(to, talk.isResp3);
-    boolean goesOn = errand == null ? takeCommand(in, to) : step(errand);
+    boolean goesOn = errand == null ? takeCommand(in, to) : step(errand, in, to);
     port.out.flush();
     return goesOn;
   }
 
   private boolean takeCommand(Received in, RequestSink to) {
+    talk.failedWatch.before();
     try {
-      if (!split(in)) {
-        return false;
+      commandBytes = framer.length(longCommand == null ? in : longCommand);
+      boolean isWhole = commandBytes != CommandFramer.INCOMPLETE;
+      if (longCommand == null && (isWhole ? commandBytes : in.size()) > LongCommand.LEAST_BYTES) {
+        longCommand = new LongCommand(in, talk.account);
       }
+      if (!isWhole) {
+        return longCommand != null && longCommand.move(longCommand.size());
+      }
+      split(longCommand == null ? in : longCommand);
     } catch (RedisError invalid) {
       to.refuse(ErrorWord.MALFORMED, invalid.sentence());
       return false;
+    }
+    if (isText && pipe != null && port.words.count() > 0) {
+      lookForPipe(pipe, in, to);
+      return true;
     }
     if (port.words.count() > 0 && !request(port.words)) {
       if (talk.isOwed()) {
@@ -71,17 +88,33 @@ final class RedisCodec implements Codec {
       }
       begin(port.words);
     }
-    in.consume(commandBytes);
+    (longCommand == null ? in : longCommand).consume(commandBytes);
+    longCommand = null;
     framer.reset();
+    afterCommand(in, to);
     return true;
   }
 
-  /** Puts the first command into the port's words; false if it is not whole yet. */
-  private boolean split(Received in) {
-    commandBytes = framer.length(in);
-    if (commandBytes == CommandFramer.INCOMPLETE) {
-      return false;
+  /** Before the first line of text. Of such a pipe, only the ECHO at its end runs. */
+  private void lookForPipe(PipeOfLines lines, Received in, RequestSink to) {
+    switch (lines.look(in, to, in.size() > commandBytes || PipeOfLines.isAmbiguous(port.words))) {
+      case WAIT -> {}
+      case TEXT -> pipe = null;
+      case PIPE -> {
+        isWaiting = talk.isOwed();
+        if (isWaiting) {
+          return;
+        }
+        port.out.error(RedisError.failed(PipeOfLines.SENTENCE));
+        talk.multi.discard();
+        in.consume(in.size() - PipeOfLines.ECHO_BYTES);
+        framer.reset();
+      }
     }
+  }
+
+  /** Puts the first command, which is whole, into the port's words. */
+  private void split(Received in) {
     ByteBuffer bytes = in.first(commandBytes);
     int offset = in.offset();
     isText = commandBytes == 1 || bytes.get(offset + commandBytes - 2) != '\r';
@@ -91,7 +124,6 @@ final class RedisCodec implements Codec {
       splitLine(bytes, offset);
     }
     hasHadCommand |= port.words.count() > 0;
-    return true;
   }
 
   private void splitLine(ByteBuffer bytes, int offset) {
@@ -131,7 +163,7 @@ final class RedisCodec implements Codec {
 
   private @Nullable Errand beginText(RedisWords words) {
     if (talk.multi.isOpen()) {
-      talk.multi.setSpoiled(true);
+      talk.multi.spoil();
       throw RedisError.failed("after MULTI, a line must end with CR LF");
     }
     if (TextCommands.isPing(words)) {
@@ -143,7 +175,7 @@ final class RedisCodec implements Codec {
         : TextCommands.keys(words, talk);
   }
 
-  private boolean step(Errand current) {
+  private boolean step(Errand current, Received in, RequestSink to) {
     try {
       if (failure == null && current.step()) {
         return true;
@@ -161,7 +193,14 @@ final class RedisCodec implements Codec {
     }
     errand = null;
     talk.releaseErrand();
+    afterCommand(in, to);
     return true;
+  }
+
+  private void afterCommand(Received in, RequestSink to) {
+    if (errand == null && !talk.multi.isOpen()) {
+      talk.failedWatch.after(in, to);
+    }
   }
 
   @Override
@@ -231,15 +270,16 @@ final class RedisCodec implements Codec {
     port.out.flush();
   }
 
-  private void giveWay() {
+  private void drop(String reason) {
     closed();
-    talk.sink().drop("others need the memory that its commands hold, and it held most");
+    talk.sink().drop(reason);
   }
 
   @Override
   public void closed() {
     isDropped = true;
     errand = null;
+    longCommand = null;
     talk.releaseAll();
   }
 }

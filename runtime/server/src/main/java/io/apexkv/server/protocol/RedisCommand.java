@@ -33,6 +33,17 @@ enum RedisCommand {
   PERSIST(2, Family.WRITE),
   TTL(2, Family.READ),
   PTTL(2, Family.READ),
+  GETEX(-2, Family.WRITE),
+  GETRANGE(4, Family.READ),
+  SUBSTR(4, Family.READ),
+  SETRANGE(4, Family.WRITE),
+  INCRBYFLOAT(3, Family.WRITE),
+  RENAME(3, Family.WRITE),
+  RENAMENX(3, Family.WRITE),
+  COPY(-3, Family.WRITE),
+  EXPIRETIME(2, Family.READ),
+  PEXPIRETIME(2, Family.READ),
+  TOUCH(-2, Family.READ, 1),
   SCAN(-2, Family.WALK),
   KEYS(2, Family.WALK),
   DBSIZE(1, Family.WALK),
@@ -47,6 +58,7 @@ enum RedisCommand {
   UNWATCH(1, Family.LOCAL),
   PING(-1, Family.LOCAL),
   ECHO(2, Family.LOCAL),
+  TIME(1, Family.LOCAL),
   HELLO(-1, Family.LOCAL),
   SELECT(2, Family.LOCAL),
   CLIENT(-2, Family.LOCAL),
@@ -57,9 +69,9 @@ enum RedisCommand {
 
   /** Who runs a command. */
   enum Family {
-    /** {@link KeyCommands}; it changes nothing. */
+    /** {@link KeyCommands} or {@link ValueCommands}; it changes nothing. */
     READ,
-    /** {@link KeyCommands}. */
+    /** The same; it may change keys. */
     WRITE,
     /** It needs a {@link KeyWalk}. No transaction can have it. */
     WALK,
@@ -134,9 +146,36 @@ enum RedisCommand {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether {@link KeyCommands} has it. */
+  /** Whether it becomes clauses of a {@link ClausePlan}. */
   boolean isAboutKeys() {
     return family == Family.READ || family == Family.WRITE;
+  }
+
+  /** The word of its last key as COMMAND tells it: 0 without keys, -1 for any number of them. */
+  int lastKey() {
+    if (keyStep > 0) {
+      return -1;
+    }
+    return hasTarget() ? 2 : isAboutKeys() ? 1 : 0;
+  }
+
+  /** The same in these words. */
+  int lastKey(RedisWords words) {
+    return keyStep > 0 ? words.count() - 1 : lastKey();
+  }
+
+  /** Whether a word from 1 to that of its last key is a key. */
+  boolean isKey(int word) {
+    return keyStep != 2 || word % 2 == 1;
+  }
+
+  private boolean hasTarget() {
+    return this == RENAME || this == RENAMENX || this == COPY;
+  }
+
+  /** Whether what it does to one key depends on another one. */
+  boolean isIndivisible() {
+    return hasTarget() || this == MSETNX;
   }
 
   boolean isDeletion() {

@@ -1,6 +1,7 @@
 package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Clauses;
 
 /** Decides how a command of Redis runs. */
 final class RedisCommands {
@@ -16,13 +17,16 @@ final class RedisCommands {
   static boolean request(RedisWords words, Conversation talk) {
     try {
       RedisCommand command = allowed(words, talk);
-      if (!command.isAboutKeys() || command == RedisCommand.MGET) {
+      if (!command.isAboutKeys()
+          || command == RedisCommand.MGET
+          || ValueCommands.has(command)
+          || words.count() > 1 + 2 * Clauses.MOST) {
         return false;
       }
       RedisPort port = talk.port;
       port.plan.beginAlone();
       ReplyForm form = port.keyCommands.add(command, words);
-      if (port.plan.mayBeOutgrown() || !isOneRequest(talk)) {
+      if (!port.plan.isOneRequest() || (talk.isInQuorumKeyspace() && port.plan.count() > 1)) {
         return false;
       }
       port.plan.build(port.frame);
@@ -40,12 +44,6 @@ final class RedisCommands {
     RedisCommand command = RedisCommand.of(words);
     KeyspaceCommands.require(command, words, talk);
     return command;
-  }
-
-  /** Whether the port's plan fits into one request. */
-  private static boolean isOneRequest(Conversation talk) {
-    ClausePlan plan = talk.port.plan;
-    return talk.isInQuorumKeyspace() ? plan.operations() == 1 : plan.isOneTransaction();
   }
 
   /**
@@ -84,17 +82,15 @@ final class RedisCommands {
       talk.port.out.status("QUEUED");
       return null;
     } catch (RedisError refused) {
-      talk.multi.setSpoiled(true);
+      talk.multi.spoil();
       throw refused;
     }
   }
 
   private static Errand aboutKeys(RedisCommand command, RedisWords words, Conversation talk) {
-    talk.port.plan.beginAlone();
-    talk.port.keyCommands.add(command, words);
-    return command.maySplit() && !isOneRequest(talk)
+    return talk.isInQuorumKeyspace() && command.maySplit()
         ? new KeyByKey(talk, command, talk.keep(words))
-        : new LoneCommand(talk, command, words);
+        : AtomicErrand.alone(talk, command, words);
   }
 
   private static Errand walk(RedisCommand command, RedisWords words, Conversation talk) {
@@ -142,7 +138,7 @@ final class RedisCommands {
       talk.multi.discard();
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    return new ExecErrand(talk);
+    return AtomicErrand.exec(talk);
   }
 
   private static void require(boolean holds, String sentence) {

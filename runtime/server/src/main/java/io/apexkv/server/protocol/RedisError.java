@@ -5,6 +5,9 @@ import io.apexkv.kernel.wire.ErrorWord;
 /** Ends a command with an error reply. It has no stack trace: clients can cause many. */
 final class RedisError extends RuntimeException {
 
+  /** The code for keys that must be in one group, and are not. */
+  static final String CROSSSLOT = "CROSSSLOT ";
+
   private static final String FAILED = "ERR ";
   private static final String UNKNOWN = "UNKNOWN ";
 
@@ -46,6 +49,16 @@ final class RedisError extends RuntimeException {
       return unknown(message.substring(message.indexOf(':') + 1).strip());
     }
     return word != null && word.failed() ? failed(message) : unknown(message);
+  }
+
+  /** Whether it has changed nothing, for the reason that this word of the kernel stands for. */
+  boolean is(ErrorWord word) {
+    return line.startsWith(FAILED + word + ":");
+  }
+
+  /** The same for a request that can't have changed anything that clients see. */
+  RedisError withoutEffect() {
+    return line.startsWith(UNKNOWN) ? failed("NO_LEADER: " + sentence()) : this;
   }
 
   /** As RESP has it, without the minus sign. */

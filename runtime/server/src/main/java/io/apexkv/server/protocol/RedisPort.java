@@ -1,8 +1,13 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the Redis and text connections of a node share. Words, plan, frame, answer and writer are
@@ -11,6 +16,9 @@ import java.util.function.LongSupplier;
 final class RedisPort {
 
   final Placement placement;
+  final LongSupplier wallMillis;
+  final RedisAtomicity atomicity;
+  final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
   final RedisWords words = new RedisWords();
   final InlineCommand inline = new InlineCommand();
   final ClausePlan plan;
@@ -18,14 +26,38 @@ final class RedisPort {
   final RequestFrame frame = new RequestFrame();
   final AnswerReader answer = new AnswerReader();
   final RespWriter out = new RespWriter();
-  final ScanCursors cursors = new ScanCursors(new SecureRandom().nextLong(), ScanCursors.BYTES);
+  final ScanCursors cursors = new ScanCursors(random, ScanCursors.BYTES);
+  final SharedCursors sharedCursors = new SharedCursors(this);
   final HeldMemory memory = new HeldMemory(HeldMemory.NODE_BYTES, HeldMemory.CONNECTION_BYTES);
+  private final Supplier<NodeFacts> facts;
+  private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
 
-  RedisPort(Placement placement, LongSupplier wallMillis) {
+  RedisPort(
+      Placement placement,
+      LongSupplier wallMillis,
+      RedisAtomicity atomicity,
+      Supplier<NodeFacts> facts) {
+    this.wallMillis = wallMillis;
+    this.atomicity = atomicity;
+    this.facts = facts;
     this.placement = placement;
     plan = new ClausePlan(placement);
     keyCommands = new KeyCommands(plan, wallMillis);
+  }
+
+  NodeFacts facts() {
+    return facts.get();
+  }
+
+  /** Whether the cluster's level allows them. */
+  boolean hasHiddenKeys() {
+    return facts().level() >= HiddenKeys.LEVEL;
+  }
+
+  /** The names of a group's hidden keys. */
+  HiddenKeys hiddenKeys(long group) {
+    return hiddenKeys.computeIfAbsent(group, each -> new HiddenKeys(placement, each));
   }
 
   /** The id of a new connection, from 1. */

@@ -18,6 +18,21 @@ final class RedisWords {
 
   private int count;
 
+  /** One word, in an array that nobody changes. */
+  static RedisWords of(byte[] word) {
+    RedisWords one = new RedisWords();
+    one.begin(ByteBuffer.wrap(word));
+    one.add(0, word.length);
+    return one;
+  }
+
+  /** One word: a copy of all that a buffer has. */
+  static RedisWords copyOf(ByteBuffer word) {
+    byte[] bytes = new byte[word.capacity()];
+    word.get(0, bytes);
+    return of(bytes);
+  }
+
   /** Forgets all words. The next ones are in this buffer. */
   void begin(ByteBuffer source) {
     buffer = source;
@@ -53,7 +68,7 @@ final class RedisWords {
 
   /** Bytes of heap that {@link #copy} takes, at most. */
   int copyBytes() {
-    return OBJECT_BYTES + 4 * Integer.BYTES * count + wordBytes();
+    return OBJECT_BYTES + 2 * Integer.BYTES * count + wordBytes();
   }
 
   private int wordBytes() {
@@ -68,6 +83,7 @@ final class RedisWords {
   RedisWords copy() {
     RedisWords copy = new RedisWords();
     copy.begin(ByteBuffer.allocate(wordBytes()));
+    copy.ranges = new int[2 * count];
     int at = 0;
     for (int i = 0; i < count; i++) {
       Bytes.copy(buffer, offset(i), copy.buffer, at, length(i));
@@ -111,6 +127,18 @@ final class RedisWords {
   boolean isSame(int word, RedisWords other, int otherWord) {
     return length(word) == other.length(otherWord)
         && Bytes.equal(buffer, offset(word), other.buffer, other.offset(otherWord), length(word));
+  }
+
+  /** A view of a word, which equals the views of the same bytes. */
+  ByteBuffer slice(int word) {
+    return buffer.slice(offset(word), length(word));
+  }
+
+  /** Writes a word's length and its bytes at an offset; returns the offset behind them. */
+  int putString(int word, ByteBuffer target, int at) {
+    target.putInt(at, length(word));
+    Bytes.copy(buffer, offset(word), target, at + Integer.BYTES, length(word));
+    return at + Integer.BYTES + length(word);
   }
 
   byte[] bytes(int word) {

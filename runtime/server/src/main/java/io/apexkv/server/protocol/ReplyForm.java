@@ -3,7 +3,7 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.wire.ResultCodes;
 
 /** How the results of a command's operations become its reply. */
-enum ReplyForm {
+enum ReplyForm implements RedisReply {
   /** OK if an operation ran. Else a condition did not hold: nil. */
   OK,
   /** The same with 1 and 0. */
@@ -43,7 +43,8 @@ enum ReplyForm {
   }
 
   /** Writes the reply, and takes all results of the command. */
-  void write(AnswerReader results, RespWriter out) {
+  @Override
+  public void write(AnswerReader results, RespWriter out) {
     switch (this) {
       case VALUES -> {
         out.array(results.left());

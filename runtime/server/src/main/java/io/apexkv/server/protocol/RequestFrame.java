@@ -15,6 +15,8 @@ final class RequestFrame {
 
   static final int MOST_PAYLOAD_BYTES = ClientFrame.MAX_PAYLOAD_BYTES - KEYSPACE_BYTES;
 
+  static final int MOST_KEY_BYTES = Limits.MAX_KEY_BYTES;
+
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES + KEYSPACE_BYTES;
 
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(PAYLOAD + MOST_PAYLOAD_BYTES);
@@ -23,13 +25,18 @@ final class RequestFrame {
   private int start;
   private int end;
 
+  /** Whether a key can have this length. */
+  static boolean isKey(int length) {
+    return length >= 1 && length <= MOST_KEY_BYTES;
+  }
+
   /**
    * Checks the length of a key.
    *
    * @throws RedisError if the store can't have it
    */
   static void requireKey(int length) {
-    if (length < 1 || length > Limits.MAX_KEY_BYTES) {
+    if (!isKey(length)) {
       throw RedisError.failed("a key has 1 to 4096 bytes, this one has " + length);
     }
   }
@@ -73,10 +80,23 @@ final class RequestFrame {
   }
 
   RequestFrame putString(RedisWords words, int word) {
-    putInt(words.length(word));
-    Bytes.copy(words.buffer(), words.offset(word), buffer, end, words.length(word));
-    end += words.length(word);
+    end = words.putString(word, buffer, end);
     return this;
+  }
+
+  RequestFrame putBytes(ByteBuffer source, int offset, int length) {
+    Bytes.copy(source, offset, buffer, end, length);
+    end += length;
+    return this;
+  }
+
+  void putZeros(int length) {
+    Bytes.zero(buffer, end, length);
+    end += length;
+  }
+
+  void put(ClausePlan.Clause clause) {
+    end = clause.put(buffer, end);
   }
 
   /** Makes the whole request the operation of an IN_KEYSPACE. */

@@ -2,10 +2,15 @@ package io.apexkv.server.protocol;
 
 import io.apexkv.kernel.base.Nullable;
 import java.util.LinkedHashMap;
+import java.util.random.RandomGenerator;
 
 /**
  * The numbers that SCAN gives to clients. A scan goes on at a key, and a key does not fit into a
  * number. So the node remembers the keys of its newest cursors, for all connections.
+ *
+ * <p>A number has 52 bits, so that JavaScript can count it. From the highest on: 30 that stay the
+ * same in a scan, 2 that count its steps, and 20 at random. The first two parts are its {@linkplain
+ * #placeOf place} among the {@link SharedCursors}.
  */
 final class ScanCursors {
 
@@ -15,8 +20,9 @@ final class ScanCursors {
   /** What a cursor takes besides its key, with its place in the table. */
   private static final int OBJECT_BYTES = 128;
 
-  /** Numbers begin below 2 to this power, so that JavaScript can count them exactly. */
-  private static final int FIRST_BITS = 52;
+  private static final int SCANS = 1 << 30;
+  private static final int STEPS = 4;
+  private static final int CHECK_BITS = 20;
 
   /**
    * @param from the lowest key of the partition that was not looked at; empty for its first key
@@ -28,20 +34,37 @@ final class ScanCursors {
 
   private final int mostBytes;
   private int usedBytes;
-  private long lastNumber;
+  private final RandomGenerator random;
 
-  /**
-   * @param random chooses the first number, so that a cursor of another process is not taken for
-   *     one of these
-   */
-  ScanCursors(long random, int mostBytes) {
-    this.lastNumber = random >>> (Long.SIZE - FIRST_BITS);
+  ScanCursors(RandomGenerator random, int mostBytes) {
+    this.random = random;
     this.mostBytes = mostBytes;
   }
 
-  Cursor add(int partition, byte[] from) {
-    Cursor cursor = new Cursor(++lastNumber, partition, from);
-    cursors.put(cursor.number(), cursor);
+  /** The same for every fourth cursor of a scan. */
+  static long placeOf(long number) {
+    return number >>> CHECK_BITS;
+  }
+
+  /** Whether a node may have given this number. */
+  static boolean mayBeCursor(long number) {
+    return placeOf(number) >= STEPS && placeOf(number) < (long) STEPS * SCANS;
+  }
+
+  /**
+   * A new cursor.
+   *
+   * @param previous the number with which the client has asked, or 0
+   */
+  Cursor add(long previous, int partition, byte[] from) {
+    long place = previous == 0 ? (long) STEPS * random.nextInt(1, SCANS) : placeOf(previous);
+    place += (place + 1) % STEPS - place % STEPS;
+    long number;
+    do {
+      number = place << CHECK_BITS | random.nextInt(1 << CHECK_BITS);
+    } while (cursors.containsKey(number));
+    Cursor cursor = new Cursor(number, partition, from);
+    cursors.put(number, cursor);
     usedBytes += OBJECT_BYTES + from.length;
     while (usedBytes > mostBytes) {
       usedBytes -= OBJECT_BYTES + cursors.pollFirstEntry().getValue().from().length;

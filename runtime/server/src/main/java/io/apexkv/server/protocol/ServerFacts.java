@@ -2,6 +2,7 @@ package io.apexkv.server.protocol;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,23 +27,66 @@ final class ServerFacts {
 
   private record Fact(String name, String text) {}
 
-  private static final List<Fact> SECTIONS =
-      List.of(
-          new Fact(
-              "Server",
-              "redis_version:" + VERSION + "\r\nserver_name:apexkv\r\nredis_mode:standalone"),
-          new Fact("Persistence", "loading:0"),
-          new Fact("Replication", "role:master"),
-          new Fact("Cluster", "cluster_enabled:0"));
-
-  private static final List<Fact> SETTINGS =
-      List.of(
-          new Fact("appendonly", "yes"),
-          new Fact("databases", "1"),
-          new Fact("maxmemory-policy", "noeviction"),
-          new Fact("save", ""));
+  private record Section(String name, List<Fact> facts) {}
 
   private ServerFacts() {}
+
+  private static Fact fact(String name, Object value) {
+    return new Fact(name, value.toString());
+  }
+
+  /** It leaves out what a node can't tell at once, such as the number of keys. */
+  private static List<Section> sections(RedisPort port) {
+    NodeFacts node = port.facts();
+    return List.of(
+        new Section(
+            "Server",
+            List.of(
+                fact("redis_version", VERSION),
+                fact("server_name", "apexkv"),
+                fact("redis_mode", "standalone"),
+                fact("process_id", ProcessHandle.current().pid()),
+                fact("tcp_port", node.port()),
+                fact("uptime_in_seconds", node.upSeconds()),
+                fact("uptime_in_days", Duration.ofSeconds(node.upSeconds()).toDays()),
+                fact("apexkv_node", node.node()),
+                fact("apexkv_level", node.level()),
+                fact("apexkv_partitions", port.placement.partitions()),
+                fact("apexkv_redis_atomic", port.atomicity.name().toLowerCase(Locale.ROOT)))),
+        new Section(
+            "Clients",
+            List.of(
+                fact("connected_clients", node.clients()), fact("maxclients", node.mostClients()))),
+        new Section(
+            "Memory",
+            List.of(
+                fact("used_memory", node.usedMemoryBytes()),
+                fact("maxmemory", node.memoryBytes()),
+                fact("maxmemory_policy", "noeviction"))),
+        new Section(
+            "Persistence",
+            List.of(fact("loading", node.isLoading() ? 1 : 0), fact("aof_enabled", 1))),
+        new Section("Replication", List.of(fact("role", "master"))),
+        new Section("Cluster", List.of(fact("cluster_enabled", 0))));
+  }
+
+  private static List<Fact> settings(NodeFacts node) {
+    int databases = 1; // SELECT works for each number below it
+    while (node.keyspaces().contains(Integer.toString(databases))) {
+      databases++;
+    }
+    return List.of(
+        fact("appendfsync", node.syncs() ? "always" : "no"),
+        fact("appendonly", "yes"),
+        fact("databases", databases),
+        fact("maxclients", node.mostClients()),
+        fact("maxmemory", node.memoryBytes()),
+        fact("maxmemory-policy", "noeviction"),
+        fact("notify-keyspace-events", ""),
+        fact("port", node.port()),
+        fact("proto-max-bulk-len", ClausePlan.MOST_VALUE_BYTES),
+        fact("save", ""));
+  }
 
   static void hello(int protocol, long connection, RespWriter out) {
     out.map(7);
@@ -64,7 +108,7 @@ final class ServerFacts {
   }
 
   /** {@code INFO [section ...]}. */
-  static void info(RedisWords words, RespWriter out) {
+  static void info(RedisWords words, RedisPort port) {
     requireFewWords(words);
     boolean all =
         words.count() == 1
@@ -72,12 +116,14 @@ final class ServerFacts {
             || has(words, "DEFAULT")
             || has(words, "EVERYTHING");
     List<String> texts = new ArrayList<>();
-    for (Fact section : SECTIONS) {
+    for (Section section : sections(port)) {
       if (all || has(words, section.name().toUpperCase(Locale.ROOT))) {
-        texts.add("# " + section.name() + "\r\n" + section.text() + "\r\n");
+        StringBuilder text = new StringBuilder("# " + section.name() + "\r\n");
+        section.facts().forEach(fact -> text.append(fact.name() + ":" + fact.text() + "\r\n"));
+        texts.add(text.toString());
       }
     }
-    out.verbatim(String.join("\r\n", texts));
+    port.out.verbatim(String.join("\r\n", texts));
   }
 
   private static boolean has(RedisWords words, String capitals) {
@@ -85,7 +131,8 @@ final class ServerFacts {
   }
 
   /** {@code CONFIG GET pattern ...}. */
-  static void config(RedisWords words, RespWriter out) {
+  static void config(RedisWords words, RedisPort port) {
+    RespWriter out = port.out;
     requireFewWords(words);
     if (!LocalCommands.isSubcommand(words, "GET", -3)) {
       LocalCommands.help(words, out, "GET <pattern> [<pattern> ...]");
@@ -97,9 +144,12 @@ final class ServerFacts {
     List<KeyPattern> patterns =
         IntStream.range(2, words.count())
             .filter(word -> words.length(word) <= MOST_PATTERN_BYTES)
-            .mapToObj(word -> KeyPattern.of(words, word))
+            .mapToObj(word -> words.text(word, MOST_PATTERN_BYTES).toLowerCase(Locale.ROOT))
+            .map(
+                text -> KeyPattern.of(RedisWords.of(text.getBytes(StandardCharsets.ISO_8859_1)), 0))
             .toList();
-    List<Fact> found = SETTINGS.stream().filter(fact -> matches(patterns, fact.name())).toList();
+    List<Fact> found =
+        settings(port.facts()).stream().filter(fact -> matches(patterns, fact.name())).toList();
     out.map(found.size());
     found.forEach(fact -> pair(fact.name(), fact.text(), out));
   }
@@ -109,7 +159,10 @@ final class ServerFacts {
     return patterns.stream().anyMatch(pattern -> pattern.matches(bytes, 0, name.length()));
   }
 
-  /** {@code COMMAND [COUNT | INFO [name ...]]}. After an error for DOCS, redis-cli uses its own. */
+  /**
+   * {@code COMMAND [COUNT | LIST | INFO [name ...]]}. After an error for DOCS, redis-cli uses its
+   * own.
+   */
   static void command(RedisWords words, RespWriter out) {
     requireFewWords(words);
     if (words.count() == 1 || (words.count() == 2 && words.is(1, "INFO"))) {
@@ -117,6 +170,9 @@ final class ServerFacts {
       RedisCommand.ALL.forEach(command -> describe(command, out));
     } else if (LocalCommands.isSubcommand(words, "COUNT", 2)) {
       out.integer(RedisCommand.ALL.size());
+    } else if (LocalCommands.isSubcommand(words, "LIST", 2)) {
+      out.array(RedisCommand.ALL.size());
+      RedisCommand.ALL.forEach(command -> out.bulk(command.word()));
     } else if (words.is(1, "INFO")) {
       out.array(words.count() - 2);
       for (int word = 2; word < words.count(); word++) {
@@ -128,19 +184,19 @@ final class ServerFacts {
         }
       }
     } else {
-      LocalCommands.help(words, out, "COUNT", "INFO [<command-name> ...]");
+      LocalCommands.help(words, out, "COUNT", "INFO [<command-name> ...]", "LIST");
     }
   }
 
   private static void describe(RedisCommand command, RespWriter out) {
-    boolean hasKeys = command.isAboutKeys() || command.keyStep > 0;
+    boolean hasKeys = command.lastKey() != 0;
     out.array(10);
     out.bulk(command.word());
     out.integer(command.arity);
     out.set(1);
     out.status(flag(command));
     out.integer(hasKeys ? 1 : 0); // the first key, the last one, and the step between keys
-    out.integer(command.keyStep > 0 ? -1 : hasKeys ? 1 : 0);
+    out.integer(command.lastKey());
     out.integer(hasKeys ? Math.max(1, command.keyStep) : 0);
     for (int i = 0; i < 4; i++) {
       out.set(0); // ACL categories, tips, key specifications and subcommands

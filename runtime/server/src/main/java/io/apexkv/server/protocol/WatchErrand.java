@@ -1,54 +1,56 @@
 package io.apexkv.server.protocol;
 
-import io.apexkv.kernel.wire.Clauses;
-import io.apexkv.kernel.wire.ClientCommand;
+import java.util.ArrayList;
+import java.util.List;
 
-/**
- * Redis' WATCH: reads the versions that the next EXEC will compare. If that fails, the next EXEC is
- * refused, because a client that pipelines has sent it before it sees the error.
- */
+/** Redis' WATCH: notes what the next EXEC will compare. If it fails, it notes nothing. */
 final class WatchErrand implements Errand {
 
   private final Conversation talk;
-  private final RedisWords words;
-  private final boolean wasSpoiled;
-
-  /** The words of the next request, and of the next answer. */
-  private int asked = 1;
-
-  private int answered = 1;
+  private final KeyWatches watches;
+  private final boolean hadFailed;
+  private boolean hasReplied;
 
   WatchErrand(Conversation talk, RedisWords words) {
-    wasSpoiled = talk.multi.isSpoiled();
-    talk.multi.setSpoiled(true); // until the last key is noted
-    if (words.count() - 1 > Clauses.MOST) {
-      throw ClausePlan.tooMany();
-    }
-    KeyByKey.requireKeys(words);
     this.talk = talk;
-    this.words = talk.keep(words);
+    hadFailed = talk.failedWatch.begin(); // until the last key is noted
+    talk.hold(words.copyBytes() + (long) words.count() * MultiQueue.WATCHED_BYTES);
+    List<RedisWords> keys = new ArrayList<>();
+    for (int key = 1; key < words.count(); key++) {
+      // What can't be a key can't change either.
+      if (RequestFrame.isKey(words.length(key)) && !talk.multi.isWatched(words, key)) {
+        keys.add(RedisWords.of(words.bytes(key)));
+      }
+    }
+    watches = new KeyWatches(talk, keys);
   }
 
   @Override
   public boolean step() {
-    if (asked == words.count()) {
-      return false;
+    if (!watches.isDone()) {
+      return watches.step();
     }
-    talk.port.frame.begin(ClientCommand.GET_ITEM).putString(words, asked++);
-    talk.request();
-    return true;
+    if (!hasReplied) {
+      reply();
+    }
+    return false;
   }
 
   @Override
   public void answered(AnswerReader answer) {
-    if (answer.isFailure()) {
-      throw answer.failure();
+    watches.answered(answer);
+    if (watches.isDone()) {
+      reply();
     }
-    answer.next();
-    talk.multi.watch(words, answered++, answer.isFound() ? answer.version() : 0);
-    if (answered == words.count()) {
-      talk.multi.setSpoiled(wasSpoiled);
-      talk.port.out.ok();
+  }
+
+  private void reply() {
+    talk.releaseErrand();
+    talk.multi.watch(watches.watched());
+    if (!hadFailed) {
+      talk.failedWatch.forget();
     }
+    talk.port.out.ok();
+    hasReplied = true;
   }
 }

@@ -14,18 +14,21 @@
  * <p>All other classes serve {@code RedisCodec}:
  *
  * <ul>
- *   <li>Bytes to words: {@code CommandFramer}, {@code RedisWords}, {@code InlineCommand}, {@code
- *       HttpOnPort}.
+ *   <li>Bytes to words: {@code CommandFramer}, {@code LongCommand}, {@code RedisWords}, {@code
+ *       InlineCommand}. {@code HttpOnPort} and {@code PipeOfLines} know what is not meant for us.
  *   <li>Words to requests: {@code RedisCommands} and {@code TextCommands} choose the way; {@code
- *       KeyCommands} fills a {@code ClausePlan}, which becomes a {@code RequestFrame}.
- *   <li>Answers to bytes: {@code AnswerReader}, {@code ReplyForm}, {@code RespWriter}.
- *   <li>An <em>errand</em> is a command of several requests: {@code LoneCommand}, {@code KeyByKey},
- *       {@code WatchErrand}, {@code ExecErrand}, and those of a {@code KeyWalk}.
+ *       KeyCommands} and {@code ValueCommands} fill a {@code ClausePlan}, with the help of {@code
+ *       Guesses}. It becomes a {@code RequestFrame}.
+ *   <li>Answers to bytes: {@code AnswerReader}, {@code RedisReply}, {@code RespWriter}.
+ *   <li>An <em>errand</em> is a command of several requests: {@code AtomicErrand} with a {@code
+ *       GroupRequest} or a {@code LongRequest}, {@code KeyByKey}, {@code WatchErrand} with {@code
+ *       KeyWatches}, and those of a {@code KeyWalk}.
  *   <li>Quorum keyspaces: {@code SelectErrand} chooses one, {@code KeyspaceCommands} says what it
  *       allows.
  *   <li>Without the kernel: {@code LocalCommands}, {@code ServerFacts}.
- *   <li>State: {@code Conversation} and {@code MultiQueue} for a connection; {@code RedisPort},
- *       {@code HeldMemory} and {@code ScanCursors} for the node.
+ *   <li>State: {@code Conversation}, {@code MultiQueue} and {@code FailedWatch} for a connection;
+ *       {@code RedisPort}, {@code HeldMemory} and {@code ScanCursors} for the node; {@code
+ *       SharedCursors} for the cluster.
  * </ul>
  */
 package io.apexkv.server.protocol;

@@ -18,7 +18,8 @@ class KeyspaceCommandsTest {
   private static final Set<String> SERVED =
       Set.of("GET", "SET", "DEL", "UNLINK", "EXISTS", "MGET", "STRLEN", "TYPE", "KEYS");
 
-  private final RedisPort port = new RedisPort(Placement.dealt(1), () -> 0);
+  private final RedisPort port =
+      new RedisPort(Placement.dealt(1), () -> 0, RedisAtomicity.WHOLE, () -> NodeFacts.atLevel(2));
 
   /** The name counts although its SELECT fails. */
   private ScriptedConnection inCarts() {

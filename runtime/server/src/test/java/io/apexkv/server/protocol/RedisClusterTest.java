@@ -151,13 +151,14 @@ class RedisClusterTest {
   }
 
   @Test
-  void aScanFindsEachKeyOnceWithANewConnectionForEachCall() throws IOException {
+  void aScanFindsEachKeyOnceWithAnotherNodeForEachCall() throws IOException {
     nodes.fill("k", 1500);
     nodes.fill("other", 100);
     List<String> found = new ArrayList<>();
     String cursor = "0";
+    int calls = 0;
     do {
-      try (RedisSocket once = nodes.connect(3)) {
+      try (RedisSocket once = nodes.connect(1 + calls++ % 3)) {
         List<String> strings = strings(once.call("SCAN " + cursor + " MATCH k* COUNT 100"));
         cursor = strings.getFirst();
         assertTrue(Long.parseLong(cursor) < 1L << 53, "JavaScript can count it");
@@ -173,13 +174,39 @@ class RedisClusterTest {
   }
 
   @Test
-  void aCursorOfAnotherNodeIsRefused() throws IOException {
-    nodes.fill("k", 100);
-    String cursor = strings(client.call("SCAN 0")).getFirst();
-    try (RedisSocket elsewhere = nodes.connect(1)) {
-      elsewhere.call("SCAN 0");
-      assertTrue(elsewhere.call("SCAN " + cursor).startsWith("-ERR invalid cursor: it is too old"));
-    }
+  void withTheSettingEachPartitionRunsItsShare() throws IOException {
+    client.close();
+    client = nodes.connect(3);
+    assertPipeline(
+        """
+        MSET k0 0 k1 1 k2 2 k3 3 k4 4 k5 5 => +OK
+        MULTI => +OK
+        INCR k5 => +QUEUED
+        SETNX k4 x => +QUEUED
+        SETNX k6 6 => +QUEUED
+        INCRBYFLOAT k1 0.5 => +QUEUED
+        DEL k2 k3 k7 => +QUEUED
+        MGET k6 k5 k4 k3 k2 k1 k0 => +QUEUED
+        EXEC => *[:6, :0, :1, "1.5", :2, *["6", "6", "4", $-1, $-1, "1.5", "0"]]
+        MSETNX k2 x k3 x k7 x k8 x k9 x => -CROSSSLOT
+        WATCH k0 => +OK
+        MULTI => +OK
+        DEL k0 k1 k4 k5 k6 => +QUEUED
+        EXEC => -CROSSSLOT
+        DBSIZE => :5
+        CONFIG GET databases => *["databases", "2"]
+        """);
+  }
+
+  @Test
+  void commandsThatReadBeforeTheyWriteLoseNothing() throws Exception {
+    onEachNode(
+        each -> {
+          for (int i = 0; i < 20; i++) {
+            assertTrue(each.call("INCRBYFLOAT sum 0.25").startsWith("\""));
+          }
+        });
+    assertEquals("\"15\"", client.call("GET sum"));
   }
 
   private static List<String> strings(String reply) {
@@ -208,9 +235,14 @@ class RedisClusterTest {
         each -> {
           for (int i = 0; i < 100; i++) {
             String value = each.socket.getLocalPort() + "-" + i;
-            each.call("MSET {t}a " + value + " {t}b " + value);
-            List<String> seen = strings(each.call("MGET {t}a {t}b"));
-            assertEquals(seen.get(0), seen.get(1));
+            String tag = i % 20 == 0 ? "{long}" : "{t}";
+            List<String> keys =
+                IntStream.range(0, i % 20 == 0 ? 3000 : 2).mapToObj(key -> tag + key).toList();
+            assertEquals(
+                "+OK", each.call("MSET " + String.join(" " + value + " ", keys) + " " + value));
+            List<String> seen = strings(each.call("MGET " + String.join(" ", keys)));
+            assertEquals(keys.size(), seen.size());
+            assertEquals(1, Set.copyOf(seen).size());
           }
         });
   }

@@ -13,6 +13,7 @@ import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,11 @@ class RedisCodecTest {
 
   private static final byte[] DONE = {1, 1};
 
-  private final RedisPort port = new RedisPort(Placement.dealt(1), () -> 0);
+  private int level = 1;
+  private long millis;
+  private final RedisPort port =
+      new RedisPort(
+          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> NodeFacts.atLevel(level));
   private final ScriptedConnection client = new ScriptedConnection(port);
 
   private List<Integer> pending() {
@@ -55,7 +60,7 @@ class RedisCodecTest {
   @ValueSource(strings = {"APPEND a 1\r\n", "MULTI\r\nINCR a\r\nEXEC\r\n"})
   void aBusyThatLastsIsTheReply(String commands) {
     client.receive(commands);
-    for (int i = 0; i < LoneCommand.ATTEMPTS; i++) {
+    for (int i = 0; i < GroupRequest.ATTEMPTS; i++) {
       client.error("BUSY: no memory");
     }
     assertTrue(client.replies().endsWith("-ERR BUSY: no memory\r\n"));
@@ -97,6 +102,7 @@ class RedisCodecTest {
   @Test
   void execIsRefusedAfterAWatchThatFailed() {
     client.receive("WATCH a\r\nMULTI\r\nSET a 1\r\nEXEC\r\n");
+    millis += 2400;
     client.error("NO_LEADER: none");
     assertEquals(
         List.of(
@@ -105,6 +111,113 @@ class RedisCodecTest {
             "+QUEUED",
             "-EXECABORT Transaction discarded because of previous errors."),
         client.replies().lines().toList());
+    assertEquals(List.of(), pending());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, -EXECABORT Transaction discarded because of previous errors.", "2400, *0"})
+  void aClientThatHasWaitedForTheErrorOfWatchGoesOnAsInRedis(int waitedMillis, String reply) {
+    client.receive("WATCH a\r\n");
+    millis += waitedMillis;
+    client.error("NO_LEADER: none");
+    client.receive("MULTI\r\nEXEC\r\n");
+    assertEquals(reply, client.replies().lines().toList().getLast());
+  }
+
+  @Test
+  void aWatchThatFindsNoRoomForItsMarkStillComparesTheVersion() {
+    level = 2;
+    client.receive("WATCH a\r\n");
+    while (client.requests.getFirst().capacity() > 64) {
+      client.error("BUSY: the memory for values is used up");
+    }
+    client.answer(ClientAnswer.RESULTS, (byte) 1, (byte) 0);
+    client.receive("MULTI\r\nDEL a\r\nEXEC\r\n");
+    client.answer(ClientAnswer.RESULTS, (byte) 0);
+    assertEquals("+OK\r\n+OK\r\n+QUEUED\r\n*-1\r\n", client.replies());
+  }
+
+  @Test
+  void anMgetThatFailsHalfWayIsOneError() {
+    client.receive("MGET" + " a".repeat(65) + "\r\nPING\r\n");
+    client.answer(ClientAnswer.NOT_FOUND);
+    while (!client.requests.isEmpty()) {
+      client.error("NO_LEADER: none");
+    }
+    assertEquals("-ERR NO_LEADER: none\r\n+PONG\r\n", client.replies());
+  }
+
+  @Test
+  void anMgetReadsOnFromTheKeyThatGotBusy() {
+    client.receive("MGET" + " a".repeat(65) + "\r\n");
+    client.answer(ClientAnswer.NOT_FOUND);
+    client.error("BUSY: too many answers wait");
+    for (int i = 2; i < 65; i++) {
+      client.answer(ClientAnswer.NOT_FOUND);
+    }
+    while (!client.requests.isEmpty()) {
+      client.answer(ClientAnswer.VALUE, new byte[4]);
+    }
+    assertEquals("*65\r\n$-1\r\n" + "$0\r\n\r\n".repeat(64), client.replies());
+  }
+
+  @Test
+  void anMgetThatFailsWhenItsReplyHasBegunEndsTheConnection() {
+    client.receive("MGET" + " a".repeat(65) + "\r\n");
+    byte[] value = ByteBuffer.allocate(4 + (1 << 20)).putInt(1 << 20).array();
+    for (int i = 0; i < KeyByKey.KEPT_BYTES >> 20; i++) {
+      client.answer(ClientAnswer.VALUE, value);
+    }
+    assertTrue(client.replies().startsWith("*65"));
+    client.error("NO_LEADER: none");
+    assertEquals("", client.replies());
+    assertTrue(client.ending.startsWith("its MGET failed"));
+  }
+
+  @Test
+  void belowLevel2ALongTransactionIsRefusedWhole() {
+    client.receive("MSET" + " a 1".repeat(65) + "\r\n");
+    assertTrue(client.replies().contains("until the cluster is at level 2"));
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void onlyTheLastRequestOfALongTransactionCanHaveAnUnknownOutcome() {
+    level = 2;
+    client.receive(("MSET" + " a 1".repeat(65) + "\r\n").repeat(2));
+    while (client.replies().isEmpty()) {
+      assertEquals(List.of(ClientCommand.TXN), pending());
+      client.error("UNKNOWN: lost");
+    }
+    client.answer(ClientAnswer.RESULTS, DONE);
+    assertEquals(List.of(ClientCommand.LONG_TXN), pending());
+    client.error("UNKNOWN: lost");
+    assertEquals("-UNKNOWN lost\r\n", client.replies());
+    assertEquals(List.of(), pending());
+  }
+
+  @Test
+  void aPartitionThatFailsBehindAnotherOneLeavesTheOutcomeUnknown() {
+    ScriptedConnection cache =
+        new ScriptedConnection(
+            new RedisPort(
+                Placement.dealt(4), () -> 0, RedisAtomicity.PARTITION, () -> NodeFacts.atLevel(2)));
+    cache.receive("MSET k0 x k1 x k2 x k3 x k4 x k5 x\r\n".repeat(2));
+    cache.error("NO_LEADER: none");
+    cache.answer(ClientAnswer.RESULTS, DONE);
+    cache.error("NO_LEADER: none");
+    assertEquals(
+        List.of(
+            "-ERR NO_LEADER: none",
+            "-UNKNOWN some partitions have run their share, but then: NO_LEADER: none"),
+        cache.replies().lines().toList());
+  }
+
+  @Test
+  void aPipeOfRedisCliWithLinesOfTextGetsAnErrorAndChangesNothing() {
+    String magic = "m".repeat(20);
+    client.receive("SET a 1\nSET b two EX 60\n\r\n" + array("ECHO", magic));
+    assertEquals("-ERR " + PipeOfLines.SENTENCE + "\r\n$20\r\n" + magic + "\r\n", client.replies());
     assertEquals(List.of(), pending());
   }
 
@@ -126,10 +239,10 @@ class RedisCodecTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "*65537~ | invalid multibulk length",
+        "*524289~ | invalid multibulk length; a command has at most 524288 words",
         "*99999999999999999999 | invalid multibulk length",
         "*~ | invalid multibulk length",
-        "*1~$2097152~ | invalid bulk length",
+        "*1~$16777216~ | invalid bulk length; a command has at most 16 MiB",
         "*1~$-1~ | invalid bulk length",
         "*1~$1~ab~ | invalid bulk length",
         "*1~:1~ | expected '$', got ':'"
@@ -172,7 +285,7 @@ class RedisCodecTest {
 
   @Test
   void whoHoldsMostGivesWayAndClosedConnectionsHoldNothing() {
-    String large = "MULTI\r\n" + array("SET", "a", "v".repeat(1 << 20)).repeat(7);
+    String large = "MULTI\r\n" + array("SET", "a", "v".repeat(1 << 20)).repeat(14);
     List<ScriptedConnection> greedy = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       greedy.add(new ScriptedConnection(port));
@@ -198,10 +311,11 @@ class RedisCodecTest {
         ClientAnswer.PAGE, page.putInt(1).put((byte) 'a').putInt(1).put((byte) 'b').array());
     String cursor = client.replies().split("\r\n")[2];
     for (int i = 0; i < ScanCursors.BYTES / 4096; i++) {
-      port.cursors.add(0, new byte[4096]);
+      port.cursors.add(0, 0, new byte[4096]);
     }
     ScriptedConnection other = new ScriptedConnection(port);
     other.receive("SCAN " + cursor + "\r\n");
+    other.answer(ClientAnswer.NOT_FOUND);
     assertTrue(other.replies().startsWith("-ERR invalid cursor: "));
     client.receive("SCAN " + cursor + "\r\n");
     assertEquals(List.of(ClientCommand.SCAN), pending());
@@ -209,12 +323,12 @@ class RedisCodecTest {
 
   @Test
   void aLongScanDoesNotPushOutTheCursorsOfOthers() {
-    ScanCursors cursors = new ScanCursors(7, 1_000);
-    ScanCursors.Cursor slow = cursors.add(0, new byte[1]);
-    ScanCursors.Cursor fast = cursors.add(0, new byte[1]);
+    ScanCursors cursors = new ScanCursors(new Random(7), 1_000);
+    ScanCursors.Cursor slow = cursors.add(0, 0, new byte[1]);
+    ScanCursors.Cursor fast = cursors.add(0, 0, new byte[1]);
     for (int i = 0; i < 100; i++) {
       assertEquals(fast, cursors.use(fast.number()));
-      fast = cursors.add(0, new byte[1]);
+      fast = cursors.add(fast.number(), 0, new byte[1]);
     }
     assertEquals(slow, cursors.use(slow.number()));
   }

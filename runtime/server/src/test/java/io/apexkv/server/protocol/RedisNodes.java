@@ -22,13 +22,16 @@ final class RedisNodes implements AutoCloseable {
   private final List<RunningNode> nodes = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
 
+  /** Node 3, if there is one, is atomic in each partition only. */
   RedisNodes(Path folder, int servers, int groups) throws Exception {
     List<Member> members = RunningNode.members(servers);
     for (int node = 1; node <= servers; node++) {
       Path directory = folder.resolve("node" + node);
       DataDirectory.format(directory, RunningNode.CLUSTER, node, groups);
       NodeSettings settings = RunningNode.settings(node, members, directory);
-      nodes.add(RunningNode.start(settings));
+      nodes.add(
+          RunningNode.start(
+              node == 3 ? settings.withRedisAtomicity(RedisAtomicity.PARTITION) : settings));
       ports.add(settings.port());
     }
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
@@ -41,7 +44,7 @@ final class RedisNodes implements AutoCloseable {
 
   private boolean serves(int node) throws IOException {
     try (RedisSocket client = connect(node)) {
-      return client.call("DBSIZE").equals(":0");
+      return client.call("DBSIZE").equals(":0") && client.call("INFO").contains("apexkv_level:2");
     }
   }
 

@@ -170,15 +170,58 @@ class RedisRepliesTest {
   }
 
   @Test
-  void manyKeysAreReadAndDeletedButNotSetInParts() throws IOException {
+  void manyKeysAreReadAndDeleted() throws IOException {
     nodes.fill("k", 100);
     String keys = IntStream.range(0, 101).mapToObj(i -> " k" + i).collect(Collectors.joining());
     assertEquals("*[" + "\"v\", ".repeat(100) + "$-1]", client.call("MGET" + keys));
     assertEquals(":100", client.call("EXISTS" + keys));
     assertEquals(":100", client.call("DEL" + keys));
-    assertEquals("+OK", client.call("MSET" + " a 1".repeat(64)));
-    assertTrue(client.call("MSET" + " b 1".repeat(65)).startsWith("-ERR TOO_LARGE: one atomic"));
-    assertEquals(":1", client.call("DBSIZE"));
+    assertEquals(":0", client.call("DBSIZE"));
+  }
+
+  /** As Django's set_many, and then as a pipeline of redis-py. */
+  @Test
+  void aTransactionHasTensOfThousandsOfKeysAndSeveralMebibytes() throws IOException {
+    String value = "v".repeat(250);
+    List<String> keys = IntStream.range(0, 20_000).mapToObj(i -> "k" + i).toList();
+    client.send(
+        array("MULTI")
+            + array(("MSET " + String.join(" " + value + " ", keys) + " " + value).split(" ")));
+    client.send(
+        keys.stream().map(key -> array("EXPIRE", key, "900")).collect(Collectors.joining())
+            + array("EXEC"));
+    assertEquals("*[+OK" + ", :1".repeat(keys.size()) + "]", lastOf(keys.size() + 3));
+    assertTrue(client.call("TTL k19999").matches(":(900|8\\d\\d)"));
+    client.send("MULTI\r\n" + "GET k0\r\n".repeat(6000) + "DEL k0\r\nEXEC\r\n");
+    assertEquals("*[" + ('"' + value + "\", ").repeat(6000) + ":1]", lastOf(6003));
+    assertEquals(":19999", client.call("DBSIZE"));
+  }
+
+  @Test
+  void theNodeSaysWhatIsTrueOfIt() throws IOException {
+    String info = client.call("INFO");
+    assertTrue(info.contains("\r\ntcp_port:" + nodes.port(1) + "\r\n"), info);
+    assertTrue(info.contains("\r\napexkv_partitions:1\r\n"), info);
+    assertEquals("*[\"appendfsync\", \"always\"]", client.call("CONFIG GET APPENDFSYNC"));
+    for (RedisCommand command : RedisCommand.ALL) {
+      assertTrue(client.call("COMMAND LIST").contains('"' + command.word() + '"'));
+    }
+  }
+
+  @Test
+  void redisCliGetsAMomentToShowThatItsLinesAreNoText() throws IOException {
+    long end = System.nanoTime() + 60_000_000_000L;
+    String reply = "";
+    while (!reply.startsWith("-ERR a line ends with LF alone")) {
+      assertTrue(System.nanoTime() - end < 0, reply);
+      try (RedisSocket pipe = nodes.connect(1)) {
+        pipe.send("SET a two EX 60\n");
+        client.call("PING");
+        client.call("PING");
+        pipe.send("\r\n" + array("ECHO", "m".repeat(20)));
+        reply = pipe.line();
+      }
+    }
   }
 
   @Test
@@ -188,12 +231,12 @@ class RedisRepliesTest {
     assertEquals(
         "-EXECABORT Transaction discarded because of: value is not an integer or out of range",
         lastOf(4));
-    client.send("MULTI\r\n" + "SET a 1\r\n".repeat(65) + "EXEC\r\n");
-    assertEquals("-EXECABORT Transaction discarded because of previous errors.", lastOf(67));
+    client.send("MULTI\r\n" + "SET a 1\r\n".repeat(65) + "INCR text\r\nEXEC\r\n");
+    assertTrue(lastOf(68).startsWith("-EXECABORT Transaction discarded because of: value is not"));
     client.send("MULTI\r\nSET a 1\r\nKEYS *\r\nEXEC\r\n");
     assertEquals("-EXECABORT Transaction discarded because of previous errors.", lastOf(4));
-    client.send("MULTI\r\n" + "GETSET a 1\r\n".repeat(33) + "EXEC\r\n");
-    assertTrue(lastOf(35).startsWith("-ERR TOO_LARGE: one atomic step"));
+    client.send("MULTI\r\nSETRANGE a 1048575 1\r\nAPPEND a 1\r\nEXEC\r\n");
+    assertTrue(lastOf(4).startsWith("-ERR TOO_LARGE: a value has at most 1048576 bytes"));
     assertEquals("$-1", client.call("GET a"));
   }
 

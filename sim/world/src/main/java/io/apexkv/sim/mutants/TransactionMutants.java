@@ -19,7 +19,7 @@ final class TransactionMutants {
               new Edit(
                   DRAFT,
                   "        forgetChanges();\n        return;",
-                  "if (isOutgrown) { forgetChanges(); } return;")),
+                  "if (isOutgrown()) { forgetChanges(); } return;")),
           Set.of(),
           Checker.SERIALIZABLE);
 
@@ -58,7 +58,7 @@ final class TransactionMutants {
               new Edit(
                   DRAFT,
                   "        forgetChanges();\n        return;",
-                  "if (!isOutgrown) { forgetChanges(); } return;"),
+                  "if (!isOutgrown()) { forgetChanges(); } return;"),
               new Edit(TRANSACTIONS, "    if (draft.isOutgrown()) {\n", "    if (false) {\n"),
               new Edit(
                   TRANSACTIONS,

@@ -1,0 +1,178 @@
+package io.apexkv.kernel.watch;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.Placement;
+import java.nio.ByteBuffer;
+
+/**
+ * Keeps {@link HiddenKeys} out of a group's history and out of its order of keys. All other changes
+ * are recorded, and remove the mark of their key. So a mark that still has its version proves that
+ * nobody has touched the key, which no version of the key itself can.
+ *
+ * <p>While the group has no hidden key, a change costs two more comparisons.
+ */
+public final class HidingEngine extends RecordingEngine {
+  private final GroupHistory history;
+  private final Placement placement;
+  private final ValueRef old = new ValueRef();
+  private final ByteBuffer firstHidden = HiddenKeys.prefix();
+  private final ByteBuffer behindHidden = HiddenKeys.behind();
+
+  /** Made when it is first needed. */
+  private @Nullable HiddenKeys names;
+
+  private long hiddenKeys;
+
+  /** Stands before the engine of a history's group. */
+  public HidingEngine(Engine engine, GroupHistory history, Placement placement) {
+    super(engine, history);
+    this.history = history;
+    this.placement = placement;
+  }
+
+  @Override
+  public PutStatus put(
+      long hash,
+      ByteBuffer key,
+      int keyOffset,
+      int keyLength,
+      ByteBuffer value,
+      int valueOffset,
+      int valueLength,
+      long index) {
+    if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+      unmark(key, keyOffset, keyLength);
+      return super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    }
+    long before = engine.size();
+    PutStatus status =
+        engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    hiddenKeys += engine.size() - before;
+    return status;
+  }
+
+  /** A key that is due is absent already, so its removal touches nothing. */
+  @Override
+  public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    if (HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+      boolean wasPresent = engine.delete(hash, key, keyOffset, keyLength);
+      hiddenKeys -= wasPresent ? 1 : 0;
+      return wasPresent;
+    }
+    if (hiddenKeys > 0
+        && engine.get(hash, key, keyOffset, keyLength, old)
+        && old.expiresAtMillis() > history.logTimeMillis()) {
+      unmark(key, keyOffset, keyLength);
+    }
+    return super.delete(hash, key, keyOffset, keyLength);
+  }
+
+  @Override
+  public void store(long slot, long hash, ByteBuffer buffer, int item) {
+    int key = item + Items.HEADER_BYTES;
+    int keyLength = Items.keyLength(buffer, item);
+    if (HiddenKeys.isHidden(buffer, key, keyLength)) {
+      long before = engine.size();
+      engine.store(slot, hash, buffer, item);
+      hiddenKeys += engine.size() - before;
+      return;
+    }
+    if (hiddenKeys > 0 && !isAsBefore(hash, buffer, item)) {
+      unmark(buffer, key, keyLength);
+    }
+    super.store(slot, hash, buffer, item);
+  }
+
+  /** Such as after a PERSIST of a key that does not expire. */
+  private boolean isAsBefore(long hash, ByteBuffer buffer, int item) {
+    return Items.expiresAtMillis(buffer, item) == Items.NEVER
+        && Items.changed(buffer, item) <= history.applied()
+        && engine.get(hash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item), old)
+        && old.expiresAtMillis() == Items.NEVER;
+  }
+
+  @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    unmark(key, keyOffset, keyLength);
+    engine.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+  }
+
+  /** The key's mark will go with it. */
+  @Override
+  public void giveToSweep(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    engine.giveToSweep(hash, key, keyOffset, keyLength);
+    ByteBuffer mark = markOf(key, keyOffset, keyLength);
+    if (mark != null) {
+      engine.giveToSweep(engine.hash(mark, 0, HiddenKeys.BYTES), mark, 0, HiddenKeys.BYTES);
+    }
+  }
+
+  private void unmark(ByteBuffer key, int keyOffset, int keyLength) {
+    ByteBuffer mark = markOf(key, keyOffset, keyLength);
+    if (mark != null) {
+      delete(engine.hash(mark, 0, HiddenKeys.BYTES), mark, 0, HiddenKeys.BYTES);
+    }
+  }
+
+  /** Null if the key has none. A snapshot keeps room only for one that is empty and unleased. */
+  private @Nullable ByteBuffer markOf(ByteBuffer key, int keyOffset, int keyLength) {
+    if (hiddenKeys == 0) {
+      return null;
+    }
+    if (names == null) {
+      names = new HiddenKeys(placement, history.group());
+    }
+    ByteBuffer mark = names.markOf(key, keyOffset, keyLength);
+    long hash = engine.hash(mark, 0, HiddenKeys.BYTES);
+    boolean isPresent = engine.get(hash, mark, 0, HiddenKeys.BYTES, old);
+    return isPresent && old.length() == 0 && old.lease() == Items.NO_LEASE ? mark : null;
+  }
+
+  @Override
+  public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.firstFrom(key, keyOffset, keyLength, value) && passHidden(false, value);
+  }
+
+  @Override
+  public boolean lastBefore(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    return engine.lastBefore(key, keyOffset, keyLength, value) && passHidden(true, value);
+  }
+
+  @Override
+  public boolean step(boolean backwards, ValueRef value) {
+    return engine.step(backwards, value) && passHidden(backwards, value);
+  }
+
+  /** If the value's key is hidden, moves beyond all such keys; false if no other one follows. */
+  private boolean passHidden(boolean backwards, ValueRef value) {
+    if (!HiddenKeys.isHidden(value.buffer(), value.keyOffset(), value.keyLength())) {
+      return true;
+    }
+    return backwards
+        ? engine.lastBefore(firstHidden, 0, HiddenKeys.PREFIX_BYTES, value)
+        : engine.firstFrom(behindHidden, 0, HiddenKeys.PREFIX_BYTES, value);
+  }
+
+  @Override
+  public PutStatus load(ByteBuffer buffer, int offset, int length) {
+    PutStatus status = engine.load(buffer, offset, length);
+    int keyLength = Items.keyLength(buffer, offset);
+    if (status == PutStatus.OK
+        && HiddenKeys.isHidden(buffer, offset + Items.HEADER_BYTES, keyLength)) {
+      hiddenKeys++;
+    }
+    return status;
+  }
+
+  @Override
+  public boolean clear() {
+    hiddenKeys = 0;
+    return engine.clear();
+  }
+}

@@ -1,0 +1,91 @@
+package io.apexkv.kernel.wire;
+
+import io.apexkv.kernel.base.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/**
+ * Names the keys in which a group keeps what a node's Redis port needs for a while. They are
+ * ordinary keys with a time to live, but no scan and no watch shows them. One instance is used
+ * again and again, for one group.
+ *
+ * <pre>
+ *   FF FF "apexkv" FF 00 FF 00 · a hash tag of the group, such as {00a7} · kind u8 · id u64
+ * </pre>
+ */
+public final class HiddenKeys {
+
+  /** Below this level, replicas may run a program that shows such keys and removes no mark. */
+  public static final int LEVEL = 2;
+
+  /** Kind: a piece of a {@link LongTxn}, or of its results. */
+  public static final int PART = 1;
+
+  /** Kind: an empty value that any change of one other key removes. See {@link #markOf}. */
+  public static final int MARK = 2;
+
+  /** Kind: where a SCAN of Redis goes on. */
+  public static final int CURSOR = 3;
+
+  /** Bytes that all hidden keys begin with. */
+  public static final int PREFIX_BYTES = 12;
+
+  /** Bytes of a hidden key. */
+  public static final int BYTES = PREFIX_BYTES + 6 + 1 + Long.BYTES;
+
+  private static final long PREFIX_HEAD = 0xFFFF_6170_6578_6B76L;
+  private static final int PREFIX_TAIL = 0xFF00_FF00;
+  private static final int ID = BYTES - Long.BYTES;
+  private static final long MARK_SEED = 0x4D61_726BL;
+
+  private final ByteBuffer key = ByteBuffer.allocate(BYTES).put(0, prefix(), 0, PREFIX_BYTES);
+
+  /**
+   * The names in a group. Their tag is the lowest one that leads there.
+   *
+   * @throws IllegalArgumentException if no partition belongs to the group
+   */
+  public HiddenKeys(Placement placement, long group) {
+    for (int tag = 0; tag <= Character.MAX_VALUE; tag++) {
+      String text = "{" + HexFormat.of().toHexDigits((char) tag) + "}";
+      key.put(PREFIX_BYTES, text.getBytes(StandardCharsets.US_ASCII));
+      if (placement.groupOf(key, 0, ID - 1) == group) {
+        return;
+      }
+    }
+    throw new IllegalArgumentException("no key is in group " + group);
+  }
+
+  /** The lowest hidden key, in a new buffer. */
+  public static ByteBuffer prefix() {
+    return ByteBuffer.allocate(PREFIX_BYTES).putLong(0, PREFIX_HEAD).putInt(8, PREFIX_TAIL);
+  }
+
+  /** The lowest key above all hidden ones, in a new buffer. */
+  public static ByteBuffer behind() {
+    return prefix().putInt(8, PREFIX_TAIL + 1);
+  }
+
+  /** Whether the key in this range is hidden. */
+  public static boolean isHidden(ByteBuffer buffer, int offset, int length) {
+    return length >= PREFIX_BYTES
+        && buffer.getLong(offset) == PREFIX_HEAD
+        && buffer.getInt(offset + 8) == PREFIX_TAIL;
+  }
+
+  /** The id of the hidden key that begins at an offset. */
+  public static long id(ByteBuffer buffer, int offset) {
+    return buffer.getLong(offset + ID);
+  }
+
+  /** A key. It fills the buffer, which is valid until the next call. */
+  public ByteBuffer name(int kind, long id) {
+    return key.put(ID - 1, (byte) kind).putLong(ID, id);
+  }
+
+  /** The mark of a key of this group. Keys with equal hashes share one, which does no harm. */
+  public ByteBuffer markOf(ByteBuffer buffer, int offset, int length) {
+    return name(MARK, Bytes.hash64(buffer, offset, length, MARK_SEED));
+  }
+}

@@ -1,0 +1,71 @@
+package io.apexkv.kernel.wire;
+
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+
+/**
+ * The payload of LONG_TXN, a transaction that is too long for one log entry. The constants up to
+ * {@link #BYTES} are offsets in it.
+ *
+ * <pre>
+ *   key of the first part · parts u32 · bytes of the clauses u32
+ * </pre>
+ *
+ * <p>The client first stores the clauses in <i>parts</i>: {@link HiddenKeys} whose ids count up.
+ * The transaction takes the parts away, and may use only the memory that they had. So the client
+ * pads them.
+ */
+public final class LongTxn {
+
+  public static final int KEY = Integer.BYTES;
+  public static final int PARTS = KEY + HiddenKeys.BYTES;
+  public static final int CLAUSES_BYTES = PARTS + Integer.BYTES;
+
+  /** Bytes of the payload. */
+  public static final int BYTES = CLAUSES_BYTES + Integer.BYTES;
+
+  /** Most parts. */
+  public static final int MOST_PARTS = 1024;
+
+  /** Most clauses. */
+  public static final int MOST_CLAUSES = 1 << 18;
+
+  /** Most bytes of the clauses. */
+  public static final int MOST_CLAUSES_BYTES = 16 << 20;
+
+  /** Most bytes of all items that its operations make, and of its results. */
+  public static final int MOST_MADE_BYTES = 24 << 20;
+
+  /** A time to live for parts, in ms. Those of results have it. */
+  public static final long PART_MILLIS = 60_000;
+
+  /** Status of RESULTS: nothing was changed, because it needs more padding. */
+  public static final int NEEDS_ROOM = 16;
+
+  /** Status of RESULTS: it ran. Its results are in the next parts, whose number u32 follows. */
+  public static final int RESULTS_IN_PARTS = 17;
+
+  private LongTxn() {}
+
+  /** The bytes of parts that pay for an item of so many bytes, with its place in all tables. */
+  public static long roomOf(long itemBytes) {
+    return itemBytes + itemBytes / 4 + 64;
+  }
+
+  /** The error for a payload in a cluster of this level; null if there is none. */
+  public static @Nullable String problem(ByteBuffer frame, int payload, int length, int level) {
+    if (level < HiddenKeys.LEVEL) {
+      return "UNSUPPORTED: LONG_TXN needs level 2, but the cluster is at level " + level;
+    }
+    if (length != BYTES
+        || frame.getInt(payload) != HiddenKeys.BYTES
+        || !HiddenKeys.isHidden(frame, payload + KEY, HiddenKeys.BYTES)) {
+      return "MALFORMED: LONG_TXN has the key of its first part, parts, and bytes of its clauses";
+    }
+    int parts = frame.getInt(payload + PARTS);
+    int bytes = frame.getInt(payload + CLAUSES_BYTES);
+    return parts >= 1 && parts <= MOST_PARTS && bytes >= 0 && bytes <= MOST_CLAUSES_BYTES
+        ? null
+        : "TOO_LARGE: a LONG_TXN has 1 to 1024 parts, and at most 16 MiB of clauses";
+  }
+}

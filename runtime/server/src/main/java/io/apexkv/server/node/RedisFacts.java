@@ -1,0 +1,58 @@
+package io.apexkv.server.node;
+
+import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.Kernel;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.service.NodeState;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.server.loop.Clock;
+import io.apexkv.server.meter.NodeMeters;
+import io.apexkv.server.net.NetBounds;
+import io.apexkv.server.protocol.NodeFacts;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Tells the Redis port about its node, on the event loop's thread. It only reads the kernel. */
+final class RedisFacts implements Supplier<NodeFacts> {
+
+  /** A node that has no map after so long is not in a cluster that is just being founded. */
+  private static final long YOUNG_SECONDS = 30;
+
+  private final NodeSettings settings;
+  private final NetBounds bounds;
+  private final Kernel kernel;
+  private final NodeMeters meters;
+  private final Clock clock;
+  private final long startedNanos;
+
+  RedisFacts(
+      NodeSettings settings, NetBounds bounds, Kernel kernel, NodeMeters meters, Clock clock) {
+    this.settings = settings;
+    this.bounds = bounds;
+    this.kernel = kernel;
+    this.meters = meters;
+    this.clock = clock;
+    startedNanos = clock.nowNanos();
+  }
+
+  @Override
+  public NodeFacts get() {
+    ClusterMap map = kernel.map();
+    long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
+    boolean mayRise = settings.compatibility().heldLevel() >= HiddenKeys.LEVEL;
+    return new NodeFacts(
+        settings.node(),
+        settings.port(),
+        map.level(),
+        mayRise && kernel.mapVersion() == 0 && upSeconds < YOUNG_SECONDS,
+        kernel.state() == NodeState.RECOVERING,
+        settings.durability() != DurabilityMode.UNSAFE,
+        upSeconds,
+        meters.clients(),
+        bounds.connections(),
+        meters.memoryBytes(),
+        settings.memoryBytes(),
+        map.keyspaces().rows().stream().map(Keyspace::name).toList());
+  }
+}

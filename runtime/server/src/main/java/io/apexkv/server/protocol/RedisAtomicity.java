@@ -1,0 +1,9 @@
+package io.apexkv.server.protocol;
+
+/** What MSET and EXEC do if their keys are in several partitions. */
+public enum RedisAtomicity {
+  /** They are refused with CROSSSLOT. */
+  WHOLE,
+  /** Each partition runs its share in one atomic step, one partition after the other. */
+  PARTITION
+}

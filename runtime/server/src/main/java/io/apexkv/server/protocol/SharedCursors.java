@@ -1,0 +1,83 @@
+package io.apexkv.server.protocol;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.server.protocol.ScanCursors.Cursor;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Keeps the cursors of SCAN in {@link HiddenKeys} too, so that they work at every node, and after a
+ * restart. A scan uses the same few keys again and again. Each value is
+ *
+ * <pre>
+ *   number u64 · partition u32 · the bytes of the key at which the scan goes on
+ * </pre>
+ */
+final class SharedCursors {
+
+  private static final long LIFE_MILLIS = 600_000;
+
+  /** After a cursor could not be stored, no SCAN waits for that for so long. */
+  private static final long PAUSE_MILLIS = 10_000;
+
+  private static final int FROM = Long.BYTES + Integer.BYTES;
+
+  private final RedisPort port;
+  private boolean hasFailed;
+  private long failedMillis;
+
+  SharedCursors(RedisPort port) {
+    this.port = port;
+  }
+
+  private RedisWords keyOf(long number) {
+    HiddenKeys names = port.hiddenKeys(port.placement.groupAt(0));
+    return RedisWords.copyOf(names.name(HiddenKeys.CURSOR, ScanCursors.placeOf(number)));
+  }
+
+  /** Sends the request that stores a cursor; false if that is not possible now. */
+  boolean store(Cursor cursor, Conversation talk) {
+    hasFailed &= Math.abs(port.wallMillis.getAsLong() - failedMillis) < PAUSE_MILLIS;
+    if (hasFailed || !port.hasHiddenKeys()) {
+      return false;
+    }
+    ByteBuffer value = ByteBuffer.allocate(FROM + cursor.from().length);
+    value.putLong(cursor.number()).putInt(cursor.partition()).put(cursor.from());
+    port.plan.beginAlone();
+    RedisWords key = keyOf(cursor.number());
+    port.plan.then(ClauseKind.PUT, key, 0, LIFE_MILLIS, value.array());
+    port.plan.build(port.frame);
+    talk.requestInDefault();
+    return true;
+  }
+
+  /** Takes the answer to {@link #store}. Without it, the cursor still works at this node. */
+  void stored(AnswerReader answer) {
+    if (answer.isFailure()) {
+      hasFailed = true;
+      failedMillis = port.wallMillis.getAsLong();
+    }
+  }
+
+  /** Sends the request that reads a cursor. */
+  void ask(long number, Conversation talk) {
+    port.frame.begin(ClientCommand.GET).putString(keyOf(number), 0);
+    talk.requestInDefault();
+  }
+
+  /** The cursor in the answer to {@link #ask}; null if it is gone. */
+  static @Nullable Cursor read(long number, AnswerReader answer) {
+    byte[] value = answer.next() && answer.isFound() ? answer.value() : new byte[0];
+    ByteBuffer fields = ByteBuffer.wrap(value);
+    if (value.length < FROM || value.length > FROM + RequestFrame.MOST_KEY_BYTES) {
+      return null;
+    }
+    return fields.getLong(0) == number && fields.getInt(Long.BYTES) >= 0
+        ? new Cursor(
+            number, fields.getInt(Long.BYTES), Arrays.copyOfRange(value, FROM, value.length))
+        : null;
+  }
+}
