@@ -1,6 +1,6 @@
 package io.apexkv.junit;
 
-import io.apexkv.checker.transactions.Step;
+import io.apexkv.checker.transactions.StoreStep;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
 final class AppliedSteps implements WorldObserver {
 
   /** The newest step of a group, and the server that may add more changes to it. */
-  private record Newest(Step step, int server) {}
+  private record Newest(StoreStep step, int server) {}
 
   private final World world;
-  private final List<Step> steps = new ArrayList<>();
+  private final List<StoreStep> steps = new ArrayList<>();
   private final TreeMap<Integer, Newest> newestOfGroup = new TreeMap<>();
 
   /** By server: the process that is observed. */
@@ -28,7 +28,7 @@ final class AppliedSteps implements WorldObserver {
     this.world = world;
   }
 
-  List<Step> steps() {
+  List<StoreStep> steps() {
     return steps;
   }
 
@@ -45,7 +45,8 @@ final class AppliedSteps implements WorldObserver {
   private void applied(int server, AppliedChange change) {
     Newest newest = newestOfGroup.get(change.group());
     if (newest == null || change.version() > newest.step().version()) {
-      newest = new Newest(new Step(change.version(), world.nowNanos(), new TreeMap<>()), server);
+      newest =
+          new Newest(new StoreStep(change.version(), world.nowNanos(), new TreeMap<>()), server);
       newestOfGroup.put(change.group(), newest);
       steps.add(newest.step());
     }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds an order without a search, by following the {@link Step}s of the store. So any number of
- * submissions may overlap.
+ * Finds an order without a search, by following the {@link StoreStep}s of the store. So any number
+ * of submissions may overlap.
  *
  * <p>The steps are only a hint. Each submission must pass the same specification as in the {@link
  * SerializabilityChecker}, in an order that respects real time and versions. So a wrong hint can't
@@ -71,9 +71,10 @@ public final class GuidedOrder {
    * @param submissions a history that begins without keys
    * @param steps those that change one key have distinct versions
    */
-  public static SortedSet<String> unexplainedKeys(List<Submission> submissions, List<Step> steps) {
-    SortedMap<String, List<Step>> stepsOfKey = new TreeMap<>();
-    for (Step step : steps) {
+  public static SortedSet<String> unexplainedKeys(
+      List<Submission> submissions, List<StoreStep> steps) {
+    SortedMap<String, List<StoreStep>> stepsOfKey = new TreeMap<>();
+    for (StoreStep step : steps) {
       for (String key : step.values().keySet()) {
         stepsOfKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(step);
       }
@@ -82,11 +83,11 @@ public final class GuidedOrder {
     for (List<Submission> part : SerializabilityChecker.connected(submissions)) {
       SortedSet<String> names = new TreeSet<>();
       part.forEach(each -> names.addAll(each.keys()));
-      SortedMap<Long, Step> own = new TreeMap<>();
+      SortedMap<Long, StoreStep> own = new TreeMap<>();
       for (String name : names) {
         stepsOfKey.getOrDefault(name, List.of()).forEach(step -> own.put(step.version(), step));
       }
-      List<Step> guide = List.copyOf(own.values());
+      List<StoreStep> guide = List.copyOf(own.values());
       if (!new GuidedOrder(part, true).follow(guide)
           && !new GuidedOrder(part, false).follow(guide)) {
         unexplained.addAll(names);
@@ -96,10 +97,10 @@ public final class GuidedOrder {
   }
 
   /** Versions grow in this order, because only its own step takes a submission that has one. */
-  private boolean follow(List<Step> steps) {
+  private boolean follow(List<StoreStep> steps) {
     placeQuietOnes();
     for (int i = 0; i < steps.size() && !next.isEmpty(); i++) {
-      Step step = steps.get(i);
+      StoreStep step = steps.get(i);
       step.values()
           .forEach(
               (key, value) ->
@@ -165,7 +166,7 @@ public final class GuidedOrder {
   }
 
   /** If none fits, something has expired. */
-  private void placeAuthorOf(Step step) {
+  private void placeAuthorOf(StoreStep step) {
     for (SortedSet<Submission> candidates : List.of(preferred, next)) {
       for (Submission one : candidates) {
         if (mayBeAuthor(one, step) && !isQuiet(one) && place(one)) {
@@ -182,7 +183,7 @@ public final class GuidedOrder {
     }
   }
 
-  private boolean mayBeAuthor(Submission one, Step step) {
+  private boolean mayBeAuthor(Submission one, StoreStep step) {
     return one.invoked().nanos() <= step.nanos()
         && one.version() == (toldVersions.contains(step.version()) ? step.version() : 0)
         && one.terms().anyMatch(term -> step.values().containsKey(term.key()));

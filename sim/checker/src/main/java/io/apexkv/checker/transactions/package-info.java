@@ -12,7 +12,7 @@
  *   <li>{@link io.apexkv.checker.transactions.SerializabilityChecker}: the search for an order.
  *   <li>{@code Position}, {@code PlainValues}: where it stands, and which orders it leaves out.
  *   <li>{@link io.apexkv.checker.transactions.GuidedOrder}: an order without a search, if the store
- *       tells its {@link io.apexkv.checker.transactions.Step}s.
+ *       tells its {@link io.apexkv.checker.transactions.StoreStep}s.
  * </ul>
  */
 package io.apexkv.checker.transactions;

@@ -30,11 +30,11 @@ class GuidedOrderTest {
   }
 
   /** A store that claims to have run them in the order of the list, whatever their times are. */
-  private static List<Step> asListed(List<Submission> history) {
-    List<Step> steps = new ArrayList<>();
+  private static List<StoreStep> asListed(List<Submission> history) {
+    List<StoreStep> steps = new ArrayList<>();
     for (Submission one : history) {
       long version = one.version() == 0 ? steps.size() + 1 : one.version();
-      Step step = new Step(version, Long.MAX_VALUE, new TreeMap<>());
+      StoreStep step = new StoreStep(version, Long.MAX_VALUE, new TreeMap<>());
       one.ran().stream()
           .filter(term -> term.kind() != Kind.GET)
           .forEach(

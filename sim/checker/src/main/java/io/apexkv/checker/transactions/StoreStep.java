@@ -9,4 +9,4 @@ import java.util.SortedMap;
  * @param nanos true time at which the first server did it
  * @param values of the keys that it changed; empty for one that it removed
  */
-public record Step(long version, long nanos, SortedMap<String, Optional<String>> values) {}
+public record StoreStep(long version, long nanos, SortedMap<String, Optional<String>> values) {}
