@@ -3,8 +3,8 @@
 import sys
 from importlib.metadata import version
 
-from django.conf import settings  # type: ignore[import-not-found, unused-ignore]
-from django.core.cache import caches  # type: ignore[import-not-found, unused-ignore]
+from django.conf import settings  # type: ignore[import, unused-ignore]
+from django.core.cache import caches  # type: ignore[import, unused-ignore]
 
 BACKENDS = {
     "django": "django.core.cache.backends.redis.RedisCache",

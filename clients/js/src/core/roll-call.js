@@ -48,6 +48,7 @@ class Identity {
 class RollCall {
   #core;
   #topology;
+  /** @type {Identity | null} */
   #known = null;
   #isDirect = false; // a node calls itself by a seed's address: no forwarded port is between
   #awaited = new Set();
@@ -63,7 +64,7 @@ class RollCall {
   /** A node has described itself on an open connection. If its cluster was refounded, all of these are closed. */
   described(description) {
     const identity = new Identity(description);
-    if (!this.#known.excludes(identity)) this.#learn(identity);
+    if (!this.#known?.excludes(identity)) this.#learn(identity);
     else for (const link of this.#topology.links) if (link.isOpen) link.fail('its cluster was refounded');
   }
 
@@ -76,7 +77,7 @@ class RollCall {
       this.#turnAway(others);
     } else if (this.#topology.links.some((each) => each.isOpen)) {
       this.#turnAway([answer]);
-      if (this.#known.cluster === description.cluster) this.#core.refresh(); // they may tell a new incarnation by now
+      if (this.#known?.cluster === description.cluster) this.#core.refresh(); // they may tell a new incarnation by now
     } else {
       if (this.#held.size === 0) {
         this.#awaited = new Set(this.#topology.nodes);
@@ -100,7 +101,8 @@ class RollCall {
   /** Behind a forwarded port, the addresses that nodes told lead to anybody. */
   #hasVote({ link, identity }) {
     if (this.#topology.isSeed(link)) return true;
-    return this.#known?.cluster === identity.cluster && (this.#isDirect || this.#known.incarnation === '');
+    const known = this.#known;
+    return known !== null && known.cluster === identity.cluster && (this.#isDirect || known.incarnation === '');
   }
 
   #decide() {
@@ -154,7 +156,7 @@ class RollCall {
   }
 
   #learn(identity) {
-    if (this.#known.mayBecome(identity) && identity.isSure) this.#known = identity;
+    if (this.#known?.mayBecome(identity) && identity.isSure) this.#known = identity;
   }
 
   /** Ends the roll call; returns what was held. */

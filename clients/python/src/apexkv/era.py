@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import threading
-from typing import Dict
 
 #: The error of a request whose era is over.
 OVER = "FENCED: the lock or lease is of a cluster that has been replaced"
@@ -17,7 +16,7 @@ class Era:
 
     def __init__(self) -> None:
         self.is_over = False
-        self._events: Dict[threading.Event, None] = {}
+        self._events: dict[threading.Event, None] = {}
 
     def set_when_over(self, event: threading.Event) -> None:
         self._events[event] = None

@@ -5,17 +5,17 @@ from __future__ import annotations
 import contextlib
 import socket
 import threading
-from typing import Any, Dict, List, Set
+from typing import Any
 
 
 class Names:
     """Any thread may use it."""
 
     def __init__(self) -> None:
-        self._last: Dict[str, List[Any]] = {}  # by address: what the last look-up found that found anything
-        self._unanswered: Set[str] = set()  # addresses whose last look-up has failed or not ended
+        self._last: dict[str, list[Any]] = {}  # by address: what the last look-up found that found anything
+        self._unanswered: set[str] = set()  # addresses whose last look-up has failed or not ended
 
-    def find(self, address: str) -> List[Any]:
+    def find(self, address: str) -> list[Any]:
         """Rows of ``getaddrinfo``. If the last look-up has failed or still hangs, the next one is not waited for."""
         if address in self._unanswered and address in self._last:
             with contextlib.suppress(RuntimeError):  # the process may have no more threads just now
@@ -23,7 +23,7 @@ class Names:
             return self._last[address]
         return self._look_up(address)
 
-    def _look_up(self, address: str) -> List[Any]:
+    def _look_up(self, address: str) -> list[Any]:
         host, _, port = address.rpartition(":")
         self._unanswered.add(address)
         try:

@@ -6,7 +6,7 @@ connection to that cluster is open, all addresses are asked. Connections that ha
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict, NamedTuple, Optional, Set
+from typing import TYPE_CHECKING, NamedTuple
 
 from . import wire
 from .state import NEVER, Link
@@ -62,10 +62,10 @@ class _Greeting(NamedTuple):
 class RollCall:
     def __init__(self, core: Core) -> None:
         self._core = core
-        self._known: Optional[Identity] = None
+        self._known: Identity | None = None
         self._is_direct = False  # a node calls itself by a seed's address: no forwarded port is between
-        self._awaited: Set[Link] = set()
-        self._held: Dict[Link, _Greeting] = {}
+        self._awaited: set[Link] = set()
+        self._held: dict[Link, _Greeting] = {}
         self._grace_ends_at = self._settled_at = NEVER
 
     def described(self, link: Link, description: wire.ClusterDescription, identity: Identity) -> None:
@@ -133,10 +133,8 @@ class RollCall:
             now = self._core.timers.now
             self._settled_at = min(self._settled_at, now + SETTLING_SECONDS)
             if one.identity.excludes(other.identity) or now >= self._settled_at:
-                self._core.refuse_all(
-                    "WRONG_CLUSTER: %s and %s are of different clusters; give only the addresses of one"
-                    % (one.link.address, other.link.address)
-                )
+                problem = f"{one.link.address} and {other.link.address} are of different clusters"
+                self._core.refuse_all(f"WRONG_CLUSTER: {problem}; give only the addresses of one")
         late = self._awaited  # their answers would begin the next roll call
         self._turn_away(*self._end().values())
         for link in late:
@@ -162,7 +160,7 @@ class RollCall:
         self._is_direct |= link.is_seed and description.members.get(description.node) == link.address
         self._core.welcome(link, description)
 
-    def _end(self) -> Dict[Link, _Greeting]:
+    def _end(self) -> dict[Link, _Greeting]:
         """Ends the roll call; returns what was held."""
         held, self._held, self._awaited = self._held, {}, set()
         self._grace_ends_at = NEVER
