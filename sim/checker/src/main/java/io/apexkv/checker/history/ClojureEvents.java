@@ -22,7 +22,7 @@ final class ClojureEvents {
       Edn who, Edn type, Edn function, Edn keyField, Edn valueField, boolean hasError)
       throws MalformedLineException {
     String process = process(who);
-    if (!ProcessNames.isClient(process, wordOf(type), wordOf(function))) {
+    if (!ProcessNumbering.isClient(process, wordOf(type), wordOf(function))) {
       return Optional.empty();
     }
     Phase kind = Phase.of(keyword(type, ":invoke, :ok, :fail or :info"));

@@ -14,14 +14,14 @@ final class HistoryAssembler {
   private final ByteStrings.Interned values = new ByteStrings.Interned();
   private final HistoryBuilder builder = new HistoryBuilder(keys, values);
   private final TreeMap<Integer, Open> openByProcess = new TreeMap<>();
-  private final ProcessNames processes;
+  private final ProcessNumbering processes;
   private Optional<Model> model;
 
   /** An operation under way, and how it began. */
   private record Open(int operation, int line, HistoryEvent invocation) {}
 
   /** With a model, all operations must be its own; without one, the first operation decides. */
-  HistoryAssembler(Optional<Model> model, ProcessNames processes) {
+  HistoryAssembler(Optional<Model> model, ProcessNumbering processes) {
     this.processes = processes;
     this.model = model;
   }

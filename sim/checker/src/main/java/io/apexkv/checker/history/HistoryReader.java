@@ -77,7 +77,7 @@ public final class HistoryReader {
     if (recognisedLines == 0) {
       throw new UnreadableHistoryException(unrecognised());
     }
-    ProcessNames processes = new ProcessNames();
+    ProcessNumbering processes = new ProcessNumbering();
     HistoryAssembler assembler = new HistoryAssembler(model, processes);
     BitSet ignored = new BitSet();
     LineParser parser = format.parser();
@@ -92,7 +92,7 @@ public final class HistoryReader {
         if (event.isPresent()) {
           assembler.add(
               lineNumber, meaning == FailMeaning.STRICT ? event.get().strict() : event.get());
-        } else if (!ProcessNames.isNemesis(line)) {
+        } else if (!ProcessNumbering.isNemesis(line)) {
           ignored.set(lineNumber);
         }
       } catch (MalformedLineException e) {

@@ -118,7 +118,7 @@ final class JepsenLogParser implements LineParser {
   private Optional<HistoryEvent> event(String text) throws MalformedLineException {
     EdnReader reader = new EdnReader(text);
     Edn process = reader.next();
-    if (ProcessNames.isNemesis(ClojureEvents.process(process))) {
+    if (ProcessNumbering.isNemesis(ClojureEvents.process(process))) {
       return Optional.empty(); // it may say anything
     }
     Edn type = reader.next();

@@ -55,7 +55,7 @@ final class JsonLineParser implements LineParser {
       String process = words.get("process");
       return json.nextToken() == null
           && process != null
-          && !ProcessNames.isClient(
+          && !ProcessNumbering.isClient(
               process, words.getOrDefault("type", ""), words.getOrDefault("f", ""));
     } catch (JacksonException broken) {
       return false;
@@ -84,7 +84,7 @@ final class JsonLineParser implements LineParser {
         field(name);
       }
       expect(json.nextToken() == null, "the end of the line behind the object");
-      if (process.isPresent() && !ProcessNames.isClient(process.get(), type, function)) {
+      if (process.isPresent() && !ProcessNumbering.isClient(process.get(), type, function)) {
         return Optional.empty();
       }
       if (process.isEmpty() || key.isEmpty()) {

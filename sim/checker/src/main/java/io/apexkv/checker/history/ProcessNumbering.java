@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Tells clients from others, and gives a number to each client that has a name. */
-final class ProcessNames {
+final class ProcessNumbering {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+");
   private static final int SHOWN_NAMES = 5;
 
