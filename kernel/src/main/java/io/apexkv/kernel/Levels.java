@@ -96,6 +96,10 @@ final class Levels implements PeerReceiver {
               + own
               + ". Start this server with the version of ApexKV that the others run");
     } else if (map.level() < offered && lowest(map) > map.level()) {
+      if (!kernel.hasMapGroup() && lowest(map) >= 2) {
+        // So a new cluster has its level before a partition takes a key with a time to live.
+        kernel.group(ClusterMap.GROUP).recovery().hurry(kernel.nowNanos());
+      }
       kernel.group(ClusterMap.GROUP);
       if (maps.isIdleLeader()) {
         ClusterMap risen = map.withLevel(lowest(map));

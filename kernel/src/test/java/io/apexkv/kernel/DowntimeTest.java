@@ -53,6 +53,13 @@ final class DowntimeTest {
     assertEquals(1, warnings(), "not again when the log is replayed");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aNewClusterHasItsLevelBeforeItTakesAKey(int size) {
+    cluster = new DowntimeCluster(size);
+    assertEquals(0, cluster.mini.server(1).kernel.view(1).term());
+  }
+
   @Test
   void anIdleNodeAloneCountsTheTimeSinceItsLastEntry() {
     cluster = new DowntimeCluster(1);

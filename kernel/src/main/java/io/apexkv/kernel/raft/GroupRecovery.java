@@ -61,6 +61,11 @@ public final class GroupRecovery {
     standing.reluctance().setLoading(true);
   }
 
+  /** The group has just begun: the voter that its first election prefers does not wait. */
+  public void hurry(long nowNanos) {
+    standing.hurry(nowNanos);
+  }
+
   /** The log was known to be committed up to an index. */
   public void committed(long index) {
     log.commitTo(Math.max(log.commitIndex(), Math.min(index, log.lastIndex())));

@@ -273,16 +273,25 @@ final class Standing {
    */
   long waitNanos() {
     long replica = replicas.self().id();
-    VoterSet voters = replicas.voters();
     long term = hardState.term();
-    boolean isPreferred =
-        term == 0
-            && replicas.self().isVoter
-            && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
-    return (isPreferred
+    return (isPreferred()
             ? ElectionTimeout.preferredNanos(electionTimeoutNanos, seed, replica, group)
             : ElectionTimeout.nanos(electionTimeoutNanos, seed, replica, group, term))
         + (role == Role.FOLLOWER ? reluctance.moreNanos(electionTimeoutNanos) : 0);
+  }
+
+  private boolean isPreferred() {
+    VoterSet voters = replicas.voters();
+    return hardState.term() == 0
+        && replicas.self().isVoter
+        && ElectionTimeout.isPreferred(group, voters.placeOf(replicas.self()), voters.size());
+  }
+
+  /** Campaigns now, if the first election of all prefers this replica. */
+  void hurry(long nowNanos) {
+    if (isPreferred() && !draining) {
+      electionAtNanos = nowNanos;
+    }
   }
 
   private void change(Role next, @Nullable Replica nextLeader) {

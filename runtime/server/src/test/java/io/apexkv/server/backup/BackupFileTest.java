@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,6 +86,31 @@ class BackupFileTest {
 
   private String refusal(ClusterId cluster) {
     return assertThrows(StartRefused.class, () -> restore(cluster, bytes -> {})).problem();
+  }
+
+  /** Group 1 is as a release writes it. The log time of group 3 is ahead of the command's clock. */
+  @Test
+  void aRestoredGroupHasBeenDownSinceItWasSaved() throws IOException, StartRefused {
+    Files.delete(file());
+    try (BackupWriter writer = new BackupWriter(file())) {
+      writer.begin(new BackupHeader(OLD, Instant.ofEpochMilli(9_000), 3));
+      for (int group = 1; group <= 3; group++) {
+        long logTime = group == 3 ? 20_000 : 5_000;
+        int crc = new Crc().begin().value();
+        writer.beginGroup();
+        writer.endGroup(
+            new SnapshotHeader(
+                group, 9, 4, logTime, 0, 0, 0, 0, 0, crc, false, Configuration.FIRST),
+            Duration.ofMillis(group == 1 ? 0 : 700));
+      }
+      writer.commit();
+    }
+    restore(NEW, bytes -> {});
+    try (DataDirectory restored = DataDirectory.open(data(), 1, NEW)) {
+      assertEquals(
+          List.of(-4_000L, -4_700L, 0L),
+          restored.superblock().hardStates().stream().map(row -> row.clockMillis()).toList());
+    }
   }
 
   @Test

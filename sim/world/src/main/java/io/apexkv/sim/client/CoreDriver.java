@@ -145,7 +145,7 @@ public final class CoreDriver implements ClientPort, Transport {
     if (to != null) {
       byte[] frame = new byte[length];
       buffer.get(offset, frame);
-      sessions.sent(buffer, offset, world.nowNanos());
+      sessions.sent(buffer, offset, world.calendar().latestNanos());
       if (readsChanges && ClientFrame.command(buffer, offset) == ClientCommand.UNWATCH) {
         world.mark(RarePath.WATCH_LEFT_LAGGING_NODE);
       }
@@ -191,7 +191,7 @@ public final class CoreDriver implements ClientPort, Transport {
       world.clients().closeFromClient(connection);
       disconnected(connection);
     } else if (number >= 0) {
-      sessions.received(ByteBuffer.wrap(frame), world.nowNanos());
+      sessions.received(ByteBuffer.wrap(frame), world.calendar().latestNanos());
       readsChanges = ClientFrame.command(ByteBuffer.wrap(frame), 0) == ClientAnswer.CHANGES;
       core.onFrame(world.nowNanos(), number, ByteBuffer.wrap(frame), 0, frame.length);
       readsChanges = false;

@@ -3,6 +3,8 @@ package io.apexkv.sim.client;
 import io.apexkv.sim.oracle.ScanPages;
 import io.apexkv.sim.oracle.SessionsInUse;
 import io.apexkv.sim.oracle.StrictlySerializable;
+import io.apexkv.sim.oracle.TimeToLive;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Set;
 
 /**
  * A run's clients of transactions, locks and scans, and the checks of what they were told. A plan
- * has all of them or none.
+ * has all of them or none. One with a downtime has a {@link DeadlineClient}.
  */
 public final class FeatureClients {
 
@@ -20,6 +22,7 @@ public final class FeatureClients {
   private final List<TransactionClient> transactionClients = new ArrayList<>();
   private final List<LockClient> lockClients = new ArrayList<>();
   private final List<ScanClient> scanClients = new ArrayList<>();
+  private final List<DeadlineClient> deadlineClients = new ArrayList<>();
 
   /** Those of the world's plan. Each is cut off together with one of the other clients. */
   public FeatureClients(World world, SessionsInUse sessions) {
@@ -29,6 +32,9 @@ public final class FeatureClients {
       int endpoint = i % (world.plan().workload().clients() + 1);
       transactionClients.add(new TransactionClient(world, transactions, sessions, i, endpoint));
       lockClients.add(new LockClient(world, locks, sessions, i, endpoint));
+    }
+    if (DeadlineClient.has(world, FaultKind.DOWNTIME)) {
+      deadlineClients.add(new DeadlineClient(world));
     }
     if (!transactionClients.isEmpty()) {
       scanClients.add(new ScanClient(world, scanPages, transactions));
@@ -40,6 +46,7 @@ public final class FeatureClients {
     List<SimClient> all = new ArrayList<>(transactionClients);
     all.addAll(lockClients);
     all.addAll(scanClients);
+    all.addAll(deadlineClients);
     return all;
   }
 
@@ -74,6 +81,10 @@ public final class FeatureClients {
   public boolean check(Set<String> off) {
     if (!off.contains(scanPages.name())) {
       scanPages.check();
+    }
+    TimeToLive timeToLive = new TimeToLive();
+    if (!off.contains(timeToLive.name())) {
+      deadlineClients.forEach(client -> timeToLive.check(client.looks()));
     }
     StrictlySerializable serializable = new StrictlySerializable();
     if (off.contains(serializable.name())) {

@@ -114,7 +114,7 @@ public final class TransactionJournal {
   }
 
   private Moment now() {
-    return new Moment(++events, world.nowNanos(), world.traced(Trace.LEADER));
+    return new Moment(++events, world.calendar().latestNanos(), world.traced(Trace.LEADER));
   }
 
   private static List<Term> terms(Transaction transaction, int section) {

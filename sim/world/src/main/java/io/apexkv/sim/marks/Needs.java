@@ -78,7 +78,8 @@ final class Needs {
           FaultKind.CRASH_WRITING,
           FaultKind.CRASH_RECOVERING,
           FaultKind.CRASH_ELECTING,
-          FaultKind.POWER_LOSS);
+          FaultKind.POWER_LOSS,
+          FaultKind.DOWNTIME);
 
   /** What makes leaders go, or look as if they had gone, besides deaths. */
   private static final List<FaultKind> SILENCE =

@@ -329,7 +329,8 @@ public enum RarePath implements Mark {
       "a process began with a snapshot of its copies and hints",
       Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH)),
   LONG_OUTAGE(
-      "a leader warned that keys with a time to live have lost ten minutes or more", plan -> false);
+      "a leader warned that keys with a time to live have lost ten minutes or more",
+      Needs.any(FaultKind.DOWNTIME));
 
   /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
   private static final int USUAL_SEEDS = 25;

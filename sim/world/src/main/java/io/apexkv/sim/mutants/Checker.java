@@ -24,6 +24,7 @@ public enum Checker {
   CONNECTION_ORDER("connection-order", true, Set.of(), Set.of()),
   LINEARIZABLE("linearizable", true, Set.of(), Set.of()),
   SERIALIZABLE("serializable", true, Set.of(), Set.of()),
+  TIME_TO_LIVE("time-to-live", true, Set.of(), Set.of()),
   SCAN_PAGES("scan-pages", true, Set.of(), Set.of()),
   WATCHES("watches", true, Set.of(), Set.of()),
   EXACTLY_ONCE("exactly-once", true, Set.of(), Set.of()),

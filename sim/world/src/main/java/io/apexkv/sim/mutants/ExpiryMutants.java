@@ -7,6 +7,7 @@ import java.util.Set;
 final class ExpiryMutants {
 
   private static final String TICKS = "io.apexkv.kernel.service.ExpiryTicks";
+  private static final String REAL_TIME = "io.apexkv.kernel.raft.RealTime";
   private static final String DUE = "io.apexkv.kernel.service.DueKeys";
   private static final String DRAFT = "io.apexkv.kernel.service.Draft";
 
@@ -70,13 +71,71 @@ final class ExpiryMutants {
           Set.of(),
           Checker.SERIALIZABLE);
 
+  private static final Mutant DOWNTIME_STANDS_STILL =
+      new Mutant(
+              200,
+              "downtime-stands-still",
+              "Log time stands still while all nodes are down, as it does below level 2.",
+              "A time to live runs through every downtime (expiry.md).",
+              List.of(new Edit("io.apexkv.kernel.ClockNotes", "&& !skipsDowntime", "&& false")),
+              Set.of(FaultFamily.POWER_LOSS),
+              Checker.TIME_TO_LIVE)
+          .alsoIn("keys-expire-in-a-downtime");
+
+  private static final Mutant LOG_TIME_FOLLOWS_WALL =
+      new Mutant(
+          201,
+          "log-time-follows-wall",
+          "Log time runs up to a tenth faster or slower to meet the wall clock, as it does below"
+              + " level 2.",
+          "Running nodes count monotonic time (expiry.md).",
+          List.of(new Edit(REAL_TIME, "clock.count(", "clock.stamp(")),
+          Set.of(FaultFamily.POWER_LOSS),
+          Checker.TIME_TO_LIVE);
+
+  private static final Mutant FASTEST_CLOCK_DECIDES =
+      new Mutant(
+              202,
+              "fastest-clock-decides",
+              "A new leader takes the longest downtime that any voter tells.",
+              "One wrong clock ends no key (expiry.md).",
+              List.of(
+                  new Edit(
+                      REAL_TIME,
+                      "foundMillis = agreedMillis(nowNanos);",
+                      "foundMillis = readingMillis(nowNanos); for (Replica other :"
+                          + " replicas.others()) { foundMillis = Math.max(foundMillis,"
+                          + " readingOf(other, nowNanos)); }")),
+              Set.of(FaultFamily.POWER_LOSS, FaultFamily.CLOCK),
+              Checker.TIME_TO_LIVE)
+          .alsoIn("keys-expire-in-a-downtime");
+
+  private static final Mutant OUTAGE_ENDS_LEASES =
+      new Mutant(
+              203,
+              "outage-ends-leases",
+              "A new leader gives leases and locks no fresh time.",
+              "Leases and locks get fresh time after an outage (leases.md).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.service.FreshTime",
+                      "item.expiresAtMillis() <= beforeMillis",
+                      "true")),
+              Set.of(FaultFamily.POWER_LOSS),
+              Checker.TIME_TO_LIVE)
+          .alsoIn("keys-expire-in-a-downtime");
+
   static final List<Mutant> ALL =
       List.of(
           READ_WAITS_FOR_NO_TICK,
           REPLICA_READS_DUE_KEY,
           PLAIN_WRITE_SEES_DUE_KEY,
           APPEND_ENDS_EXPIRY,
-          TICK_REMOVES_EARLY);
+          TICK_REMOVES_EARLY,
+          DOWNTIME_STANDS_STILL,
+          LOG_TIME_FOLLOWS_WALL,
+          FASTEST_CLOCK_DECIDES,
+          OUTAGE_ENDS_LEASES);
 
   private ExpiryMutants() {}
 }

@@ -39,6 +39,7 @@ public enum FaultFamily {
   POWER_LOSS(
       "L",
       FaultKind.POWER_LOSS,
+      FaultKind.DOWNTIME,
       FaultKind.CRASH,
       FaultKind.CRASH_WRITING,
       FaultKind.CRASH_RECOVERING,

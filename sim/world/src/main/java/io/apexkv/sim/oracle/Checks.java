@@ -38,6 +38,7 @@ public final class Checks {
           "sessions-in-use",
           "snapshot-image",
           "state-digest",
+          "time-to-live",
           "watches",
           "written");
 

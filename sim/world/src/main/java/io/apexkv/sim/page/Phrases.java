@@ -67,6 +67,7 @@ final class Phrases {
       case CRASH_WRITING -> who + (plural ? " die" : " dies") + " in the next write to its log";
       case CRASH_RECOVERING -> who + (plural ? " crash" : " crashes") + ", and again in recovery";
       case POWER_LOSS -> who + (plural ? " lose" : " loses") + " power";
+      case DOWNTIME -> "all machines are off for " + fault.magnitude() / 1000 + " s";
       case CRASH_ELECTING ->
           "the leader crashes; when the next one is elected, " + who + " will lose power";
       case PAUSE -> who + (plural ? " stand" : " stands") + " still for " + lasts;

@@ -25,7 +25,7 @@ import io.apexkv.kernel.base.Check;
  *     disk the milliseconds from a copy of the running node to its return, or 0 for a copy from
  *     before its last start; for a disk error 1 if only syncs fail, 0 if writes fail too, or {@link
  *     #MISREAD}; for a join and a change of zone the number of the zone, 0 for none; points on the
- *     ring for a weight; replicas for copies; milliseconds for dead-after
+ *     ring for a weight; replicas for copies; milliseconds for dead-after and for a downtime
  */
 public record Fault(
     FaultKind kind,

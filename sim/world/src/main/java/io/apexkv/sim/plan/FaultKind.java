@@ -106,7 +106,9 @@ public enum FaultKind {
    * A node of another cluster with the same id runs at a founder's address. In the end the right
    * one is back.
    */
-  STRANGER;
+  STRANGER,
+  /** All machines are off for minutes or days. That takes no world time: the wall clocks move. */
+  DOWNTIME;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {

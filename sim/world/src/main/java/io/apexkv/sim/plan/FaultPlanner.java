@@ -114,6 +114,15 @@ final class FaultPlanner {
           faults.add(new Fault(kind, at, until, cluster.everyNode(), 0, 0, when.number()));
         }
       }
+      case DOWNTIME -> {
+        for (int left = count(1, 2); left > 0; left--) {
+          long at = safetyNanos / 4 + moment() * 3 / 4;
+          long until = at + span(5 * MILLI, 2 * electionNanos);
+          // From ten minutes to two weeks, evenly by doublings.
+          int millis = (600_000 << below(11)) + below(600_000);
+          faults.add(new Fault(kind, at, until, cluster.everyNode(), 0, 0, millis));
+        }
+      }
       case CRASH_ELECTING -> {
         for (int left = count(1, 4); left > 0; left--) {
           long at = moment();

@@ -124,6 +124,14 @@ public final class Planner {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
       isOn &= kind != FaultKind.RESTORE || (cluster.level() >= 2 && !cluster.hasFewChunks());
       isOn &= kind != FaultKind.STRANGER || (cluster.level() >= Identity.LEVEL && !changes);
+      if (kind == FaultKind.DOWNTIME) {
+        // Its client needs memory. And only from level 2 on does a downtime count.
+        isOn =
+            cluster.level() >= 2
+                && !isUneven
+                && !cluster.hasFewChunks()
+                && section(luck, 41).chance(1, 3);
+      }
       if (kind.isChange() || (changes && kind == FaultKind.CRASH && !isOn)) {
         if (story.stream().anyMatch(fault -> fault.kind() == kind)) {
           enabled.add(kind);

@@ -56,6 +56,7 @@ record Magnitudes(int least, int most, String unit) {
       case STRANGER ->
           new Magnitudes(
               0, 2, "0 for a stranger with an identity, 1 for one below level 2, 2 for a new one");
+      case DOWNTIME -> new Magnitudes(1, Integer.MAX_VALUE, "milliseconds");
       case OLD_DISK -> new Magnitudes(0, Integer.MAX_VALUE, "milliseconds");
     };
   }

@@ -127,6 +127,14 @@ final class Deaths {
     }
   }
 
+  /** All lose power, whichever nodes the fault names: time passes for all. */
+  void downtime(Fault fault) {
+    for (int id = 1; id <= world.size(); id++) {
+      losePower(world.node(id), fault.untilNanos());
+    }
+    world.calendar().pass(fault.magnitude());
+  }
+
   private boolean mostAreWriting() {
     int writing = 0;
     for (int id = 1; id <= world.size(); id++) {

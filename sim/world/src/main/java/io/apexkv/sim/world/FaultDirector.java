@@ -98,6 +98,7 @@ public final class FaultDirector {
     }
     injected[fault.kind().ordinal()]++;
     world.observer().struck(fault, struck);
+    world.calendar().struck(fault, struck);
     switch (fault.kind()) {
       case DROP, DUPLICATE, DELAY, REORDER, BIT_FLIP -> {
         noise.begin(fault);
@@ -118,6 +119,7 @@ public final class FaultDirector {
       case CRASH_WRITING -> each(struck, node -> deaths.crashWriting(fault, node));
       case CRASH_RECOVERING -> each(struck, node -> deaths.crashRecovering(fault, node));
       case POWER_LOSS -> deaths.powerLoss(fault);
+      case DOWNTIME -> deaths.downtime(fault);
       case CRASH_ELECTING -> deaths.crashElecting(fault, leaderOf(fault.group()));
       case PAUSE -> {
         each(struck, node -> pause(fault, node));
@@ -427,6 +429,7 @@ public final class FaultDirector {
 
   /** Keyspaces need clocks that agree, and that are not behind the stamps so far. */
   private void setClocks() {
+    world.calendar().clocksWereSet();
     long now = world.nowNanos();
     each(plan.cluster().everyNode(), node -> noteClock(node.clock()));
     each(

@@ -37,6 +37,7 @@ public final class World {
   private static final long WALL_START_MILLIS = 1_700_000_000_000L;
 
   private final Plan plan;
+  private final Calendar calendar = new Calendar(this);
   private final SubjectFactory factory;
   private WorldObserver observer = NOBODY;
   private final EventQueue queue = new EventQueue();
@@ -150,6 +151,11 @@ public final class World {
   /** World time. */
   public long nowNanos() {
     return queue.nowNanos();
+  }
+
+  /** True time. */
+  public Calendar calendar() {
+    return calendar;
   }
 
   /** The plan. */
@@ -310,6 +316,7 @@ public final class World {
       node.learnsGone((int) first);
     }
     observer.traced(node, event, group, first, second);
+    calendar.traced(node, event);
     faults.traced(node, event, group);
   }
 

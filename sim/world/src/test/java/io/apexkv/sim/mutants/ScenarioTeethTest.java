@@ -124,6 +124,7 @@ class ScenarioTeethTest {
         told("voter-on-its-way-out-campaigns", ONLY_NEW_VOTERS_CAMPAIGN, "nobody leads"),
         told("term-outlives-its-replica", DROPS_WITH_AN_UNSAVED_TERM, "node 3 is in term 1"),
         told("majority-is-lost-for-good", HEARS_GONE_SERVERS, "node 1 is not down"),
+        checked("keys-expire-in-a-downtime", ofMutant(200), "time-to-live"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 

@@ -35,9 +35,10 @@ class PlannerTest {
       boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
       int count = needsLevel ? 2 * on : on; // half of the seeds stay below level 2
       // Memory is uneven only where it can run full: clusters of their own, one in twelve.
-      boolean isSpecial = kind == FaultKind.UNEVEN_MEMORY;
+      // A downtime needs level 2 and plenty of memory, and is in a third of those seeds.
+      boolean isSpecial = kind == FaultKind.UNEVEN_MEMORY || kind == FaultKind.DOWNTIME;
       int least = isSpecial ? SEEDS / 24 : SEEDS / 3;
-      int most = isSpecial ? SEEDS / 6 : SEEDS * 2 / 3;
+      int most = isSpecial ? SEEDS / 5 : SEEDS * 2 / 3;
       assertTrue(count > least && count < most, () -> kind + " is on in " + count);
     }
   }
