@@ -17,7 +17,7 @@ record Jdk(Path home, String version, String system, String processor) {
   /** What jdeps finds in the jars, and jdk.unsupported for O_DIRECT, which is looked up by name. */
   private static final String MODULES =
       "java.compiler,java.desktop,java.logging,java.naming,java.sql,java.xml,"
-          + "jdk.httpserver,jdk.management,jdk.net,jdk.unsupported";
+          + "jdk.management,jdk.net,jdk.unsupported";
 
   /**
    * Reads the description.

@@ -118,7 +118,7 @@ final class QuorumMutants {
           "unknown-called-failed",
           "A write that too few copies have answered is called failed.",
           "A write that has FAILED never takes effect (keyspaces.md).",
-          List.of(edit("CallErrors", "call.isSent && !call.isRead()", "false")),
+          List.of(edit("CallErrors", "call.unrefused > 0 && !call.isRead()", "false")),
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.WRITTEN);
 
