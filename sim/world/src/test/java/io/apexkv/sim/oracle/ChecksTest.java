@@ -54,6 +54,7 @@ class ChecksTest {
           new ScanPages(),
           new ScannedKeys(),
           new StrictlySerializable(),
+          new TimeToLive(),
           new WatchedChanges(1),
           new StateDigests());
 
@@ -62,7 +63,7 @@ class ChecksTest {
     Stream<String> oracles = ORACLES.stream().map(Oracle::name);
     assertEquals(
         Checks.NAMES,
-        Stream.concat(oracles, Stream.of("determinism", "false-death", "death-seen"))
+        Stream.concat(oracles, Stream.of("determinism", "false-death", "death-seen", "new-numbers"))
             .sorted()
             .toList());
   }
