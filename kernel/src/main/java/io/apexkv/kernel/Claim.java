@@ -103,14 +103,13 @@ public record Claim(
     return heard == 0 || BootId.isOfSameDirectory(heard, other.bootId);
   }
 
-  /** Whether it has never heard any of its peers. */
+  /** Whether it has heard too few of its peers to have been part of a majority. */
   private boolean isNew() {
+    int together = 1;
     for (Heard each : others) {
-      if (each.bootId != 0) {
-        return false;
-      }
+      together += each.bootId == 0 ? 0 : 1;
     }
-    return !others.isEmpty();
+    return 2 * together <= others.size() + 1;
   }
 
   /** Whether both know the directory of some server, which may be one of the two. */

@@ -173,6 +173,15 @@ final class LongTransactionsTest {
   }
 
   @Test
+  void aValueThatOutgrowsItsSlotPaysForAWholeNewOne() {
+    client.send(ClientCommand.LONG_TXN, stage(puts(500, "v"), 110_000));
+    assertTrue(hasRunWithLongResults());
+    List<String> longer = puts(500, "v".repeat(20));
+    client.send(ClientCommand.LONG_TXN, stage(longer, 10_000));
+    assertEquals(LongTxn.NEEDS_ROOM, client.frame().get(ClientFrame.HEADER_BYTES));
+  }
+
+  @Test
   void itNeedsLevel2() {
     cluster = new MiniCluster(1, 1);
     client = MiniClient.ordered(cluster, cluster.elect(1), 1);

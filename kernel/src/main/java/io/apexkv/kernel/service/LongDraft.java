@@ -180,13 +180,17 @@ final class LongDraft {
     return KEY_WORK_BYTES / 2;
   }
 
-  /** The bytes of parts that pay for storing an item in the place of the present one. */
+  /**
+   * The bytes of parts that pay for storing an item in the place of the present one. A longer item
+   * needs a whole new slot, and the old one may free no memory.
+   */
   long growthBytes(long hash, ByteBuffer buffer, int newItem) {
     int keyLength = Items.keyLength(buffer, newItem);
-    long bytes = LongTxn.roomOf(Items.slotBytes(buffer, newItem));
-    return engine.get(hash, buffer, newItem + Items.HEADER_BYTES, keyLength, item)
-        ? Math.max(0, bytes - LongTxn.roomOf(item.slotBytes()))
-        : bytes;
+    int bytes = Items.slotBytes(buffer, newItem);
+    boolean fitsOldSlot =
+        engine.get(hash, buffer, newItem + Items.HEADER_BYTES, keyLength, item)
+            && bytes <= item.slotBytes();
+    return fitsOldSlot ? 0 : LongTxn.roomOf(bytes);
   }
 
   private int end() {

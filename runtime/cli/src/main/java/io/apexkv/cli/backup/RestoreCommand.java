@@ -174,7 +174,9 @@ public final class RestoreCommand implements Callable<Integer> {
     OptionRange.require("--id", node, 1, FormatCommand.MAX_NODE);
     // So nodes from different files, or a node that was only formatted, refuse each other.
     String checksum = backup.checksum();
-    ClusterId id = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));
+    ClusterId given = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));
+    // Older programs restore to other log indexes. Their nodes must not pass for ours either.
+    ClusterId id = new ClusterId(given.high() ^ 1L << 28, given.low());
     restore(backup, 1, progress).into(data, id, node);
     return json
         ? List.of(facts(backup, id.toString(), data).add("node", node).json())

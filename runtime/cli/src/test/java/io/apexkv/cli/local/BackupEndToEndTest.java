@@ -59,7 +59,7 @@ class BackupEndToEndTest {
     String data = directory.resolve("data").toString();
     String restored =
         done(ApexRun.of(List.of("restore", file, "--cluster", "5eed", "--id", "7", data)));
-    assertTrue(restored.matches("(?s).*checksum (\\w{8}).*cluster \\1[0]{20}5eed.*"), restored);
+    assertTrue(restored.matches("(?s).*checksum (\\w{8}).*cluster \\1[1]0{19}5eed.*"), restored);
     done(ApexRun.of(List.of("verify", data)));
 
     done(apex("new", "restore", file, "--ports", Ports.someFree(3).toString()));

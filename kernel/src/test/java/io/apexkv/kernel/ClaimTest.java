@@ -1,0 +1,51 @@
+package io.apexkv.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Five founders, of which 3, 4 and 5 have founded the cluster. */
+final class ClaimTest {
+
+  private static final Claim FOUNDER = claim(3, 7, Set.of(4, 5));
+
+  private static long bootOf(int node) {
+    return 1L << 40 | (long) node << 32;
+  }
+
+  private static Claim claim(int node, long lineage, Set<Integer> heard) {
+    return new Claim(
+        node,
+        bootOf(node),
+        1,
+        lineage,
+        0,
+        IntStream.rangeClosed(1, 5)
+            .filter(other -> other != node)
+            .mapToObj(other -> new Claim.Heard(other, heard.contains(other) ? bootOf(other) : 0))
+            .toList());
+  }
+
+  @Test
+  void twoFoundersThatHaveOnlyHeardEachOtherAreLetIn() {
+    assertEquals("", FOUNDER.objection(claim(1, 0, Set.of(2))));
+  }
+
+  @Test
+  void aServerThatHasHeardAnotherMajorityIsNot() {
+    Claim ofOthers =
+        new Claim(
+            1,
+            bootOf(1),
+            1,
+            0,
+            0,
+            IntStream.rangeClosed(2, 5)
+                .mapToObj(other -> new Claim.Heard(other, other % 2 == 0 ? bootOf(other + 10) : 0))
+                .toList());
+    assertTrue(FOUNDER.objection(ofOthers).contains("has run with other servers"));
+  }
+}
