@@ -83,7 +83,8 @@ class ClusterTest {
     try (Router router = new Router()) {
       router.start(
           mutant("deposed-leader-reads") + MaelstromProcess.ourClasses(), NODES, directory);
-      startClients(router, NODES);
+      // Among few values, a write that got no answer could explain any stale read.
+      startClients(router, NODES, Integer.MAX_VALUE);
       history.awaitDone(NODES, 20);
       List<String> leader = List.of(router.leader());
       router.separate(leader, without(leader));
@@ -104,9 +105,14 @@ class ClusterTest {
   }
 
   private void startClients(Router router, List<String> nodes) {
+    startClients(router, nodes, 5);
+  }
+
+  private void startClients(Router router, List<String> nodes, int values) {
     history.explainWith(router::logs);
     for (int i = 1; i <= CLIENTS; i++) {
-      clients.add(Thread.ofVirtual().start(new LinKvClient("c" + i, router, nodes, history)));
+      clients.add(
+          Thread.ofVirtual().start(new LinKvClient("c" + i, router, nodes, history, values)));
     }
   }
 

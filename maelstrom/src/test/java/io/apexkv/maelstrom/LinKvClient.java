@@ -10,7 +10,6 @@ import java.util.random.RandomGenerator;
 final class LinKvClient implements Runnable {
 
   private static final int KEYS = 6;
-  private static final int VALUES = 5;
 
   /** As Maelstrom's: who has no answer by then never learns what became of the request. */
   private static final long TIMEOUT_MILLIS = 1_000;
@@ -22,11 +21,13 @@ final class LinKvClient implements Runnable {
   private final Router router;
   private final List<String> nodes;
   private final SharedHistory history;
+  private final int values;
   private final BlockingQueue<Message> answers;
   private final RandomGenerator random = RandomGenerator.getDefault();
   private int lastId;
 
-  LinKvClient(String name, Router router, List<String> nodes, SharedHistory history) {
+  LinKvClient(String name, Router router, List<String> nodes, SharedHistory history, int values) {
+    this.values = values;
     this.name = name;
     this.router = router;
     this.nodes = nodes;
@@ -46,8 +47,8 @@ final class LinKvClient implements Runnable {
   }
 
   private void operate(String node, int key) throws InterruptedException, MalformedException {
-    int value = random.nextInt(VALUES);
-    int other = random.nextInt(VALUES);
+    int value = random.nextInt(values);
+    int other = random.nextInt(values);
     String request = ",\"key\":" + key;
     switch (random.nextInt(3)) {
       case 0 -> {

@@ -84,11 +84,14 @@ class ExamplesTest {
   @Test
   void locks() throws Exception {
     assertPageIsTrue("locks.md", "Report.java");
-    String token = cli("LOCK l 2s").out().strip();
+    String token = cli("LOCK l 1h").out().strip();
     assertEquals("OK\n", cli("FENCED l " + token + " PUT k a b").out());
     assertTrue(cli("FENCED l " + token + " CAS k a c").out().startsWith("(not swapped"));
     assertEquals("OK\n", cli("RELOCK l " + token).out());
-    String next = cli("LOCK l 30s").out().strip(); // when the first has expired
+    assertEquals("OK\n", cli("UNLOCK l " + token).out());
+    String brief = cli("LOCK l 100ms").out().strip();
+    String next = cli("LOCK l 1h").out().strip(); // when the one before has expired
+    assertTrue(Long.parseLong(next) > Long.parseLong(brief));
     assertTrue(Long.parseLong(next) > Long.parseLong(token));
     assertTrue(
         cli("FENCED l " + token + " INCR n").out().startsWith("FAILED, not applied. FENCED"));
@@ -101,7 +104,7 @@ class ExamplesTest {
   @Test
   void leases() throws Exception {
     assertPageIsTrue("leases.md", "Worker.java");
-    assertTrue(cli("LEASE w 30s").out().matches("[0-9]+\n"));
+    assertTrue(cli("LEASE w 10m").out().matches("[0-9]+\n"));
     assertEquals("OK\nOK\n", cli("PUTIN w k a b").out() + cli("RENEW w 1h").out());
     assertTrue(cli("TTL k").out().startsWith("35"));
     assertEquals("OK\n(not found)\n", cli("REVOKE w").out() + cli("GET k").out());
