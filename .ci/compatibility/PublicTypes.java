@@ -102,7 +102,7 @@ final class PublicTypes {
   }
 
   /** What this build's type has gained on an older one, and what a switch or pattern would miss. */
-  List<String> grown(Class<?> old) {
+  List<String> grown(Class<?> old) throws IOException, ClassNotFoundException {
     Class<?> type;
     try {
       type = loader.loadClass(old.getName());
@@ -110,7 +110,7 @@ final class PublicTypes {
       return List.of("CLASS_REMOVED");
     }
     List<String> grown = new ArrayList<>();
-    if (old.isEnum() || old.isSealed()) {
+    if ((old.isEnum() || old.isSealed()) && reachesPrograms(type)) {
       cases(type).stream()
           .filter(name -> !cases(old).contains(name))
           .forEach(name -> grown.add("NEW_CASE " + name));
@@ -124,6 +124,40 @@ final class PublicTypes {
       grown.add("RECORD_COMPONENTS_CHANGED");
     }
     return grown;
+  }
+
+  /**
+   * Whether a program may get values of a type. One from outside the API's packages that programs
+   * only pass in, such as the kind of a fault, may gain cases.
+   */
+  private boolean reachesPrograms(Class<?> type) throws IOException, ClassNotFoundException {
+    String name = type.getName();
+    if (IN_API.matcher(name.replace('.', '/') + ".class").matches()) {
+      return true;
+    }
+    for (Class<?> other : all()) {
+      if (other != type && handsOut(other, name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** As a field, as a result, to a callback, or to a method that a program implements. */
+  private static boolean handsOut(Class<?> owner, String name) {
+    for (Method method : owner.getMethods()) {
+      boolean isImplemented = owner.isInterface() || Modifier.isAbstract(method.getModifiers());
+      for (Type parameter : method.getGenericParameterTypes()) {
+        if (parameter.getTypeName().contains(name)
+            && (isImplemented || !(parameter instanceof Class<?>))) {
+          return true;
+        }
+      }
+      if (method.getGenericReturnType().getTypeName().contains(name)) {
+        return true;
+      }
+    }
+    return Arrays.stream(owner.getFields()).anyMatch(one -> one.toGenericString().contains(name));
   }
 
   private static List<String> cases(Class<?> type) {

@@ -23,13 +23,26 @@ public final class Placement {
   /** By partition. */
   private final long[] groups;
 
+  private final long incarnation;
+
   /**
    * A placement as a server described it.
    *
    * @param groups the group of each partition, at least one
    */
   public Placement(long[] groups) {
+    this(groups, 0);
+  }
+
+  /** The same, in an incarnation of a cluster. */
+  public Placement(long[] groups, long incarnation) {
     this.groups = groups.clone();
+    this.incarnation = incarnation;
+  }
+
+  /** The incarnation whose groups these are, as a server told it. Equality ignores it. */
+  public long incarnation() {
+    return incarnation;
   }
 
   /** One partition for each of groups 1 to {@code groups}, as a new cluster has them. */

@@ -21,8 +21,6 @@ import java.util.List;
  * @param placement which group has which key
  * @param members all nodes, at least 1
  * @param groups all groups that hold keys, also those of which the node has no replica
- * @param incarnation tells clusters with the same id apart. 0 if the cluster has none, or {@link
- *     #NOT_KNOWN_YET}
  */
 public record ClusterDescription(
     State state,
@@ -39,8 +37,7 @@ public record ClusterDescription(
     String diskMode,
     Placement placement,
     List<Member> members,
-    List<GroupStatus> groups,
-    long incarnation) {
+    List<GroupStatus> groups) {
 
   /** In place of an incarnation: the node has not read or received the cluster's map yet. */
   public static final long NOT_KNOWN_YET = -1;
@@ -50,40 +47,12 @@ public record ClusterDescription(
     groups = List.copyOf(groups);
   }
 
-  /** A description of a node that knows no incarnation. */
-  public ClusterDescription(
-      State state,
-      Durability durability,
-      int node,
-      long clusterHigh,
-      long clusterLow,
-      long bootCounter,
-      long upNanos,
-      long logBytes,
-      long logBudgetBytes,
-      long snapshotBytes,
-      NodeMetrics metrics,
-      String diskMode,
-      Placement placement,
-      List<Member> members,
-      List<GroupStatus> groups) {
-    this(
-        state,
-        durability,
-        node,
-        clusterHigh,
-        clusterLow,
-        bootCounter,
-        upNanos,
-        logBytes,
-        logBudgetBytes,
-        snapshotBytes,
-        metrics,
-        diskMode,
-        placement,
-        members,
-        groups,
-        0);
+  /**
+   * Tells clusters with the same id apart. 0 if the cluster has none, or {@link #NOT_KNOWN_YET}. It
+   * is no component, because one more would break the record patterns of programs.
+   */
+  public long incarnation() {
+    return placement.incarnation();
   }
 
   /**

@@ -84,10 +84,9 @@ public final class DescriptionCodec {
         snapshotBytes,
         metrics,
         diskMode,
-        new Placement(partitions),
+        new Placement(partitions, incarnation),
         members,
-        groups,
-        incarnation);
+        groups);
   }
 
   private long[] partitions() {
