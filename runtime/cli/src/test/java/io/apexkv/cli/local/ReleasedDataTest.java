@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,8 +42,11 @@ class ReleasedDataTest {
 
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Log time stands still in an archive. So only the maker's and this test's time have passed. */
+  /** Log time stands still in a cluster below level 2. The maker's and this test's time pass. */
   private static final long MOST_SECONDS_PASSED = 3600;
+
+  /** No archive is older. A restore counts the time since its backup. */
+  private static final Instant MADE = Instant.parse("2026-12-26T00:00:00Z");
 
   @TempDir private Path directory;
 
@@ -107,7 +111,7 @@ class ReleasedDataTest {
     return ports.ports().stream().map(port -> LocalCluster.HOST + ":" + port).toList();
   }
 
-  private static void requireItems(ApexClient client, List<ExpectedKey> expected) {
+  private void requireItems(ApexClient client, List<ExpectedKey> expected) {
     List<CompletableFuture<Optional<Item>>> items =
         expected.stream().map(key -> client.getItemAsync(HEX.parseHex(key.key()))).toList();
     for (int i = 0; i < expected.size(); i++) {
@@ -136,11 +140,13 @@ class ReleasedDataTest {
         () -> "value of " + name(key));
   }
 
-  private static void requireExpiry(ApexClient client, ExpectedKey key) {
+  private void requireExpiry(ApexClient client, ExpectedKey key) {
     long left = client.timeToLive(HEX.parseHex(key.key())).orElseThrow().toSeconds();
     long set = key.secondsToLive() == 0 ? ApexClient.FOREVER.toSeconds() : key.secondsToLive();
+    long age = Math.max(0, Duration.between(MADE, Instant.now()).toSeconds());
+    long mostPassed = MOST_SECONDS_PASSED + (Files.exists(directory.resolve("backup")) ? age : 0);
     assertTrue(
-        left <= set && left > set - MOST_SECONDS_PASSED,
+        left <= set && left > set - mostPassed,
         () -> name(key) + " has " + left + " s to live, expected about " + set);
   }
 
