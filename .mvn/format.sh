@@ -9,7 +9,13 @@ mode=$1
 jar=$2
 files=target/java-files.txt
 mkdir -p target
-find . -name '*.java' -not -path '*/target/*' -not -path '*/.*/*' | sort >"$files"
+if [ -n "${APEX_FORMAT_SINCE:-}" ]; then # a commit: only the files that differ from it
+  git diff --name-only --diff-filter=d "$APEX_FORMAT_SINCE" -- '*.java' ':!.*' >"$files"
+  git ls-files --others --exclude-standard -- '*.java' >>"$files"
+  if [ ! -s "$files" ]; then exit; fi
+else
+  find . -name '*.java' -not -path '*/target/*' -not -path '*/.*/*' | sort >"$files"
+fi
 
 google_java_format() {
   "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
