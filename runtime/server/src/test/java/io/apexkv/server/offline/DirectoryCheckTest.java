@@ -49,10 +49,6 @@ class DirectoryCheckTest {
     UsedDirectory.copy(original, directory);
   }
 
-  private static FileId wal(long id) {
-    return new FileId(FileId.Kind.WAL, id);
-  }
-
   private DirectoryCheck check() throws Exception {
     try (StoppedFiles files = StoppedFiles.open(directory)) {
       return DirectoryCheck.of(files);
@@ -154,25 +150,29 @@ class DirectoryCheckTest {
 
   @Test
   void aLostFileIsNamed() throws Exception {
-    Files.delete(directory.resolve(FileNames.of(wal(1))));
+    FileId end = UsedDirectory.endOfLog(directory);
+    Files.delete(directory.resolve(FileNames.of(end)));
     DirectoryCheck check = check();
     assertEquals("The file is missing", check.damages().getFirst().what());
-    assertTrue(String.valueOf(check.refusal()).startsWith("log file 1 is missing"), check::refusal);
+    assertTrue(
+        String.valueOf(check.refusal()).startsWith("log file " + end.id() + " is missing"),
+        check::refusal);
   }
 
   @Test
   void whatTheDeviceCanNotReadIsDamaged() throws Exception {
+    FileId end = UsedDirectory.endOfLog(directory); // any other file may be a spare one
     StoppedFiles.Opener broken =
         path -> {
-          if (path.endsWith(FileNames.of(wal(2)))) {
+          if (path.endsWith(FileNames.of(end))) {
             throw new IOException("Input/output error");
           }
           return FileChannel.open(path);
         };
     try (StoppedFiles files = StoppedFiles.open(directory, broken)) {
       DirectoryCheck check = DirectoryCheck.of(files);
-      DamagedRange range = only(check, wal(2), 0);
-      assertEquals(files.bytes(wal(2)), range.bytes());
+      DamagedRange range = only(check, end, 0);
+      assertEquals(files.bytes(end), range.bytes());
       assertTrue(String.valueOf(check.refusal()).contains("IO_ERROR"), check::refusal);
     }
   }
