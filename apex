@@ -5,7 +5,7 @@
 # builds what is missing or out of date (.mvn/build.sh). The same file is bin/apex of a release, as
 # `./apex dist` makes it; there the jars are in lib, and its Java is in runtime.
 # APEX_JAVA_OPTS adds options for the Java that runs the command. APEX_CLASSES_FIRST is a folder of classes, or
-# a class path, in front of ApexKV's own (docs/mutants.md).
+# a class path, in front of ApexKV's own (docs/reference/mutants.md).
 
 # bash takes functions and options from its caller's environment; with -p it takes none.
 case ${BASH_VERSION:+$-} in

@@ -1,4 +1,4 @@
-# From the top of the repository (docs/deploy.md):
+# From the top of the repository (docs/guides/deploy.md):
 #   docker build -f deploy/Dockerfile -t apexkv .
 #   docker run -p 7001:7001 apexkv --id 1 --port 7001
 

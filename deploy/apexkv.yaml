@@ -1,4 +1,4 @@
-# One file for all machines of a cluster (docs/configuration.md). The names are the options of `apex node`.
+# One file for all machines of a cluster (docs/reference/configuration.md). The names are the options of `apex node`.
 peers:
   - 10.0.0.1:7001:1
   - 10.0.0.2:7001:2

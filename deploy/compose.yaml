@@ -1,4 +1,4 @@
-# Three nodes, Prometheus and Grafana on one machine (docs/deploy.md):
+# Three nodes, Prometheus and Grafana on one machine (docs/guides/deploy.md):
 #   docker compose -f deploy/compose.yaml up --build --wait
 # Nothing here asks for a password, so all ports are published on 127.0.0.1 only.
 name: apexkv

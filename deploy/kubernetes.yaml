@@ -1,4 +1,4 @@
-# Three nodes (docs/deploy.md). It needs Kubernetes 1.28, the image in your registry, and a key for gossip:
+# Three nodes (docs/guides/deploy.md). It needs Kubernetes 1.28, the image in your registry, and a key for gossip:
 #   kubectl create secret generic apexkv --from-literal=cluster-key=$(openssl rand -hex 32)
 #   kubectl apply -f deploy/kubernetes.yaml
 

@@ -1,4 +1,4 @@
-"""The codes and the layouts of docs/wire-protocol.md, as a server needs them."""
+"""The codes and the layouts of docs/reference/wire-protocol.md, as a server needs them."""
 
 import re
 import struct

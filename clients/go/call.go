@@ -232,7 +232,7 @@ func (c *cluster) answered(k *call, a *answer) (next step, fits bool, err error)
 	return retryNow, true, nil
 }
 
-// refused draws the conclusion from an error, by its word. See "Errors" in docs/wire-protocol.md.
+// refused draws the conclusion from an error, by its word. See "Errors" in docs/reference/wire-protocol.md.
 func (c *cluster) refused(k *call, message string) (step, error) {
 	k.trouble = message
 	switch firstWord(message) {

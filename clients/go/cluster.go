@@ -16,7 +16,7 @@ const (
 // A cluster is what a client knows of nodes and groups, and its connections to them.
 //
 // Each connection begins with DESCRIBE, and carries requests only if a node of the right cluster answers. See "The right
-// cluster" in docs/wire-protocol.md.
+// cluster" in docs/reference/wire-protocol.md.
 type cluster struct {
 	settings
 	life       context.Context // ends with Close

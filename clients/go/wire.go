@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// Frames of the client protocol: docs/wire-protocol.md describes each field.
+// Frames of the client protocol: docs/reference/wire-protocol.md describes each field.
 
 const (
 	magic           = 0xA9ECBD10

@@ -418,7 +418,7 @@ export interface NodeMetrics {
   readonly p99PutMicros: number;
 }
 
-/** What one node knows. docs/wire-protocol.md describes each field. Only a later server says 'other'. */
+/** What one node knows. docs/reference/wire-protocol.md describes each field. Only a later server says 'other'. */
 export interface ClusterDescription {
   /** The cluster's id, as 32 hex digits. */
   readonly cluster: string;

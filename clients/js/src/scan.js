@@ -1,6 +1,6 @@
 'use strict';
 
-// index.d.ts describes scans and pages, and docs/wire-protocol.md their bytes.
+// index.d.ts describes scans and pages, and docs/reference/wire-protocol.md their bytes.
 
 const check = require('./checks');
 const { Item } = require('./core/requests');

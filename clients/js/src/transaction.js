@@ -1,6 +1,6 @@
 'use strict';
 
-// index.d.ts describes each public method, and docs/wire-protocol.md the bytes.
+// index.d.ts describes each public method, and docs/reference/wire-protocol.md the bytes.
 
 const check = require('./checks');
 const { onKey } = require('./core/requests');

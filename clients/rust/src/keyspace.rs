@@ -1,4 +1,4 @@
-//! Quorum keyspaces: see docs/keyspaces.md.
+//! Quorum keyspaces: see docs/guides/keyspaces.md.
 
 use crate::error::require;
 use crate::request::{check_length, check_value, Request, Target};

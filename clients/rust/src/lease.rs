@@ -1,4 +1,4 @@
-//! Leases: docs/leases.md has their rules.
+//! Leases: docs/guides/leases.md has their rules.
 
 use crate::renewals::{check_time_to_live, Renewals, Terms};
 use crate::{ApexClient, Error, Result, Transaction};

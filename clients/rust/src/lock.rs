@@ -1,4 +1,4 @@
-//! Locks: docs/locks.md tells how they work. A lock is a key whose value is a queue of tickets.
+//! Locks: docs/guides/locks.md tells how they work. A lock is a key whose value is a queue of tickets.
 
 use crate::monitor::{after, until};
 use crate::renewals::{check_time_to_live, Renewals, Terms};

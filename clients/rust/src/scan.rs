@@ -1,4 +1,4 @@
-//! Scans: docs/scan.md tells what they see.
+//! Scans: docs/guides/scan.md tells what they see.
 
 use crate::error::require;
 use crate::request::{check_bound, check_positive, Request, Target};

@@ -1,4 +1,4 @@
-//! Transactions: docs/transactions.md tells what they do.
+//! Transactions: docs/guides/transactions.md tells what they do.
 
 mod clauses;
 mod results;

@@ -1,4 +1,4 @@
-//! Watches as their reader sees them: docs/watches.md tells what they promise. The core fills the [`Inbox`].
+//! Watches as their reader sees them: docs/guides/watches.md tells what they promise. The core fills the [`Inbox`].
 
 mod event;
 mod inbox;

@@ -1,4 +1,4 @@
-//! Frames of the client protocol: docs/wire-protocol.md describes each field.
+//! Frames of the client protocol: docs/reference/wire-protocol.md describes each field.
 
 use std::io::{self, Read};
 

@@ -1,6 +1,6 @@
 'use strict';
 
-// Frames of the client protocol: docs/wire-protocol.md describes each field.
+// Frames of the client protocol: docs/reference/wire-protocol.md describes each field.
 
 const MAGIC = 0xa9ecbd10;
 const HEADER_BYTES = 16; // magic u32, command u8, flags u8, sender u16, payload bytes u32, sequence u32

@@ -258,7 +258,7 @@ class Core:
             self.dispatch(call)
 
     def _refused(self, call: Call, link: Link, message: str) -> None:
-        """What follows from an error, by its word (docs/wire-protocol.md, Errors)."""
+        """What follows from an error, by its word (docs/reference/wire-protocol.md, Errors)."""
         word = word_of(message)
         if word in ("NO_LEADER", "NO_QUORUM", "RECOVERING", "STOPPING", "UNKNOWN"):
             call.doubt |= word == "UNKNOWN"

@@ -1,4 +1,4 @@
-"""Quorum keyspaces: see ``docs/keyspaces.md``."""
+"""Quorum keyspaces: see ``docs/guides/keyspaces.md``."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Leases. docs/leases.md tells what they promise."""
+"""Leases. docs/guides/leases.md tells what they promise."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Locks, and the wait for one. docs/locks.md tells what they promise."""
+"""Locks, and the wait for one. docs/guides/locks.md tells what they promise."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Which cluster the client belongs to, and so which new connections may carry requests.
 
-See "The right cluster" in docs/wire-protocol.md. If a node is not known to be of the client's cluster, and no
+See "The right cluster" in docs/reference/wire-protocol.md. If a node is not known to be of the client's cluster, and no
 connection to that cluster is open, all addresses are asked. Connections that have answered are *held* until then.
 """
 

@@ -1,4 +1,4 @@
-"""Scans: pages of one group, and the keys of several groups in one order. docs/scan.md tells what they see."""
+"""Scans: pages of one group, and the keys of several groups in one order. docs/guides/scan.md tells what they see."""
 
 from __future__ import annotations
 

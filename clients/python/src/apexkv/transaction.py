@@ -1,4 +1,4 @@
-"""Transactions and their results. docs/transactions.md tells what they do."""
+"""Transactions and their results. docs/guides/transactions.md tells what they do."""
 
 from __future__ import annotations
 

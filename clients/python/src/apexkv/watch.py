@@ -1,4 +1,4 @@
-"""A watch as its reader sees it: events, and its position. docs/watches.md tells what it promises."""
+"""A watch as its reader sees it: events, and its position. docs/guides/watches.md tells what it promises."""
 
 from __future__ import annotations
 

@@ -77,7 +77,7 @@ impl Core {
         }
     }
 
-    /// What follows from an error, by its word (docs/wire-protocol.md, Errors).
+    /// What follows from an error, by its word (docs/reference/wire-protocol.md, Errors).
     fn refused(&mut self, id: u64, link: usize, message: &str) {
         let call = self.call(id);
         match word_of(message) {

@@ -1,5 +1,5 @@
-//! Which cluster the client belongs to, and so which new connections may carry requests (docs/wire-protocol.md, The
-//! right cluster).
+//! Which cluster the client belongs to, and so which new connections may carry requests
+//! (docs/reference/wire-protocol.md, The right cluster).
 //!
 //! If a node is not known to be of the client's cluster, and no connection to that cluster is open, all addresses are
 //! asked. Connections that have answered are *held* until then.

@@ -18,12 +18,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The guide docs/own-simulation.md has the code of this package, and what that code prints. */
+/**
+ * The guide docs/guides/own-simulation.md has the code of this package, and what that code prints.
+ */
 @Tag("full")
 class OwnSimulationGuideTest {
 
   private static final Path REPOSITORY = Path.of("..", "..");
-  private static final String GUIDE = read(REPOSITORY.resolve("docs/own-simulation.md"));
+  private static final String GUIDE = read(REPOSITORY.resolve("docs/guides/own-simulation.md"));
 
   @Test
   void itsCodeIsWhatRunsHere() {

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * What a server says of itself in a handshake. Both sides {@linkplain #objection judge} the same
  * two claims, so they agree on whether they belong together. The rules are in {@code
- * docs/peer-protocol.md}.
+ * docs/reference/peer-protocol.md}.
  *
  * @param sinceBoot all its boots from this counter on have had the same bits for the directory
  * @param lineage of its cluster; 0 if it knows none

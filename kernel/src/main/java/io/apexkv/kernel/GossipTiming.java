@@ -1,7 +1,7 @@
 package io.apexkv.kernel;
 
 /**
- * The clocks of gossip, in nanoseconds. See {@code docs/gossip.md}.
+ * The clocks of gossip, in nanoseconds. See {@code docs/reference/gossip.md}.
  *
  * @param intervalNanos the length of a round, in which a server probes one other server
  * @param timeoutNanos how long it waits for the answer before it asks others to try; at most a

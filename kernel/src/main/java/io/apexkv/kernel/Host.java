@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * operation belongs to the disk until its {@link Inputs#diskDone}. A crash may fall between any two
  * effects of one flush, and any subset of them that happened must be safe. So the host keeps the
  * order of effects on one connection, and need not order disk writes and messages. See {@code
- * docs/contract.md}.
+ * docs/internals/contract.md}.
  */
 public interface Host {
 

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * host <em>after</em> the last byte of every input of the batch was read and never before (lease
  * safety rests on it). A batch is: {@link #time}, any number of other inputs, then one {@link
  * #flush}, in which all effects happen. Buffers are valid only during the call, except that a disk
- * buffer returns to the kernel with its completion. See {@code docs/contract.md}.
+ * buffer returns to the kernel with its completion. See {@code docs/internals/contract.md}.
  */
 public interface Inputs {
 
@@ -68,7 +68,7 @@ public interface Inputs {
     return true;
   }
 
-  /** One whole client frame (header and payload) of {@code docs/wire-protocol.md}. */
+  /** One whole client frame (header and payload) of {@code docs/reference/wire-protocol.md}. */
   void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length);
 
   /**

@@ -39,7 +39,7 @@ import java.util.List;
  *   flush: timers, apply and answer, follow the map, one log batch, snapshots, messages; then all effects
  * </pre>
  *
- * The contract, which every host and this class keep, is in {@code docs/contract.md}.
+ * The contract, which every host and this class keep, is in {@code docs/internals/contract.md}.
  */
 public final class Kernel implements Inputs, RaftListener {
 

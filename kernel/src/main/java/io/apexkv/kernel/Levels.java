@@ -30,7 +30,7 @@ final class Levels implements PeerReceiver {
    *
    * <pre>
    *   1  scans of quorum keyspaces
-   *   2  disk format 5; docs/upgrading.md lists the rest
+   *   2  disk format 5; docs/guides/upgrading.md lists the rest
    * </pre>
    */
   static final int PROGRAM = 2;

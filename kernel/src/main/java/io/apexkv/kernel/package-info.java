@@ -4,7 +4,7 @@
  * <ul>
  *   <li>{@link io.apexkv.kernel.Kernel} joins the parts and says in which order a flush does its
  *       work. What happens comes in through {@link io.apexkv.kernel.Inputs}, and what is to be done
- *       goes out to the {@link io.apexkv.kernel.Host}: {@code docs/contract.md}.
+ *       goes out to the {@link io.apexkv.kernel.Host}: {@code docs/internals/contract.md}.
  *   <li>What a node is told when it starts: {@link io.apexkv.kernel.Config} with {@link
  *       io.apexkv.kernel.Limits}, {@link io.apexkv.kernel.Timing} and {@link
  *       io.apexkv.kernel.Memory}, which {@link io.apexkv.kernel.MemoryPools} divides.

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** DESCRIPTION and METRICS_RESPONSE, field by field: {@code docs/wire-protocol.md}. */
+/** DESCRIPTION and METRICS_RESPONSE, field by field: {@code docs/reference/wire-protocol.md}. */
 final class DescriptionTest {
 
   private final MiniCluster cluster = new MiniCluster(3, 2);

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Requests that a follower sends on to the leader: {@code docs/peer-protocol.md}, FORWARD. */
+/**
+ * Requests that a follower sends on to the leader: {@code docs/reference/peer-protocol.md},
+ * FORWARD.
+ */
 final class ForwardTest {
 
   private final MiniCluster cluster = new MiniCluster(3, 1);

@@ -118,7 +118,7 @@ final class FullMemoryTest {
     assertEquals("OK", after.text(), "what was deleted makes room");
   }
 
-  /** What a server tells of its first group's memory: {@code docs/wire-protocol.md}. */
+  /** What a server tells of its first group's memory: {@code docs/reference/wire-protocol.md}. */
   private static int toldOfMemory(MiniClient client) {
     client.send(ClientCommand.DESCRIBE);
     ByteBuffer frame = client.frame();

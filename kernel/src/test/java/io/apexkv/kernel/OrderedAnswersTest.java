@@ -15,7 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Requests without flags are answered in their order: {@code docs/wire-protocol.md}, Order. */
+/**
+ * Requests without flags are answered in their order: {@code docs/reference/wire-protocol.md},
+ * Order.
+ */
 final class OrderedAnswersTest {
 
   private static final String LARGE = "v".repeat(8_000);

@@ -9,7 +9,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Test;
 
-/** Sessions as a client sees them: {@code docs/wire-protocol.md}, Sessions. */
+/** Sessions as a client sees them: {@code docs/reference/wire-protocol.md}, Sessions. */
 final class SessionsOverTheWireTest {
 
   private static final String EXPIRED =

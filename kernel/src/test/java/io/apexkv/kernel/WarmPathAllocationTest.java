@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three warm kernels serve without allocating: {@code docs/contract.md}, rule 7. */
+/** Three warm kernels serve without allocating: {@code docs/internals/contract.md}, rule 7. */
 @Tag("full")
 final class WarmPathAllocationTest {
 

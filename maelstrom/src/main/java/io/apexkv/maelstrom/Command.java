@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The kernel's commands as client frames ({@code docs/wire-protocol.md}), without a session and
- * without flags: a node that does not lead forwards them. The sequence comes back in the answer.
+ * The kernel's commands as client frames ({@code docs/reference/wire-protocol.md}), without a
+ * session and without flags: a node that does not lead forwards them. The sequence comes back in
+ * the answer.
  */
 final class Command {
 

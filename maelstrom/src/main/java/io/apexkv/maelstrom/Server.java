@@ -29,7 +29,7 @@ import java.util.List;
 
 /**
  * The kernel of a node, and its host, which has Maelstrom's messages in place of sockets, and the
- * runtime's disk and clock. Keeps the rules of {@code docs/contract.md}.
+ * runtime's disk and clock. Keeps the rules of {@code docs/internals/contract.md}.
  */
 final class Server extends DiskHost implements Closeable {
 

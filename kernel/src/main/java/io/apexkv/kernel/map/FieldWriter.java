@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes the numbers, texts and rows of {@code docs/map-format.md}. */
+/** Writes the numbers, texts and rows of {@code docs/reference/map-format.md}. */
 final class FieldWriter {
 
   private byte[] bytes = new byte[32];

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A quorum keyspace in the cluster's map: see {@code docs/keyspaces.md}.
+ * A quorum keyspace in the cluster's map: see {@code docs/guides/keyspaces.md}.
  *
  * @param id from 1 to 65,535; never given to another keyspace
  * @param epoch grows with each change of {@code copies} or {@code next}; 0 until it is placed

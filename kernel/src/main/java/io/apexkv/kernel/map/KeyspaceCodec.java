@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of keyspaces in the map, and of reports about them: see {@code docs/map-format.md}. */
+/**
+ * The bytes of keyspaces in the map, and of reports about them: see {@code
+ * docs/reference/map-format.md}.
+ */
 public final class KeyspaceCodec {
   private static final int MAX_SERVER_ID = 0xFFFF;
 

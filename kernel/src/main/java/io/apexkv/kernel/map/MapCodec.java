@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a map, of a change and of a report: see {@code docs/map-format.md}.
+ * The bytes of a map, of a change and of a report: see {@code docs/reference/map-format.md}.
  *
  * <p>Each {@code encode} returns a heap buffer that holds exactly the bytes. Each {@code decode}
  * returns null for bytes that are malformed, and never throws. It skips fields at the end of a row

@@ -1,7 +1,7 @@
 /**
  * Quorum keyspaces: keys that stay writable while the network is cut, and whose last write wins.
  * The protocol is Dynamo's (DeCandia et al., SOSP 2007), with the read of Attiya, Bar-Noy and Dolev
- * (JACM 1995). {@code docs/keyspaces.md} says what it promises.
+ * (JACM 1995). {@code docs/guides/keyspaces.md} says what it promises.
  *
  * <ul>
  *   <li>Each write has a {@link io.apexkv.kernel.quorum.Stamp}. The {@link

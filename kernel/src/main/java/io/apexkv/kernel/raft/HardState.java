@@ -101,7 +101,9 @@ final class HardState {
     testStaged = false;
   }
 
-  /** What recovery found in one place; of several, the newer counts (docs/disk-format.md). */
+  /**
+   * What recovery found in one place; of several, the newer counts (docs/reference/disk-format.md).
+   */
   void recover(long recoveredTerm, long vote) {
     if (recoveredTerm > term || (recoveredTerm == term && votedFor == NOBODY)) {
       term = recoveredTerm;

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.record;
 
-/** Codes of inputs: see {@code docs/contract.md}. */
+/** Codes of inputs: see {@code docs/internals/contract.md}. */
 final class InputCode {
   static final int BOOTED = 1;
   static final int TIME = 2;

@@ -24,7 +24,7 @@ import java.util.List;
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
- *   inputs, as docs/contract.md says; after a flush, hash u64
+ *   inputs, as docs/internals/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
  * </pre>
  */

@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Mix;
 import java.nio.ByteBuffer;
 
 /**
- * Payloads of log entries, by kind: see {@code docs/disk-format.md}.
+ * Payloads of log entries, by kind: see {@code docs/reference/disk-format.md}.
  *
  * <pre>
  *   NOOP            empty

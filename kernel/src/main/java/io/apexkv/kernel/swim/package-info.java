@@ -3,7 +3,7 @@
  * a quorum.
  *
  * <p>The protocol is SWIM (Das, Gupta and Motivala, DSN 2002) with Lifeguard (Dadgar, Phillips and
- * Currey, 2018). {@code docs/gossip.md} says where it differs from them.
+ * Currey, 2018). {@code docs/reference/gossip.md} says where it differs from them.
  *
  * <ul>
  *   <li>A <i>probe</i> is a PING, directly and then through <i>helpers</i>. {@link

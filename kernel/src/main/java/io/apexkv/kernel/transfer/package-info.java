@@ -10,6 +10,6 @@
  *
  * <p>A replica that lacks a state <em>pulls</em> it. So the source keeps nothing of a transfer, and
  * need not lead any more: a fetch outlives an election. The frames are in {@code
- * docs/peer-protocol.md}.
+ * docs/reference/peer-protocol.md}.
  */
 package io.apexkv.kernel.transfer;

@@ -15,6 +15,6 @@
  *       of them is the <i>mark</i> with which Redis' WATCH notices changes; that is replicated.
  * </ul>
  *
- * <p>Requests and answers are in {@code service.WatchService}. See {@code docs/watches.md}.
+ * <p>Requests and answers are in {@code service.WatchService}. See {@code docs/guides/watches.md}.
  */
 package io.apexkv.kernel.watch;

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.wire;
 
-/** Codes of answers to clients: see {@code docs/wire-protocol.md}. */
+/** Codes of answers to clients: see {@code docs/reference/wire-protocol.md}. */
 public final class ClientAnswer {
 
   public static final int OK = 0x10;

@@ -1,6 +1,6 @@
 package io.apexkv.kernel.wire;
 
-/** Codes of client commands: see {@code docs/wire-protocol.md}. */
+/** Codes of client commands: see {@code docs/reference/wire-protocol.md}. */
 public final class ClientCommand {
 
   public static final int GET = 0x01;

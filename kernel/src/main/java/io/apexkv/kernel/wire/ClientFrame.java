@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The header of a client frame, of either direction: see {@code docs/wire-protocol.md}.
+ * The header of a client frame, of either direction: see {@code docs/reference/wire-protocol.md}.
  *
  * <pre>
  *   magic u32 · command u8 · flags u8 · sender u16 · length u32 (payload) · sequence u32

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A log entry in its one binary form, the same in memory, in messages and on disk ({@code
- * docs/disk-format.md}), so that it is encoded once and then only copied:
+ * docs/reference/disk-format.md}), so that it is encoded once and then only copied:
  *
  * <pre>
  * length u32 (of the payload) · kind u8 · flags u8 · zero u16 · term u64 · logTimeMillis u64 · payload

@@ -4,7 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * What one node knows of one group: the answer to GET_GROUP in {@code docs/wire-protocol.md}.
+ * What one node knows of one group: the answer to GET_GROUP in {@code
+ * docs/reference/wire-protocol.md}.
  *
  * @param replica the id of the node's replica; 0 if it has none
  * @param leader the server that leads in this term; 0 if the node knows none

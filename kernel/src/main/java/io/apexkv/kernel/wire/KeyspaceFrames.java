@@ -3,7 +3,8 @@ package io.apexkv.kernel.wire;
 import java.nio.ByteBuffer;
 
 /**
- * The payloads of IN_KEYSPACE and of its answer STAMPED: see {@code docs/wire-protocol.md}.
+ * The payloads of IN_KEYSPACE and of its answer STAMPED: see {@code
+ * docs/reference/wire-protocol.md}.
  *
  * <pre>
  *   IN_KEYSPACE   name · operation u8 (GET, PUT, DEL or SCAN) · that command's payload

@@ -64,7 +64,9 @@ public final class Layout {
     return isMember(other) && (voters == JOINED ? other < node : other > node);
   }
 
-  /** {@code voters} of {@code docs/peer-protocol.md}: equal for equal lists of servers. */
+  /**
+   * {@code voters} of {@code docs/reference/peer-protocol.md}: equal for equal lists of servers.
+   */
   private static long digest(int[] ascending) {
     long digest = 0;
     for (int node : ascending) {

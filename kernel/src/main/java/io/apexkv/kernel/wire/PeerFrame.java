@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The header that begins every frame between servers: 64 bytes, big-endian, at absolute offsets of
- * a big-endian buffer. The layout is in {@code docs/peer-protocol.md}.
+ * a big-endian buffer. The layout is in {@code docs/reference/peer-protocol.md}.
  *
  * <p>A frame is written by {@link #putHeader}, then a body, then {@link #seal}, which fills in
  * length and checksum; it is read by the accessors once {@link #validate} found nothing wrong.

@@ -5,9 +5,10 @@ import java.nio.ByteBuffer;
 
 /**
  * The body of SNAPSHOT: what a leader's newest snapshot of the group is stamped with, and its
- * header as it stands in the file ({@code docs/disk-format.md}). The leader's commit index follows,
- * and then the snapshot's {@link Configuration}, unless that is the group's first. If the snapshot
- * has an offset of versions, the configuration is always there, and then that offset.
+ * header as it stands in the file ({@code docs/reference/disk-format.md}). The leader's commit
+ * index follows, and then the snapshot's {@link Configuration}, unless that is the group's first.
+ * If the snapshot has an offset of versions, the configuration is always there, and then that
+ * offset.
  */
 public final class SnapshotOffer {
 

@@ -4,7 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The payloads of watches: see {@code docs/wire-protocol.md}. The constants are offsets in them.
+ * The payloads of watches: see {@code docs/reference/wire-protocol.md}. The constants are offsets
+ * in them.
  *
  * <pre>
  *   WATCH          group u64 · after u64 · credit u32 · options u8 · key or prefix

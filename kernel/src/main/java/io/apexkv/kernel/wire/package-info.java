@@ -1,6 +1,6 @@
 /**
- * What goes over connections, in bytes: {@code docs/wire-protocol.md} and {@code
- * docs/peer-protocol.md} as code.
+ * What goes over connections, in bytes: {@code docs/reference/wire-protocol.md} and {@code
+ * docs/reference/peer-protocol.md} as code.
  *
  * <p>Between clients and servers:
  *

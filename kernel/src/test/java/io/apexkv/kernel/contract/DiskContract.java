@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The disk contract ({@link Host}, {@code docs/contract.md}), but for what a crash may do: that can
- * be tried in simulation alone. Both hosts' disks extend this class.
+ * The disk contract ({@link Host}, {@code docs/internals/contract.md}), but for what a crash may
+ * do: that can be tried in simulation alone. Both hosts' disks extend this class.
  */
 public abstract class DiskContract {
 

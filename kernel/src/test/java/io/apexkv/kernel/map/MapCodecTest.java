@@ -17,7 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of {@code docs/map-format.md}. */
+/** The bytes of {@code docs/reference/map-format.md}. */
 class MapCodecTest {
 
   private static final List<Member> THREE =

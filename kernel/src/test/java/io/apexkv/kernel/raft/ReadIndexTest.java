@@ -166,7 +166,10 @@ class ReadIndexTest {
 
   // Order of reads and writes.
 
-  /** docs/wire-protocol.md: a GET sees no write that was accepted after it on the connection. */
+  /**
+   * docs/reference/wire-protocol.md: a GET sees no write that was accepted after it on the
+   * connection.
+   */
   @Test
   void theAnswerThatCommitsAWriteConfirmsEveryReadFromBeforeIt() {
     TestNode node = ready(3);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The binary form of every input, as {@code docs/contract.md} says, and back. */
+/** The binary form of every input, as {@code docs/internals/contract.md} says, and back. */
 final class InputsInBytesTest {
 
   private static final long NOW = 0x0102030405060708L;

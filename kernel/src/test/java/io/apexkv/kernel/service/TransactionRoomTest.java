@@ -28,7 +28,7 @@ class TransactionRoomTest {
   private final Transactions transactions =
       new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), slabs, new Draft());
 
-  /** As docs/disk-format.md describes it. */
+  /** As docs/reference/disk-format.md describes it. */
   private static ByteBuffer threePuts() {
     ByteBuffer entry = ByteBuffer.allocate(4000);
     LogEntry.putSessionless(entry, 0, ClientCommand.TXN);

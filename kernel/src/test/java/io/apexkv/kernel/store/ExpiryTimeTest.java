@@ -21,7 +21,7 @@ class ExpiryTimeTest {
   private final ByteBuffer key = ByteBuffer.wrap(new byte[] {'k'});
   private final long hash = engine.hash(key, 0, 1);
 
-  /** As docs/disk-format.md describes it. */
+  /** As docs/reference/disk-format.md describes it. */
   private static ByteBuffer item(long expiresAtMillis) {
     ByteBuffer item = ByteBuffer.allocate(32).putShort((short) 0x2001).putInt(1);
     return item.putLong(5).putLong(6).put(new byte[] {'k', 'v'}).putLong(expiresAtMillis).flip();

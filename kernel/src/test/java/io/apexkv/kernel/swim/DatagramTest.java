@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Server 1 of three, and single datagrams. */
 final class DatagramTest {
 
-  /** The example of {@code docs/gossip.md}. */
+  /** The example of {@code docs/reference/gossip.md}. */
   private static final String PING =
       """
       01 01 02 00 0000002a 0002 0001 0002 0001 00000000000000070000000000000009

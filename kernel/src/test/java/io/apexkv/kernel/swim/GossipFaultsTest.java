@@ -19,7 +19,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Gossip under random faults, and the times of {@code docs/gossip.md}. */
+/** Gossip under random faults, and the times of {@code docs/reference/gossip.md}. */
 @Tag("full")
 final class GossipFaultsTest {
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** One story for each rule of {@code docs/gossip.md}. */
+/** One story for each rule of {@code docs/reference/gossip.md}. */
 final class GossipTest {
 
   private final GossipCluster five = GossipCluster.settled(5, new Random(1));

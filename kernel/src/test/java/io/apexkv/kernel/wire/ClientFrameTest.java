@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** The header of a client frame, byte by byte: {@code docs/wire-protocol.md}. */
+/** The header of a client frame, byte by byte: {@code docs/reference/wire-protocol.md}. */
 final class ClientFrameTest {
 
   private static String hex(ByteBuffer buffer, int offset, int length) {

@@ -11,7 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Client frames and the operations in them: what is written down in docs/wire-protocol.md. */
+/**
+ * Client frames and the operations in them: what is written down in
+ * docs/reference/wire-protocol.md.
+ */
 final class OperationTest {
 
   private final Operation operation = new Operation();

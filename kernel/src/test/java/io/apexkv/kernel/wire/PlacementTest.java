@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Where keys are: part of the protocol and of every data directory, so that these numbers may never
- * change. They were computed by another program, from {@code docs/wire-protocol.md}.
+ * change. They were computed by another program, from {@code docs/reference/wire-protocol.md}.
  */
 final class PlacementTest {
 

@@ -25,7 +25,7 @@ final class CompatibilityOptions {
       paramLabel = "BOOL",
       description =
           "Also serves the Java client of the first release. Give it to all nodes; see"
-              + " docs/upgrading.md. Default: false.")
+              + " docs/guides/upgrading.md. Default: false.")
   private boolean oldClients;
 
   /**

@@ -29,6 +29,6 @@ final class RedisOptions {
     }
     throw new UserMistake(
         "--redis-atomic is '" + scope + "', expected whole or partition.",
-        "The default is whole. See docs/redis.md.");
+        "The default is whole. See docs/reference/redis.md.");
   }
 }

@@ -1,5 +1,5 @@
 /**
- * A node's HTTP port: keys, health, metrics and the dashboard ({@code docs/http.md}).
+ * A node's HTTP port: keys, health, metrics and the dashboard ({@code docs/reference/http.md}).
  *
  * <p>Nothing here runs on the event loop. Keys are read and written with the Java client, so HTTP
  * has the same guarantees as any other client.

@@ -135,7 +135,7 @@ class MetricsPageTest {
 
   @Test
   void grafanaAndTheDocsNameOnlyMetricsThatExist() throws IOException {
-    for (String file : List.of("deploy/grafana-dashboard.json", "docs/http.md")) {
+    for (String file : List.of("deploy/grafana-dashboard.json", "docs/reference/http.md")) {
       Matcher name = Pattern.compile("apexkv_\\w+").matcher(Files.readString(ROOT.resolve(file)));
       while (name.find()) {
         assertTrue(

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.client.ApexClient;
 
-/* The first test of docs/testing.md, from here to the end. */
+/* The first test of docs/guides/testing.md, from here to the end. */
 class FirstTest {
 
   @ApexTest

@@ -20,7 +20,10 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** The guide docs/testing.md tells the truth: its code is what runs here, and fails as it says. */
+/**
+ * The guide docs/guides/testing.md tells the truth: its code is what runs here, and fails as it
+ * says.
+ */
 @Tag("full")
 class GuideTest {
 
@@ -28,7 +31,7 @@ class GuideTest {
   private static final Pattern FRAGMENT =
       Pattern.compile("// begin: \\w+\\n(.*?)// end", Pattern.DOTALL);
 
-  private static final String GUIDE = read(Path.of("..", "..", "docs", "testing.md"));
+  private static final String GUIDE = read(Path.of("..", "..", "docs", "guides", "testing.md"));
 
   @Test
   void itsCodeIsWhatRunsHere() {

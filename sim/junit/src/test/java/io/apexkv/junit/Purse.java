@@ -3,7 +3,7 @@ package io.apexkv.junit;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 
-/** The code of the guide docs/testing.md: money that somebody owns. */
+/** The code of the guide docs/guides/testing.md: money that somebody owns. */
 record Purse(ApexClient client, String owner) {
 
   // begin: ordinary

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apexkv.client.ApexClient;
 
 /**
- * The tests of the guide docs/testing.md. {@link GuideTest} runs them and knows which one fails.
+ * The tests of the guide docs/guides/testing.md. {@link GuideTest} runs them and knows which one
+ * fails.
  */
 class PurseTest {
 

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * The numbers of a session's commands that are under way: which comes next, and which is the lowest
- * that is still waited for ({@code docs/wire-protocol.md}, Sessions).
+ * that is still waited for ({@code docs/reference/wire-protocol.md}, Sessions).
  */
 final class CommandNumbers {
 

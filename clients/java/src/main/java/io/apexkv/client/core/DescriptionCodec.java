@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes the payload of DESCRIPTION: see {@code docs/wire-protocol.md}. It consists of rows, each
- * behind its length, and what a later server adds at the end of a row or of the payload is skipped.
- * Its new states and roles are read as OTHER.
+ * Decodes the payload of DESCRIPTION: see {@code docs/reference/wire-protocol.md}. It consists of
+ * rows, each behind its length, and what a later server adds at the end of a row or of the payload
+ * is skipped. Its new states and roles are read as OTHER.
  */
 public final class DescriptionCodec {
 

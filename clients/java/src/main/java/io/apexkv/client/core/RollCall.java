@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Decides which cluster the client belongs to, and so which new connections may carry requests. See
- * "The right cluster" in {@code docs/wire-protocol.md}.
+ * "The right cluster" in {@code docs/reference/wire-protocol.md}.
  *
  * <p>If a node is not known to be of the client's cluster, and no connection to that cluster is
  * open, all addresses are asked. Connections that have answered are <em>held</em> until then.

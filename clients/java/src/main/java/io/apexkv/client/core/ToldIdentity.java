@@ -2,7 +2,7 @@ package io.apexkv.client.core;
 
 /**
  * Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts
- * too. See "The right cluster" in {@code docs/wire-protocol.md}.
+ * too. See "The right cluster" in {@code docs/reference/wire-protocol.md}.
  *
  * @param incarnation 0 if the cluster has none, or if the node does not know it yet
  * @param isSure false if it may be the latter

@@ -12,7 +12,7 @@
  *   <li><b>outcome</b>: how a call ended ({@link io.apexkv.client.core.Outcome}); a call is in
  *       <b>doubt</b> once a sending ended without saying whether it was applied.
  *   <li><b>session</b>, <b>number</b>, <b>window</b>, <b>lowest unanswered</b>: see {@code
- *       docs/wire-protocol.md}.
+ *       docs/reference/wire-protocol.md}.
  *   <li><b>link</b>: a node's address and the connection to it, if any.
  *   <li><b>seed</b>: an address that the user gave; the others are what nodes call each other.
  *   <li><b>own</b> calls: DESCRIBE and OPEN_SESSION, which the core makes for itself; a

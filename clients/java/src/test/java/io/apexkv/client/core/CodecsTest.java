@@ -14,7 +14,9 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Bytes against the ones that docs/wire-protocol.md shows or that follow from its tables. */
+/**
+ * Bytes against the ones that docs/reference/wire-protocol.md shows or that follow from its tables.
+ */
 class CodecsTest {
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

@@ -1,6 +1,6 @@
 /**
  * Snapshots: the state of a group after one log entry, on disk. Byte for byte in {@code
- * docs/disk-format.md}.
+ * docs/reference/disk-format.md}.
  *
  * <ul>
  *   <li><em>payload</em>: the sessions and items of a snapshot. <em>Header</em>: what it is of; a

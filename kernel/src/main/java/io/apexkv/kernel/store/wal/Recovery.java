@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Reads a data directory, in the steps of {@code docs/disk-format.md}: list, superblock, chain of
- * batches, tail, and the segment that a crash may have left unrecorded. One disk operation at a
- * time, at most a chunk of work a completion.
+ * Reads a data directory, in the steps of {@code docs/reference/disk-format.md}: list, superblock,
+ * chain of batches, tail, and the segment that a crash may have left unrecorded. One disk operation
+ * at a time, at most a chunk of work a completion.
  *
  * <p>Nothing changes on disk before everything was read and judged ({@link Settling} comes after
  * that): a node that halts here has destroyed no evidence.

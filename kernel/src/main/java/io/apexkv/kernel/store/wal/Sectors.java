@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * one must prove by itself what it is. The context catches sectors that are intact and in the wrong
  * place: misdirected writes, another node's directory. It does not catch a write that the device
  * acknowledged and dropped: an older sector verifies at its own place, and only the sequences of
- * its neighbours show it. See {@code docs/disk-format.md}.
+ * its neighbours show it. See {@code docs/reference/disk-format.md}.
  */
 public final class Sectors {
 

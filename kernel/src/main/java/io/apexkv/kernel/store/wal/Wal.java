@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Every effect goes through the {@link Disk} queue. A failed write halts the node; the log stays
  * busy for good then. On a full disk it goes on to the end of its last segment ({@link #isFull}).
- * Format and proofs: {@code docs/disk-format.md}.
+ * Format and proofs: {@code docs/reference/disk-format.md}.
  */
 public final class Wal implements LogGauge {
 

@@ -1,6 +1,6 @@
 /**
  * The write-ahead log: what a node wrote before it crashed is what it finds when it comes back, or
- * it refuses to serve. Byte for byte in {@code docs/disk-format.md}.
+ * it refuses to serve. Byte for byte in {@code docs/reference/disk-format.md}.
  *
  * <ul>
  *   <li><em>sector</em>: 512 bytes that a crash leaves whole or not at all; each carries a

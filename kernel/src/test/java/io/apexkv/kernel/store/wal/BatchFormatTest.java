@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Bytes on disk, compared with what {@code docs/disk-format.md} says and nothing else. */
+/**
+ * Bytes on disk, compared with what {@code docs/reference/disk-format.md} says and nothing else.
+ */
 class BatchFormatTest {
 
   private final WalNode node =

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "A run also fails if too little happened: each minute needs 12 leader kills, 4 pauses and"
           + " 20,000 acknowledged operations.",
       "It uses its own directory and ports, apart from the cluster of './apex up', and leaves no"
-          + " process behind. See also docs/chaos.md.",
+          + " process behind. See also docs/guides/chaos.md.",
       "",
       "With --membership two servers join, one leaves, one is killed and replaced, and all restart"
           + " in turn. No request may fail, and each server must end with its share of the"

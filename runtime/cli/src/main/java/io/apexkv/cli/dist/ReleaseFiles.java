@@ -18,12 +18,12 @@ import java.util.stream.Stream;
  * <pre>
  *   apexkv-VERSION/
  *     LICENSE
- *     README.md              docs/release.md
+ *     README.md              docs/guides/release.md
  *     THIRD-PARTY-NOTICES.txt
  *     apex                   a link to bin/apex, so that every line of the documentation can be pasted
  *     bin/apex               the repository's launcher, which builds nothing here
  *     bin/apex-maelstrom
- *     deploy/apexkv.yaml     for systemd (docs/deploy.md)
+ *     deploy/apexkv.yaml     for systemd (docs/guides/deploy.md)
  *     deploy/apexkv@.service
  *     lib/*.jar              what the repository's launcher runs
  *     lib/classes-first.sh   parts of the launchers
@@ -54,7 +54,7 @@ record ReleaseFiles(String folder, Map<String, Path> sources) implements Content
   static ReleaseFiles of(Path repository, String version) throws IOException {
     Map<String, Path> sources = new TreeMap<>();
     sources.put("LICENSE", repository.resolve("LICENSE"));
-    sources.put("README.md", repository.resolve("docs/release.md"));
+    sources.put("README.md", repository.resolve("docs/guides/release.md"));
     sources.put("bin/apex", repository.resolve("apex"));
     sources.put("bin/apex-maelstrom", repository.resolve("maelstrom/apex-maelstrom"));
     for (String file : List.of("deploy/apexkv.yaml", "deploy/apexkv@.service")) {

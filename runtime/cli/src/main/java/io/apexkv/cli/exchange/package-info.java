@@ -1,6 +1,6 @@
 /**
- * Keys in and out, as the JSON lines of {@code docs/export.md}. Everything streams: no class holds
- * more than one batch of keys.
+ * Keys in and out, as the JSON lines of {@code docs/guides/export.md}. Everything streams: no class
+ * holds more than one batch of keys.
  *
  * <ul>
  *   <li>A {@link io.apexkv.cli.exchange.PlainKey} is a key with its value, expiry and keyspace.

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "The first time it makes the nodes' data directories. Later it keeps the data and starts the"
           + " nodes that do not run. The nodes keep running when you close the terminal.",
       "To stop them: ./apex down",
-      "A cluster with disk format 1 is migrated first; see docs/upgrading.md.",
+      "A cluster with disk format 1 is migrated first; see docs/guides/upgrading.md.",
       "",
       "Node options, such as --memory, are saved for every later start, in the file 'cluster' in"
           + " DIR. To change one, give it again, then run: ./apex restart all. --nodes and"

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Explains a backup, or a file of a stopped node: superblock, log or snapshot.",
       "It writes nothing. A node's file must be in its data directory, because the superblock there"
-          + " tells whose file it is. docs/disk-format.md describes all fields."
+          + " tells whose file it is. docs/reference/disk-format.md describes all fields."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,

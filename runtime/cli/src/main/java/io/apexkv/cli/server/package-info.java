@@ -1,6 +1,7 @@
 /**
  * {@code apex server}, {@code apex ring} and {@code apex keyspace}: show and change the servers and
- * keyspaces of a cluster. See {@code docs/membership.md} and {@code docs/keyspaces.md}.
+ * keyspaces of a cluster. See {@code docs/guides/membership.md} and {@code
+ * docs/guides/keyspaces.md}.
  *
  * <p>A command only changes the cluster's map. The cluster moves the replicas by itself, so a
  * command that waits for that can be interrupted without harm.

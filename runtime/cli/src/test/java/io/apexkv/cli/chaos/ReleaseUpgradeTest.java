@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The rolling upgrade of {@code docs/upgrading.md}, with real processes and under load: there,
- * back, and there again. After a failure, the directory with all logs and the history stays.
+ * The rolling upgrade of {@code docs/guides/upgrading.md}, with real processes and under load:
+ * there, back, and there again. After a failure, the directory with all logs and the history stays.
  *
  * <p>The property {@code apex.upgradeFrom} is the folder that {@code .ci/released} prints.
  */
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(
     named = "apex.upgradeFrom",
     matches = ".*",
-    disabledReason = "it needs a released build: see docs/upgrading.md")
+    disabledReason = "it needs a released build: see docs/guides/upgrading.md")
 class ReleaseUpgradeTest {
 
   private static final int RELEASED_LEVEL = 0;

@@ -138,12 +138,13 @@ class DistCommandTest {
 
   private Path makeRepository(String name, List<String> jars) throws IOException {
     Path made = directory.resolve(name);
-    for (String folder : List.of("deploy", "docs", "maelstrom", ".mvn", "target/app", "target")) {
+    for (String folder :
+        List.of("deploy", "docs/guides", "maelstrom", ".mvn", "target/app", "target")) {
       Files.createDirectories(made.resolve(folder));
     }
     Files.writeString(made.resolve("pom.xml"), "<project/>");
     Files.writeString(made.resolve("LICENSE"), "licence");
-    Files.writeString(made.resolve("docs/release.md"), "read me");
+    Files.writeString(made.resolve("docs/guides/release.md"), "read me");
     Files.writeString(made.resolve("deploy/apexkv.yaml"), "");
     Files.writeString(made.resolve("deploy/apexkv@.service"), "");
     Files.writeString(made.resolve("apex"), "launcher");

@@ -160,7 +160,7 @@ class ExamplesTest {
   }
 
   private void assertPageIsTrue(String name, String example) throws Exception {
-    String page = Files.readString(DOCS.resolve(name));
+    String page = Files.readString(DOCS.resolve("guides").resolve(name));
     for (String line : page.lines().filter(each -> each.startsWith(CLI)).toList()) {
       String shown = line + "\n" + cli(line.substring(CLI.length())).out().indent(4);
       assertTrue(page.contains(shown), shown);

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * The beginning of a backup file; see {@code docs/disk-format.md}.
+ * The beginning of a backup file; see {@code docs/reference/disk-format.md}.
  *
  * @param cluster the cluster that was saved
  * @param began the backup has every write that was acknowledged before this moment

@@ -7,7 +7,7 @@ import io.apexkv.kernel.map.KeyspaceSettings;
 import java.nio.ByteBuffer;
 
 /**
- * A quorum keyspace in a backup; see {@code docs/disk-format.md}.
+ * A quorum keyspace in a backup; see {@code docs/reference/disk-format.md}.
  *
  * @param keys that the file has of it
  */

@@ -3,6 +3,6 @@
  * io.apexkv.server.backup.KeyspaceWriter} for quorum keyspaces. {@link
  * io.apexkv.server.backup.BackupFile} reads and checks it, and {@link
  * io.apexkv.server.backup.Restore} makes data directories from it. The format is in {@code
- * docs/disk-format.md}.
+ * docs/reference/disk-format.md}.
  */
 package io.apexkv.server.backup;

@@ -1,6 +1,6 @@
 /**
  * The data directory of a real node: files of fixed size, written so that a completion means what
- * {@code docs/contract.md} says it means.
+ * {@code docs/internals/contract.md} says it means.
  *
  * <ul>
  *   <li>{@link io.apexkv.server.disk.AsyncDisk}: the disk as the event loop sees it. The kernel's

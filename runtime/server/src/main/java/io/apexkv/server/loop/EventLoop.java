@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * One thread that drives one kernel, batch by batch, by the host's rules of {@code
- * docs/contract.md}: first it reads everything that is ready, then it reads the clock once, then it
- * tells the kernel and flushes it, and only then it writes.
+ * docs/internals/contract.md}: first it reads everything that is ready, then it reads the clock
+ * once, then it tells the kernel and flushes it, and only then it writes.
  *
  * <p>It sleeps for one heartbeat interval at most. So a longer time between two batches shows that
  * the node could not listen, and the kernel is told that it has {@linkplain Inputs#missed missed}

@@ -16,7 +16,7 @@ public final class OtherDiskFormat {
         ? new StartRefused(
             "'" + directory + "' is old: it has disk format version 1, which needs a migration.",
             "For a local cluster, 'apex up' does that. For any other, stop all nodes and give their"
-                + " data directories to 'apex migrate FILE DIR...'. See docs/upgrading.md.")
+                + " data directories to 'apex migrate FILE DIR...'. See docs/guides/upgrading.md.")
         : new StartRefused(
             "'%s' has disk format version %d, but this program reads versions %d to %d."
                 .formatted(directory, version, Superblock.VERSION, Superblock.VERSION_AT_LEVEL_2),

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * The binary protocol of {@code docs/wire-protocol.md}. It is also the kernel's, so requests and
- * answers pass unchanged.
+ * The binary protocol of {@code docs/reference/wire-protocol.md}. It is also the kernel's, so
+ * requests and answers pass unchanged.
  */
 final class BinaryCodec implements Codec {
 

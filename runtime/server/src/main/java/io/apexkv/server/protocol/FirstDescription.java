@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Turns the kernel's DESCRIPTION into one of version 1: see "Old clients" in {@code
- * docs/wire-protocol.md}.
+ * docs/reference/wire-protocol.md}.
  *
  * <p>It names one partition. So the client takes every key for one of group 1, and its way to hash
  * keys does not matter.

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 
 /**
  * The binary protocol on a node with {@code --old-clients}: see "Old clients" in {@code
- * docs/wire-protocol.md}.
+ * docs/reference/wire-protocol.md}.
  *
  * <p>A connection counts as an old client's until it sends a flag that such a client never sends.
  * From then on all frames pass unchanged. Until then the kernel answers in the order of the

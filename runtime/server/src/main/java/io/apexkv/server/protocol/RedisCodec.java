@@ -6,8 +6,8 @@ import io.apexkv.kernel.wire.ErrorWord;
 import java.nio.ByteBuffer;
 
 /**
- * RESP2, RESP3 and the text protocol of {@code docs/redis.md}. Each command tells its protocol: an
- * array or a line with CR LF is Redis', and a line with LF alone is text.
+ * RESP2, RESP3 and the text protocol of {@code docs/reference/redis.md}. Each command tells its
+ * protocol: an array or a line with CR LF is Redis', and a line with LF alone is text.
  *
  * <p>A command that needs one request, once, is sent as it comes. The request's sequence tells the
  * form of its reply, so nothing is kept or allocated for it. Every other command <em>takes its

@@ -5,10 +5,10 @@
  *   <li>{@link io.apexkv.server.protocol.Protocols}: the first byte of a connection tells its
  *       protocol.
  *   <li>{@link io.apexkv.server.protocol.Codec}: what each protocol implements, for one connection.
- *   <li>{@code BinaryCodec}: the binary protocol, {@code docs/wire-protocol.md}.
+ *   <li>{@code BinaryCodec}: the binary protocol, {@code docs/reference/wire-protocol.md}.
  *   <li>{@code OldClientCodec}: the same for old clients, with {@code FirstDescription} and {@code
  *       WideSessions}.
- *   <li>{@code RedisCodec}: RESP and text, {@code docs/redis.md}.
+ *   <li>{@code RedisCodec}: RESP and text, {@code docs/reference/redis.md}.
  * </ul>
  *
  * <p>All other classes serve {@code RedisCodec}:

@@ -1,6 +1,6 @@
 package io.apexkv.checker.history;
 
-/** The recorded formats; {@code docs/histories.md} describes each. */
+/** The recorded formats; {@code docs/reference/histories.md} describes each. */
 public enum Format {
   /** Our own: a JSON object a line. */
   JSON_LINES("JSON lines", "{\"process\":0,\"type\":\"invoke\",...}"),

@@ -11,7 +11,7 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Writes our own format: JSON lines, one an event ({@code docs/histories.md}).
+ * Writes our own format: JSON lines, one an event ({@code docs/reference/histories.md}).
  *
  * <p>The order of the lines is the order of the events, so write an invocation <em>before</em> its
  * request is sent and a return <em>after</em> its answer has come. For use by several threads: each

@@ -15,7 +15,7 @@
  *   <li>Keys and values are numbers there; a {@link io.apexkv.checker.history.ByteStrings} knows
  *       the {@link io.apexkv.checker.history.ByteString} behind each.
  *   <li>{@link io.apexkv.checker.history.HistoryReader} reads the formats of {@code
- *       docs/histories.md}, which it recognises by content: a {@link
+ *       docs/reference/histories.md}, which it recognises by content: a {@link
  *       io.apexkv.checker.history.Format} has a {@link io.apexkv.checker.history.LineParser} that
  *       turns a line into a {@link io.apexkv.checker.history.HistoryEvent}, and {@link
  *       io.apexkv.checker.history.HistoryAssembler} pairs invocations with returns.

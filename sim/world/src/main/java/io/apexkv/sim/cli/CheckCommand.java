@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
       "Checks whether recorded histories of clients are linearizable, key by key.",
       "",
       "It reads Jepsen logs of a register, EDN maps, and ApexKV's own JSON lines, and recognises"
-          + " them by their content (see docs/histories.md). In a folder it skips files that hold"
-          + " no history."
+          + " them by their content (see docs/reference/histories.md). In a folder it skips files"
+          + " that hold no history."
     },
     exitCodeOnInvalidInput = CheckCommand.WRONG_USE,
     exitCodeOnExecutionException = CheckCommand.SOME_UNREADABLE,

@@ -1,6 +1,6 @@
 /**
  * Runs a state machine that somebody else wrote in the world that tests ApexKV. The guide is {@code
- * docs/own-simulation.md}.
+ * docs/guides/own-simulation.md}.
  *
  * <p>What you use:
  *
@@ -15,7 +15,7 @@
  * </ul>
  *
  * <p>The other classes translate. {@code GuestProcess} keeps the kernel's contract ({@code
- * docs/contract.md}) for a guest, so the world hosts it as it hosts a kernel. This package has no
- * network, disk, clock, fault, shrinking or page of its own.
+ * docs/internals/contract.md}) for a guest, so the world hosts it as it hosts a kernel. This
+ * package has no network, disk, clock, fault, shrinking or page of its own.
  */
 package io.apexkv.sim.guest;

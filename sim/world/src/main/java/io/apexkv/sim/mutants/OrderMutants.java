@@ -10,7 +10,8 @@ import java.util.Set;
 final class OrderMutants {
 
   private static final String RULE =
-      "A request without flags is forwarded, and answered in its turn (docs/wire-protocol.md).";
+      "A request without flags is forwarded, and answered in its turn"
+          + " (docs/reference/wire-protocol.md).";
 
   private static final Mutant REDIRECTS_EVERYBODY =
       new Mutant(

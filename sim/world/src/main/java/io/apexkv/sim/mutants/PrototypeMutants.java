@@ -51,7 +51,7 @@ final class PrototypeMutants {
           "torn-tail-ignored",
           "After a torn write, the log continues behind the torn part, where no recovery finds it."
               + " All later entries are acknowledged but not durable.",
-          "docs/disk-format.md: a batch begins where the last intact one ends.",
+          "docs/reference/disk-format.md: a batch begins where the last intact one ends.",
           List.of(
               new Edit(
                   "io.apexkv.kernel.store.wal.Wal",

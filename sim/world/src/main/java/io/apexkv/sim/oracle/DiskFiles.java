@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Which files of a node's durable image count: those of the log, as the superblock names them, and
- * the newest snapshot of each group. It follows {@code docs/disk-format.md} alone.
+ * the newest snapshot of each group. It follows {@code docs/reference/disk-format.md} alone.
  */
 final class DiskFiles {
 

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The logs of all groups, read from the bytes of one node's durable image. It follows {@code
- * docs/disk-format.md} and uses no code of the kernel's recovery.
+ * docs/reference/disk-format.md} and uses no code of the kernel's recovery.
  *
  * <p>Where the log of a group begins behind an entry, that entry and those before it are held if
  * the group's newest snapshot on this disk covers them. What they were is known from other logs

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * All frames between servers of a run, as a few numbers each. The offsets are those of
- * docs/peer-protocol.md. A frame that a fault has damaged may contain anything.
+ * docs/reference/peer-protocol.md. A frame that a fault has damaged may contain anything.
  */
 final class FrameLog {
 

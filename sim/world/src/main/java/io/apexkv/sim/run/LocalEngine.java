@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * The engine of a server's local group, which tells what it has of the quorum keyspaces. It reads
- * the items by {@code docs/peer-protocol.md}, and uses no digest or count of the kernel.
+ * the items by {@code docs/reference/peer-protocol.md}, and uses no digest or count of the kernel.
  */
 final class LocalEngine extends ForwardingEngine {
   private static final int PREFIX_BYTES = 6;

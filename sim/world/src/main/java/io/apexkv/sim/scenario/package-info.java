@@ -22,7 +22,7 @@
  *       io.apexkv.sim.scenario.Transcript}) is what happened, as text that people can review.
  * </ul>
  *
- * <p>The golden scenarios are files in {@code sim/scenarios}. {@code docs/scenarios.md} describes
- * the language.
+ * <p>The golden scenarios are files in {@code sim/scenarios}. {@code docs/reference/scenarios.md}
+ * describes the language.
  */
 package io.apexkv.sim.scenario;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 
 /** Finds the rare paths of quorum keyspaces that no kernel reports. It changes nothing. */
 public final class KeyspaceDetector implements WorldObserver {
-  // Answers of a copy, by docs/peer-protocol.md.
+  // Answers of a copy, by docs/reference/peer-protocol.md.
   private static final int OTHER_EPOCH = 3;
   private static final int TOO_OLD = 5;
   private static final int AHEAD = 6;

@@ -1,6 +1,6 @@
 package io.apexkv.sim.world;
 
-/** The stamp of a write in a quorum keyspace, by {@code docs/wire-protocol.md} alone. */
+/** The stamp of a write in a quorum keyspace, by {@code docs/reference/wire-protocol.md} alone. */
 public record WriteStamp(long time, int origin) implements Comparable<WriteStamp> {
   /** What a read gets if it finds nothing. The time tells up to where tombstones are forgotten. */
   public static WriteStamp absent(long forgotten) {

@@ -53,10 +53,10 @@ class RarePathTest {
 
   @Test
   void everyMarkIsInTheDocumentationWithItsStory() throws IOException {
-    String text = Files.readString(Path.of("..", "..", "docs", "simulation.md"));
+    String text = Files.readString(Path.of("..", "..", "docs", "internals", "simulation.md"));
     for (RarePath path : RarePath.values()) {
       String row = "| " + path.label() + " | " + path.story() + " |";
-      assertTrue(text.contains(row), () -> "docs/simulation.md lacks: " + row);
+      assertTrue(text.contains(row), () -> "docs/internals/simulation.md lacks: " + row);
     }
   }
 }

@@ -19,11 +19,11 @@ class ScenarioDocsTest {
 
   @BeforeEach
   void read() throws IOException {
-    page = Files.readString(Path.of("..", "..", "docs", "scenarios.md"));
+    page = Files.readString(Path.of("..", "..", "docs", "reference", "scenarios.md"));
   }
 
   private void says(String text) {
-    assertTrue(page.contains(text), () -> "docs/scenarios.md does not say:\n" + text);
+    assertTrue(page.contains(text), () -> "docs/reference/scenarios.md does not say:\n" + text);
   }
 
   @Test
@@ -35,7 +35,7 @@ class ScenarioDocsTest {
   void everyStepIsThere() {
     for (String word : StepReader.WORDS) {
       boolean said = page.matches("(?s).*`([^`]*, )?" + word + "\\b[^`]*`.*");
-      assertTrue(said, () -> "docs/scenarios.md does not describe the step " + word);
+      assertTrue(said, () -> "docs/reference/scenarios.md does not describe the step " + word);
     }
   }
 
