@@ -353,7 +353,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
           <configuration>
-            <fork>true</fork>
             <proc>none</proc>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -361,9 +360,6 @@
                    more about taste than about errors here (serial, this-escape, try). -->
               <arg>-Xlint:all,-processing,-classfile,-path,-serial,-this-escape,-try</arg>
               <arg>-Werror</arg>
-              <!-- The compiler ends before optimized code would pay for itself. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -393,7 +389,8 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Compiler and tests run on a JDK 25 even where Maven itself runs on an older Java. -->
+      <!-- Under ./mvnw, all modules share one warm compiler inside Maven's Java. Where Maven runs on an older Java,
+           compiler and tests get a JDK 25 of their own. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -406,7 +403,7 @@
         </executions>
         <configuration>
           <version>[25,26)</version>
-          <useJdk>Never</useJdk>
+          <useJdk>IfMatch</useJdk>
         </configuration>
       </plugin>
     </plugins>
@@ -551,7 +548,7 @@
       </properties>
     </profile>
 
-    <!-- -Danalysis: Error Prone and NullAway look at all that is compiled. -->
+    <!-- -Danalysis: Error Prone and NullAway look at all that is compiled. .mvn/jvm.config opens the compiler to them. -->
     <profile>
       <id>analysis</id>
       <activation>
@@ -581,16 +578,6 @@
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.apexkv -XepOpt:NullAway:ExcludedFieldAnnotations=${filled-from-outside} ${error-prone.off} ${error-prone.more}</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
           </plugin>
