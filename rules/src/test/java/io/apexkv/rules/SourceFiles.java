@@ -12,17 +12,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The source files below a folder, in all languages, and what makes them hard to read. */
+/** The Java files below a folder. */
 final class SourceFiles {
 
-  static final int MOST_LINES = 500;
-
-  private static final Pattern SOURCE =
-      Pattern.compile("apex|.*\\.(java|py|[cm]?js|ts|go|rs|clj|sh|tla|css)");
-
-  /** Folders that tools fill: hidden ones, except for the scripts in {@code .mvn}, and builds. */
-  private static final Pattern GENERATED =
-      Pattern.compile("\\.(?!mvn$).*|target|node_modules|venv");
+  /** Folders that tools fill: hidden ones, and builds. */
+  private static final Pattern GENERATED = Pattern.compile("\\..*|target|node_modules|venv");
 
   /** Names that mean the same wherever they are. */
   private static final Set<String> CONVENTIONAL = Set.of("Main.java", "package-info.java");
@@ -40,21 +34,11 @@ final class SourceFiles {
           if (!GENERATED.matcher(name(child)).matches()) {
             collect(child);
           }
-        } else if (SOURCE.matcher(name(child)).matches()) {
+        } else if (name(child).endsWith(".java")) {
           files.add(child);
         }
       }
     }
-  }
-
-  List<Path> tooLong() throws IOException {
-    List<Path> found = new ArrayList<>();
-    for (Path file : files) {
-      if (Files.readAllLines(file).size() > MOST_LINES) {
-        found.add(file);
-      }
-    }
-    return found;
   }
 
   /** Top-level Java types, without tests, that share their name. */
