@@ -1,8 +1,8 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.OutputFile;
 import java.io.IOException;

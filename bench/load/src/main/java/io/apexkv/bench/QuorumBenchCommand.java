@@ -1,9 +1,9 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;

@@ -1,6 +1,6 @@
 package io.apexkv.bench;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.Address;
 import java.net.InetSocketAddress;
 

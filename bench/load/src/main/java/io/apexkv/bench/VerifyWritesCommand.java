@@ -2,9 +2,9 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.ReadBack;
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;

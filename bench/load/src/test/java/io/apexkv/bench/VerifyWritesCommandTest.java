@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.local.ScratchCluster;
+import io.apexkv.cli.trial.ScratchCluster;
 import io.apexkv.client.ApexClient;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.apexkv.cli;
 
-import io.apexkv.cli.local.DirOption;
+import io.apexkv.cli.process.DirOption;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,6 +2,7 @@ package io.apexkv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.client.ApexClient;
 import io.apexkv.http.HttpFront;

@@ -1,13 +1,21 @@
 /**
- * The command line {@code ./apex}.
+ * The command line {@code ./apex}. {@link io.apexkv.cli.Main} lists the commands, and reports
+ * mistakes and bugs. A <em>command</em> is one picocli class with its own help, examples and exit
+ * codes.
  *
- * <ul>
- *   <li>{@link io.apexkv.cli.Main}: lists the commands, and reports mistakes and bugs.
- *   <li>A <em>command</em> is one picocli class with its own help, examples and exit codes; {@code
- *       Main} lists it once it works.
- *   <li>{@link io.apexkv.cli.UserMistake}: an error that the user can correct. It is printed as one
- *       paragraph, without a stack trace.
- *   <li>{@link io.apexkv.cli.ExitCodes}: the numbers that scripts may rely on.
- * </ul>
+ * <p>The packages, from the bottom. None uses one of a later row, or this one:
+ *
+ * <ol>
+ *   <li>{@code text}, {@code log}, {@code command}: output, a node's messages, and what all
+ *       commands share.
+ *   <li>{@code config}: the options of a node.
+ *   <li>{@code process}: the files and processes of a cluster on this machine.
+ *   <li>{@code status}: what the nodes of a cluster say.
+ *   <li>{@code bootstrap}: how a node gets its data directory.
+ *   <li>{@code local}: {@code up} and the other commands for a cluster on this machine.
+ *   <li>{@code trial}: a cluster that belongs to one command.
+ *   <li>The other commands: {@code node}, {@code repl}, {@code server}, {@code backup}, {@code
+ *       exchange}, {@code offline}, {@code chaos}, {@code dist}.
+ * </ol>
  */
 package io.apexkv.cli;

@@ -1,12 +1,12 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterView;
-import io.apexkv.cli.local.DirOption;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.backup.BackupSources.SourceFailed;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.core.ClusterDescription;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;

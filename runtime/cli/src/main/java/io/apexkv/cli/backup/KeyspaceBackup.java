@@ -1,6 +1,6 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.ApexClient;

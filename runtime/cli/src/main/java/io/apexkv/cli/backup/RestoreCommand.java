@@ -1,16 +1,15 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.ClusterIdConverter;
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.FormatCommand;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterFiles;
-import io.apexkv.cli.local.DirOption;
-import io.apexkv.cli.local.LocalCluster;
-import io.apexkv.cli.local.NewCluster;
-import io.apexkv.cli.local.PortList;
+import io.apexkv.cli.command.ClusterIdConverter;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.NewCluster;
+import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
@@ -171,7 +170,7 @@ public final class RestoreCommand implements Callable<Integer> {
               + " checksum.",
           "Give a shorter id.");
     }
-    OptionRange.require("--id", node, 1, FormatCommand.MAX_NODE);
+    OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
     // So nodes from different files, or a node that was only formatted, refuse each other.
     String checksum = backup.checksum();
     ClusterId given = ClusterId.parse(checksum + cluster.toString().substring(checksum.length()));

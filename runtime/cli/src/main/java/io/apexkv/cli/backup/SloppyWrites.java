@@ -1,8 +1,8 @@
 package io.apexkv.cli.backup;
 
-import io.apexkv.cli.local.ClusterView;
-import io.apexkv.cli.local.KeyspaceState;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.kernel.base.Nullable;

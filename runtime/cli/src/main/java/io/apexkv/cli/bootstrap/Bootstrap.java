@@ -1,8 +1,7 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.cli.Joining;
-import io.apexkv.cli.LabelOptions.Labels;
-import io.apexkv.cli.local.MapClient;
+import io.apexkv.cli.config.LabelOptions.Labels;
+import io.apexkv.cli.status.MapClient;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap;

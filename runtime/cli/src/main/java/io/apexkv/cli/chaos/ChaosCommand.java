@@ -1,10 +1,10 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterView;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;

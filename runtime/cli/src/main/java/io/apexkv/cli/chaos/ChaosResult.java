@@ -1,7 +1,7 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.cli.local.TrialCluster.Fall;
+import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
-import io.apexkv.cli.local.TrialCluster;
-import io.apexkv.cli.local.TrialCluster.Fall;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.trial.TrialCluster;
+import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

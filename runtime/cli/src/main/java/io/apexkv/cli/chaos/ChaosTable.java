@@ -1,8 +1,7 @@
 package io.apexkv.cli.chaos;
 
 import io.apexkv.cli.chaos.FailoverMeter.Failover;
-import io.apexkv.cli.local.ClusterFiles;
-import io.apexkv.cli.local.TrialCluster.Fall;
+import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
@@ -10,6 +9,7 @@ import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;

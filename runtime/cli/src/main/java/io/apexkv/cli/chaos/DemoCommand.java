@@ -1,8 +1,8 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterFiles;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;

@@ -2,9 +2,9 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.cli.local.TrialCluster;
-import io.apexkv.cli.local.TrialSnapshot;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.trial.TrialCluster;
+import io.apexkv.cli.trial.TrialSnapshot;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.local.TrialSnapshot;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.trial.TrialSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -8,7 +8,7 @@ import io.apexkv.checker.linearizability.CheckResult;
 import io.apexkv.checker.linearizability.Explanation;
 import io.apexkv.checker.linearizability.LinearizabilityChecker;
 import io.apexkv.checker.linearizability.Verdict;
-import io.apexkv.cli.local.ClusterFiles;
+import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;

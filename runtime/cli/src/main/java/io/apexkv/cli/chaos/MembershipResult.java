@@ -2,8 +2,8 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.chaos.ServerChanges.ServerChange;
-import io.apexkv.cli.local.TrialCluster.Fall;
 import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Liveness;

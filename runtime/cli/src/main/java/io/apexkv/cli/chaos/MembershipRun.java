@@ -2,10 +2,10 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.cli.chaos.MembershipResult.ServerShare;
-import io.apexkv.cli.local.TrialCluster;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Files;

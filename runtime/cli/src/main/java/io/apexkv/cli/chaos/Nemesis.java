@@ -1,8 +1,8 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.local.TrialCluster;
-import io.apexkv.cli.local.TrialSnapshot;
-import io.apexkv.cli.local.TrialSnapshot.State;
+import io.apexkv.cli.trial.TrialCluster;
+import io.apexkv.cli.trial.TrialSnapshot;
+import io.apexkv.cli.trial.TrialSnapshot.State;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;

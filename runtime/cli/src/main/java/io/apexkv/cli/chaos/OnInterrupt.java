@@ -1,7 +1,7 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.local.ClusterFiles;
-import io.apexkv.cli.local.TrialCluster;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.trial.TrialCluster;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.local.TrialSnapshot;
-import io.apexkv.cli.local.TrialSnapshot.State;
 import io.apexkv.cli.text.Style;
+import io.apexkv.cli.trial.TrialSnapshot;
+import io.apexkv.cli.trial.TrialSnapshot.State;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.ClusterFiles;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;

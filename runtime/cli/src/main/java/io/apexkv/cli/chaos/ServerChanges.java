@@ -1,8 +1,8 @@
 package io.apexkv.cli.chaos;
 
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.TrialChanges;
-import io.apexkv.cli.local.TrialCluster;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.trial.TrialChanges;
+import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;

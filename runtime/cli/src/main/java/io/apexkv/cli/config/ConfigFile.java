@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.shell.FileProblem;
 import io.apexkv.sim.cli.shell.TextInput;

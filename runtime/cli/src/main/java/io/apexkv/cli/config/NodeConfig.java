@@ -1,6 +1,6 @@
 package io.apexkv.cli.config;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Table;
 import io.apexkv.cli.text.Table.Cell;
 import io.apexkv.kernel.base.Nullable;

@@ -1,9 +1,10 @@
 /**
- * The options of {@code apex node} from a file and from the environment.
+ * The options of a node ({@link io.apexkv.cli.config.NodeOptions}), also from a file and from the
+ * environment.
  *
  * <ul>
  *   <li><b>name</b>: an option without its dashes, such as {@code log-level}. The options are
- *       declared once, for picocli. This package only finds text for them.
+ *       declared once, for picocli. File and environment only give text for them.
  *   <li><b>source</b>: where a value stands. The first of these counts: the command line, the
  *       environment ({@link io.apexkv.cli.config.NodeVariables}), the node's entry in the file, the
  *       top of the file ({@link io.apexkv.cli.config.ConfigFile}).

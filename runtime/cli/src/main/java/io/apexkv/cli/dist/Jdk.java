@@ -1,7 +1,7 @@
 package io.apexkv.cli.dist;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.apexkv.cli.dist;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

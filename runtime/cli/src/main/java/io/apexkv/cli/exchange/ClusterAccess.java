@@ -1,10 +1,10 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.backup.SloppyWrites;
-import io.apexkv.cli.local.ClusterView;
-import io.apexkv.cli.local.MapClient;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.MapClient;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.base.Nullable;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.local.DirOption;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.Reachable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

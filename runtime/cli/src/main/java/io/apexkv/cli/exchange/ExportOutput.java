@@ -2,7 +2,7 @@ package io.apexkv.cli.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.server.disk.FileWrites;
 import java.io.BufferedOutputStream;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Outcome;

@@ -1,9 +1,9 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.exchange.LeftOut.Cause;
 import io.apexkv.cli.exchange.RedisLink.RedisReply;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.kernel.Limits;

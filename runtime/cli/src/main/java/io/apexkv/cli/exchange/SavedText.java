@@ -1,6 +1,6 @@
 package io.apexkv.cli.exchange;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.sim.cli.shell.ByteText;
 import io.apexkv.sim.cli.shell.TextInput;
 import java.io.BufferedReader;

@@ -1,8 +1,11 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.LabelOptions;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.config.LabelOptions;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;

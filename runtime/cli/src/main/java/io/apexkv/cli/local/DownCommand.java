@@ -1,9 +1,14 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.ClusterLock;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.NodeStopper;
+import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;

@@ -1,8 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.NodeStarter.Started;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LastWords;
+import io.apexkv.cli.process.NodeStarter.Started;
+import io.apexkv.cli.process.NodeStopper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.local.NodeStarter.Started;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.NodeStarter.Started;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;

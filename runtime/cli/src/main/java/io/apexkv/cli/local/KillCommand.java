@@ -1,8 +1,16 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.process.Signal;
+import io.apexkv.cli.process.Users;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;

@@ -1,8 +1,13 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LogLine;
+import io.apexkv.cli.process.LogTail;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;

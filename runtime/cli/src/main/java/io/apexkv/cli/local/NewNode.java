@@ -1,9 +1,12 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.FormatCommand;
-import io.apexkv.cli.Joining;
-import io.apexkv.cli.LabelOptions.Labels;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.bootstrap.Joining;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.config.LabelOptions.Labels;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalHttp;
 import io.apexkv.client.core.Address;
 import io.apexkv.kernel.Member;
 import io.apexkv.server.node.JoinFiles;
@@ -15,7 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Adds a node to a local cluster. If that is interrupted, the next attempt finishes it. */
-final class NewNode {
+public final class NewNode {
   private static final int LAST_PORT = 65_535;
 
   private NewNode() {}
@@ -27,7 +30,7 @@ final class NewNode {
    * @param wantedPort 0 for the next free one
    * @throws UserMistake if the port is in use, or the cluster refuses
    */
-  static LocalCluster join(
+  public static LocalCluster join(
       ClusterFiles files, LocalCluster cluster, List<String> serving, int wantedPort, Labels labels)
       throws IOException {
     if (!JoinFiles.isComplete(files.joining())) {
@@ -37,7 +40,7 @@ final class NewNode {
             "port " + port + " is in use, or you may not listen on it.",
             "Give another --port, or none for the next free one.");
       }
-      new LocalHttp(cluster.with(FormatCommand.MAX_NODE, port)).requirePossible();
+      new LocalHttp(cluster.with(OptionRange.MAX_NODE, port)).requirePossible();
       Joining.run(files.joining(), serving, LocalCluster.HOST + ":" + port, labels);
     }
     Member added = joined(files);

@@ -1,7 +1,10 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
 import java.io.IOException;
 import java.util.List;

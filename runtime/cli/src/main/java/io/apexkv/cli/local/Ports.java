@@ -1,6 +1,11 @@
 package io.apexkv.cli.local;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.PortList;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.client.core.ClusterDescription;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,7 +14,7 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free ports of this machine. */
-final class Ports {
+public final class Ports {
 
   private static final int FIRST_GUESS = 7101;
   private static final int LAST_GUESS = 60_001;
@@ -45,7 +50,7 @@ final class Ports {
   }
 
   /** Ports in a row that are free now, others for each caller as far as chance goes. */
-  static PortList someFree(int count) {
+  public static PortList someFree(int count) {
     return freeFrom(ThreadLocalRandom.current().nextInt(TRIAL_FIRST, TRIAL_END), count);
   }
 

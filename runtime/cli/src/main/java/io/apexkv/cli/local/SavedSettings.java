@@ -1,5 +1,8 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.Wipe;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 

@@ -1,5 +1,14 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.LocalHttp;
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.NodeView;
+import io.apexkv.cli.status.StatusRemarks;
+import io.apexkv.cli.status.StatusTable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;

@@ -1,8 +1,8 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
 import io.apexkv.cli.backup.BackupFacts;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;

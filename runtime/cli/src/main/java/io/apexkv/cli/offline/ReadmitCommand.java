@@ -1,8 +1,8 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;

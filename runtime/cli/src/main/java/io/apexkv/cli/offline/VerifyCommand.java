@@ -1,9 +1,9 @@
 package io.apexkv.cli.offline;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterFiles;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;

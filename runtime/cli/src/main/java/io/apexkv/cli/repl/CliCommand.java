@@ -1,12 +1,12 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.ClusterView;
-import io.apexkv.cli.local.DirOption;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.repl.Interpreter.Form;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexClient;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.repl;
 
-import io.apexkv.cli.local.ClusterView;
-import io.apexkv.cli.local.KeyspaceSurvey;
-import io.apexkv.cli.local.MetricsTable;
-import io.apexkv.cli.local.StatusJson;
-import io.apexkv.cli.local.StatusTable;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.cli.status.MetricsTable;
+import io.apexkv.cli.status.StatusJson;
+import io.apexkv.cli.status.StatusTable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;

@@ -1,10 +1,10 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.KeyspaceState;
-import io.apexkv.cli.local.KeyspaceSurvey;
-import io.apexkv.cli.local.NodeOrigin;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.cli.status.NodeOrigin;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.http.NodeConnection;

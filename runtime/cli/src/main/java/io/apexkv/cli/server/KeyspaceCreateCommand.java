@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceSettings;

@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.command.ExitCodes;
 import picocli.CommandLine.Command;
 
 /** {@code apex keyspace list}. */

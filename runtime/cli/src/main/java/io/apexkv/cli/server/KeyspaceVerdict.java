@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.local.KeyspaceState;
+import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.Keyspace;

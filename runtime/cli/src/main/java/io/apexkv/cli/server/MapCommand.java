@@ -1,12 +1,12 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.OptionRange;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
-import io.apexkv.cli.local.DirOption;
-import io.apexkv.cli.local.MapClient;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.MapClient;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;

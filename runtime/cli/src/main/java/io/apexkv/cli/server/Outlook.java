@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.local.KeyspaceSurvey;
-import io.apexkv.cli.local.MissingCopies;
+import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.cli.status.MissingCopies;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;

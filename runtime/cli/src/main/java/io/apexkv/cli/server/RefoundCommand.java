@@ -1,6 +1,6 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.UserMistake;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.http.NodeConnection;

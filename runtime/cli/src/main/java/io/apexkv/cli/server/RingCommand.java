@@ -1,8 +1,8 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.ExitCodes;
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.local.Reachable;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;

@@ -1,7 +1,7 @@
 package io.apexkv.cli.server;
 
-import io.apexkv.cli.local.KeyspaceState;
-import io.apexkv.cli.local.KeyspaceSurvey;
+import io.apexkv.cli.status.KeyspaceState;
+import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Style;
 import io.apexkv.cli.text.Table;

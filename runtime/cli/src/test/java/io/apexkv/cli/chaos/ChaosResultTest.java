@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.chaos.FailoverMeter.Failover;
-import io.apexkv.cli.local.TrialCluster.Fall;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package io.apexkv.cli.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apexkv.cli.local.TrialSnapshot;
-import io.apexkv.cli.local.TrialSnapshot.State;
+import io.apexkv.cli.trial.TrialSnapshot;
+import io.apexkv.cli.trial.TrialSnapshot.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

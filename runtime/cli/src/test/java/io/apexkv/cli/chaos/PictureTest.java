@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.local.TrialSnapshot;
-import io.apexkv.cli.local.TrialSnapshot.State;
+import io.apexkv.cli.trial.TrialSnapshot;
+import io.apexkv.cli.trial.TrialSnapshot.State;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

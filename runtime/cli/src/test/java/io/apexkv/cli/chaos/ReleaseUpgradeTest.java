@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.checker.linearizability.Verdict;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.chaos.MixedCluster.Program;
-import io.apexkv.cli.local.ClusterView;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.MapReport;

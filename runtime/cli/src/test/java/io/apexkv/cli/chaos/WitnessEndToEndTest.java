@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.local.TrialCluster;
+import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.node.DataDirectory;

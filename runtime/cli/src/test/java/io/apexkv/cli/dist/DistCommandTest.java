@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.UserMistake;
-import io.apexkv.cli.Version;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.local.TrialCluster;
-import io.apexkv.cli.local.TrialSnapshot.State;
+import io.apexkv.cli.trial.TrialCluster;
+import io.apexkv.cli.trial.TrialSnapshot.State;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.Lease;
 import io.apexkv.client.Lock;

@@ -10,7 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.NodeOptions;
+import io.apexkv.cli.config.NodeOptions;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.PortList;
 import io.apexkv.sim.page.Chromium;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.QuorumKeyspace;
 import java.io.IOException;

@@ -8,6 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.ClusterPlan;
+import io.apexkv.cli.process.NewCluster;
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.process.PortList;
+import io.apexkv.cli.status.Reachable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

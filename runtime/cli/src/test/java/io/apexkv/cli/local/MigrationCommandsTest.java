@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.local.ReleasedArchive.ExpectedKey;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.Wipe;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.server.backup.BackupFile;
 import java.io.IOException;

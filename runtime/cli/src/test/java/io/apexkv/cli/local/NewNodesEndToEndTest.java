@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.ExitCodes;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.status.MapClient;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.FailedException;
 import io.apexkv.client.QuorumKeyspace;

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.ClusterPlan;
+import io.apexkv.cli.process.NewCluster;
+import io.apexkv.cli.process.NodeProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.local.ReleasedArchive.ExpectedKey;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.PortList;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.Item;
 import io.apexkv.client.core.Scan;

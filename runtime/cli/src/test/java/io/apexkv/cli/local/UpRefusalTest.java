@@ -5,6 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.ClusterPlan;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.process.NewCluster;
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.process.NodeStarter;
+import io.apexkv.cli.process.PortList;
+import io.apexkv.cli.process.Signal;
+import io.apexkv.cli.process.Wipe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;

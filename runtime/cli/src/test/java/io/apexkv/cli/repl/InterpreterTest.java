@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.cli.local.ClusterView;
 import io.apexkv.cli.repl.Interpreter.Form;
+import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.ByteWriter;
 import io.apexkv.cli.text.ControlFilter;
 import io.apexkv.cli.text.Screen;

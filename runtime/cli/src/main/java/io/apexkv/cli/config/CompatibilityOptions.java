@@ -1,0 +1,48 @@
+package io.apexkv.cli.config;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.base.Nullable;
+import picocli.CommandLine.Option;
+
+/** What a node does for the programs of earlier releases. */
+final class CompatibilityOptions {
+
+  @Option(
+      names = "--hold-level",
+      paramLabel = "LEVEL",
+      description =
+          "Keeps the cluster's level from rising above LEVEL, so that you can go back to the"
+              + " older program after an upgrade. 'none' ends the hold. This program has level "
+              + Compatibility.PROGRAM_LEVEL
+              + ". Default: none.")
+  private @Nullable String heldLevel;
+
+  @Option(
+      names = "--old-clients",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Also serves the Java client of the first release. Give it to all nodes; see"
+              + " docs/guides/upgrading.md. Default: false.")
+  private boolean oldClients;
+
+  /**
+   * What these options say.
+   *
+   * @throws UserMistake if one is invalid
+   */
+  Compatibility chosen() {
+    if (heldLevel == null || heldLevel.equalsIgnoreCase("none")) {
+      return new Compatibility(Compatibility.DEFAULT.heldLevel(), oldClients);
+    }
+    if (!heldLevel.matches("[0-9]{1,9}")) {
+      throw new UserMistake(
+          "--hold-level is '" + heldLevel + "', expected a number from 0, or none.",
+          "To see the cluster's level: ./apex server list");
+    }
+    return new Compatibility(Integer.parseInt(heldLevel), oldClients);
+  }
+}

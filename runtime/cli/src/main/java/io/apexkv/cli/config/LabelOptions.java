@@ -1,0 +1,45 @@
+package io.apexkv.cli.config;
+
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.kernel.map.ServerRow;
+import picocli.CommandLine.Option;
+
+/** The options that say where a new server is, and how much it takes. */
+public final class LabelOptions {
+
+  /**
+   * What the options say.
+   *
+   * @param zone empty if none was named
+   */
+  public record Labels(String zone, int virtualNodes) {
+    /** Without options. */
+    public static final Labels DEFAULT = new Labels("", ServerRow.DEFAULT_VIRTUAL_NODES);
+  }
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description =
+          "The new server's zone, such as a rack. The copies of a key go to different zones."
+              + " Default: a zone of its own.")
+  private String zone = Labels.DEFAULT.zone();
+
+  @Option(
+      names = "--virtual-nodes",
+      paramLabel = "N",
+      description =
+          "The new server's points on the ring, 1 to 1500. With twice as many it gets twice the"
+              + " share. Default: 150.")
+  private int virtualNodes = Labels.DEFAULT.virtualNodes();
+
+  /** Checks the number; the cluster checks the zone. */
+  public void requireValid() {
+    OptionRange.require("--virtual-nodes", virtualNodes, 1, ServerRow.MAX_VIRTUAL_NODES);
+  }
+
+  /** What was given, with defaults for the rest. */
+  public Labels labels() {
+    return new Labels(zone, virtualNodes);
+  }
+}

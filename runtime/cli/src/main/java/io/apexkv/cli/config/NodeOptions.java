@@ -1,0 +1,283 @@
+package io.apexkv.cli.config;
+
+import io.apexkv.cli.command.ByteSize;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.http.HttpSettings;
+import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.NodeSettings;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The settings of a node: options that {@code node} and {@code up} share.
+ *
+ * <p>{@code up} saves these options as the user typed them, and passes them to every node that it
+ * starts. So an option that you add here works in both commands.
+ */
+public final class NodeOptions {
+
+  private static final int MAX_ELECTION_TIMEOUT_MILLIS = 3_600_000;
+  private static final long MAX_SEGMENT_BYTES = 1 << 30;
+  private static final int HEARTBEATS_PER_TIMEOUT = 5;
+  private static final long LEAST_LOG_FILE_BYTES = 64 << 10;
+
+  private static final List<String> LEVELS = List.of("error", "warn", "info", "debug", "trace");
+
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      defaultValue = "1g",
+      converter = ByteSize.class,
+      description =
+          "Memory of a node for data and the newest log entries, like 512m. Default:"
+              + " ${DEFAULT-VALUE}, or less if the machine or container is small.")
+  private long memoryBytes;
+
+  @Option(
+      names = "--log-budget",
+      paramLabel = "SIZE",
+      defaultValue = "8g",
+      converter = ByteSize.class,
+      description =
+          "Most disk space for the log, like 512m. Snapshots keep the log smaller, and take"
+              + " about 2.6 times the size of the data besides. Default: ${DEFAULT-VALUE}.")
+  private long logBudgetBytes;
+
+  @Option(
+      names = "--durability",
+      paramLabel = "MODE",
+      defaultValue = "durable",
+      description =
+          "When a write is answered. durable: a majority has it on disk. strict: the leader too."
+              + " unsafe: a majority has it in memory, so crashes can lose it. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private String durability;
+
+  @Option(
+      names = "--segment-bytes",
+      paramLabel = "SIZE",
+      defaultValue = "64m",
+      converter = ByteSize.class,
+      description = "Size of each file of the log. Default: ${DEFAULT-VALUE}.")
+  private long segmentBytes;
+
+  @Option(
+      names = "--tail-bytes",
+      paramLabel = "SIZE",
+      converter = ByteSize.class,
+      description =
+          "How much of the newest log stays in memory. Default: a 64th of --memory, 8m to 64m.")
+  private @Nullable Long tailBytes;
+
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MILLIS",
+      defaultValue = "150",
+      description =
+          "A node starts an election if it hears no leader for this time, or up to twice as long."
+              + " Default: ${DEFAULT-VALUE}.")
+  private long electionTimeoutMillis;
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVEL",
+      defaultValue = "info",
+      description =
+          "Which messages a node writes: error, warn, info, debug or trace. Each level includes"
+              + " those before it. Default: ${DEFAULT-VALUE}.")
+  private String logLevel;
+
+  @Option(
+      names = "--log-file-size",
+      paramLabel = "SIZE",
+      defaultValue = "64m",
+      converter = ByteSize.class,
+      description =
+          "Largest size of a node's message file and its older parts (.1 to .4) together. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private long logFileBytes;
+
+  @Mixin private CompatibilityOptions compatibility;
+  @Mixin private GossipOptions gossip;
+  @Mixin private HttpOptions http;
+  @Mixin private RedisOptions redis;
+
+  /**
+   * Reads options that {@code up} saved.
+   *
+   * @param given names without dashes, and values as they were typed; the rest has its default
+   * @throws UserMistake if a node would refuse them
+   */
+  public static NodeOptions of(Map<String, String> given) {
+    NodeOptions options = new NodeOptions();
+    try {
+      new CommandLine(options).parseArgs(arguments(given).toArray(String[]::new));
+    } catch (ParameterException wrong) {
+      throw new UserMistake(wrong.getMessage() + ".", "To see all options: ./apex help up");
+    }
+    return options;
+  }
+
+  /** Those of these options that a command was given: names without dashes, and what was typed. */
+  public static Map<String, String> given(CommandSpec command) {
+    ParseResult parsed = command.commandLine().getParseResult();
+    Map<String, String> given = new TreeMap<>();
+    for (OptionSpec option : CommandSpec.forAnnotatedObject(new NodeOptions()).options()) {
+      OptionSpec matched = parsed.matchedOption(option.longestName());
+      if (matched != null) {
+        given.put(option.longestName().substring(2), matched.originalStringValues().getLast());
+      }
+    }
+    return given;
+  }
+
+  /** The arguments for {@code apex node} that say the same. */
+  public static List<String> arguments(Map<String, String> given) {
+    return given.entrySet().stream()
+        .map(one -> "--" + one.getKey() + "=" + one.getValue())
+        .toList();
+  }
+
+  /**
+   * The settings of HTTP.
+   *
+   * @throws UserMistake if one is invalid
+   */
+  public HttpSettings http() {
+    return http.settings();
+  }
+
+  /**
+   * Checks each option alone.
+   *
+   * @throws UserMistake if one is invalid
+   */
+  public void requireValid() {
+    checkRanges();
+    durability();
+    compatibility.chosen();
+    gossip.timing();
+    redis.atomicity();
+    http.settings();
+  }
+
+  /** How important a message must be to be written. */
+  public String logLevel() {
+    return logLevel;
+  }
+
+  /** What the file of messages may take of the disk, with its older parts; in bytes. */
+  public long logFileBytes() {
+    return logFileBytes;
+  }
+
+  /** Memory for values and the log's tail, in bytes. */
+  public long memoryBytes() {
+    return memoryBytes;
+  }
+
+  /**
+   * The settings of a node, with what these options say.
+   *
+   * @throws UserMistake if an option is out of range, or they are not possible together
+   */
+  public NodeSettings applyTo(NodeSettings settings) {
+    checkRanges();
+    try {
+      Limits usual = Limits.forMemory(memoryBytes);
+      Limits limits =
+          usual
+              .but()
+              .walSegmentBytes(Math.toIntExact(segmentBytes))
+              .logBudgetBytes(logBudgetBytes)
+              .tailBytes(tailBytes == null ? usual.tailBytes() : tailBytes)
+              .build();
+      long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
+      Timing timing =
+          new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
+      return settings
+          .withLimits(limits, timing, memoryBytes)
+          .withDurability(durability())
+          .withRedisAtomicity(redis.atomicity())
+          .withCompatibility(compatibility.chosen());
+    } catch (IllegalArgumentException | ArithmeticException wrong) {
+      throw new UserMistake(
+          "these options do not work together: " + wrong.getMessage() + ".",
+          "See 'apex node --help'.");
+    }
+  }
+
+  private DurabilityMode durability() {
+    for (DurabilityMode mode : DurabilityMode.values()) {
+      if (mode.label().equalsIgnoreCase(durability)) {
+        return mode;
+      }
+    }
+    throw new UserMistake(
+        "--durability is '" + durability + "', expected strict, durable or unsafe.",
+        "The default is durable.");
+  }
+
+  /** Checks each option alone, so that the message can name the wrong one. */
+  private void checkRanges() {
+    if (!LEVELS.contains(logLevel.toLowerCase(Locale.ROOT))) {
+      throw new UserMistake(
+          "--log-level is '" + logLevel + "', expected one of " + String.join(", ", LEVELS) + ".",
+          "Choose one of these.");
+    }
+    if (logFileBytes < LEAST_LOG_FILE_BYTES) {
+      throw new UserMistake(
+          "--log-file-size is "
+              + logFileBytes
+              + " bytes, expected at least "
+              + LEAST_LOG_FILE_BYTES
+              + ".",
+          "The default is 64m.");
+    }
+    if (electionTimeoutMillis < 1 || electionTimeoutMillis > MAX_ELECTION_TIMEOUT_MILLIS) {
+      throw new UserMistake(
+          "--election-timeout is "
+              + electionTimeoutMillis
+              + " ms, expected 1 to "
+              + MAX_ELECTION_TIMEOUT_MILLIS
+              + " ms.",
+          "The default is 150.");
+    }
+    if (segmentBytes < 1
+        || segmentBytes > MAX_SEGMENT_BYTES
+        || segmentBytes % Memory.ALIGNMENT_BYTES != 0) {
+      throw new UserMistake(
+          "--segment-bytes is "
+              + segmentBytes
+              + ", expected a multiple of "
+              + Memory.ALIGNMENT_BYTES
+              + " up to "
+              + MAX_SEGMENT_BYTES
+              + ".",
+          "The default is 64m.");
+    }
+    if (logBudgetBytes < 2 * segmentBytes) {
+      throw new UserMistake(
+          "--log-budget is "
+              + logBudgetBytes
+              + " bytes, expected at least two segments: "
+              + 2 * segmentBytes
+              + " bytes.",
+          "The default is 8g.");
+    }
+  }
+}

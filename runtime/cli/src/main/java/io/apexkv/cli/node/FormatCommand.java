@@ -1,0 +1,185 @@
+package io.apexkv.cli.node;
+
+import io.apexkv.cli.bootstrap.Joining;
+import io.apexkv.cli.command.ClusterIdConverter;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.config.LabelOptions;
+import io.apexkv.cli.config.PartitionsOption;
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.client.core.Address;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.disk.MemoryFileSystem;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.ShellLine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex format}: makes a node's data directory, once. */
+@Command(
+    name = "format",
+    description = {
+      "Makes the data directory of one node. Run it once for each node.",
+      "",
+      "For a founder of a new cluster, give --cluster and --id. For a server that joins a running"
+          + " cluster, give --join and --address: the cluster chooses the id. If a join is"
+          + " interrupted, repeat it; that adds no second server.",
+      "",
+      "Never format a second directory for the same id: the node could vote twice. 'apex up' and"
+          + " 'apex node --bootstrap' format by themselves, and prevent that."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      ExitCodes.OK_TEXT,
+      "1:The cluster did not confirm the join in time. Repeat the command.",
+      "3:No node answers at the address of --join.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  ./apex format --cluster 5eed --id 1 /var/lib/apexkv/node1",
+      "  ./apex format --join 10.0.0.1:7001 --address 10.0.0.4:7001 /var/lib/apexkv"
+    })
+public final class FormatCommand implements Callable<Integer> {
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      converter = ClusterIdConverter.class,
+      description = "The cluster's id, the same for all its nodes: 1 to 32 hex digits.")
+  private @Nullable ClusterId cluster;
+
+  @Option(
+      names = "--id",
+      paramLabel = "N",
+      description = "The node's id, 1 to 65535. Never give it to another node.")
+  private int node;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "G",
+      defaultValue = "1",
+      description =
+          "Raft groups that share the keys. The same for all nodes, and can't change later."
+              + " Default: ${DEFAULT-VALUE}.")
+  private int groups;
+
+  @Mixin private PartitionsOption partitions;
+
+  @Option(
+      names = "--join",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "Joins the cluster of these nodes; one that answers is enough.")
+  private List<String> join = List.of();
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description = "With --join: where clients and other servers will reach the new server.")
+  private String address = "";
+
+  @Mixin private LabelOptions labels;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "The directory to make. If it exists, it must be empty.")
+  private Path directory;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    partitions.warn(spec);
+    Superblock made = join.isEmpty() ? found() : join();
+    spec.commandLine()
+        .getOut()
+        .println(
+            "formatted "
+                + directory
+                + " for node "
+                + made.node()
+                + " of cluster "
+                + made.cluster()
+                + ", "
+                + Amounts.count(made.groups(), "group"));
+    MemoryFileSystem.of(directory)
+        .map(type -> "warning: " + directory + " is on " + type + ": " + MemoryFileSystem.WARNING)
+        .ifPresent(spec.commandLine().getErr()::println);
+    if (!join.isEmpty()) {
+      startLines(directory).forEach(spec.commandLine().getOut()::println);
+    }
+    return ExitCodes.OK;
+  }
+
+  /** No node tells whether it has a key, or where. */
+  static List<String> startLines(Path directory) {
+    return List.of(
+        "to start it: "
+            + ShellLine.apex(
+                "node", "--data-dir", ShellLine.file(directory), "--cluster-key", "KEY_FILE"),
+        "KEY_FILE is a copy of the other servers' key, such as .apex/cluster-key.",
+        "If they have none, leave the option out.");
+  }
+
+  private Superblock found() {
+    refuse("is only for --join.", "--address", "--zone", "--virtual-nodes");
+    if (cluster == null || !isGiven("--id")) {
+      throw new UserMistake(
+          "Missing required options: a founder needs --cluster and --id.",
+          "Give both, or join a running cluster with --join and --address.");
+    }
+    OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
+    OptionRange.require("--groups", groups, 1, Config.MAX_GROUPS);
+    Superblock first = Superblock.formatted(cluster, node, groups);
+    try {
+      DataDirectory.format(directory, first, () -> {});
+    } catch (StartRefused refused) {
+      throw new UserMistake(refused.problem(), refused.remedy());
+    }
+    return first;
+  }
+
+  private Superblock join() throws IOException {
+    refuse("does not go with --join: the cluster decides it.", "--cluster", "--id", "--groups");
+    String problem = address.isEmpty() ? "--join needs --address" : Address.problem(address);
+    if (problem != null) {
+      throw new UserMistake(
+          problem + ".", "Give the new server's own address, for example --address 10.0.0.4:7001.");
+    }
+    labels.requireValid();
+    return Joining.run(directory, Reachable.at(join).addresses(), address, labels.labels());
+  }
+
+  private void refuse(String reason, String... options) {
+    for (String option : options) {
+      if (isGiven(option)) {
+        throw new UserMistake(option + " " + reason, "Leave it out.");
+      }
+    }
+  }
+
+  private boolean isGiven(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+}

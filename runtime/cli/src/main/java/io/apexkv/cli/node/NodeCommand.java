@@ -1,0 +1,411 @@
+package io.apexkv.cli.node;
+
+import io.apexkv.cli.bootstrap.Bootstrap;
+import io.apexkv.cli.command.ClusterIdConverter;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.config.DowntimeOption;
+import io.apexkv.cli.config.MachineMemory;
+import io.apexkv.cli.config.NodeConfig;
+import io.apexkv.cli.config.NodeOptions;
+import io.apexkv.cli.config.RecordOptions;
+import io.apexkv.cli.log.Logs;
+import io.apexkv.cli.process.LastHalt;
+import io.apexkv.cli.process.PidFile;
+import io.apexkv.client.core.Address;
+import io.apexkv.http.HttpFront;
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.loop.Ending;
+import io.apexkv.server.node.JoinFiles;
+import io.apexkv.server.node.MutantInFront;
+import io.apexkv.server.node.Node;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.StartRefused;
+import io.apexkv.sim.cli.shell.FileProblem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.Security;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code apex node}: runs one server in this process. */
+@Command(
+    name = "node",
+    description = {
+      "Runs one server in the foreground. It writes messages to standard output, one JSON object"
+          + " per line.",
+      "",
+      "A founder needs --id, --port and --peers. A server that joined needs only --data-dir.",
+      "",
+      "Each option can also be a variable, like APEX_NODE_LOG_LEVEL, or a line of the --config"
+          + " file, like 'log-level: debug'. An option wins over a variable, and a variable over"
+          + " the file.",
+      "",
+      "SIGTERM stops it cleanly: it answers pending requests for at most 5 s, and exits with 0."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    sortOptions = false,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:Stopped cleanly.",
+      "1:The node did not stop within 10 s of SIGTERM.",
+      NodeCommand.WRONG_IDENTITY
+          + ":The data directory belongs to another cluster, node or set of servers, or has another"
+          + " format.",
+      NodeCommand.NOT_FORMATTED
+          + ":The superblock is lost. Or Java ran out of heap: then the last output says"
+          + " OutOfMemoryError, and you only need to restart the node.",
+      NodeCommand.DAMAGE + ":Data on disk is damaged. The message says where.",
+      NodeCommand.DISK_FAILURE + ":The disk failed, or has no room for the first log segment.",
+      NodeCommand.OUT_OF_MEMORY + ":The data does not fit into --memory.",
+      ExitCodes.REMOVED
+          + ":The server has left the cluster, or was replaced. Do not start it again.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT,
+      NodeCommand.NO_PORT
+          + ":A port is taken, or the machine does not have the address. Try again later."
+    },
+    footerHeading = "%nExample, the first of three:%n",
+    footer = {
+      "  ./apex format --cluster 5eed --id 1 data1",
+      "  ./apex node --id 1 --port 7001 --data-dir data1 \\",
+      "      --peers 127.0.0.1:7002:2,127.0.0.1:7003:3",
+      "  ./apex node --config apexkv.yaml --id 1 --print-config"
+    })
+public final class NodeCommand implements Callable<Integer> {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.NodeCommand");
+
+  static final int WRONG_IDENTITY = 2;
+  static final int NOT_FORMATTED = ExitCodes.NOT_FORMATTED;
+  static final int DAMAGE = ExitCodes.DAMAGE;
+  static final int DISK_FAILURE = 5;
+  static final int OUT_OF_MEMORY = ExitCodes.OUT_OF_MEMORY;
+
+  /** EX_TEMPFAIL of sysexits.h: a supervisor should start the node again. */
+  static final int NO_PORT = 75;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "A YAML file with options for all nodes. Below 'nodes' it may have an entry for each id.")
+  @SuppressWarnings("UnusedVariable") // NodeConfig reads it, since it may be a variable too
+  private @Nullable Path configFile;
+
+  @Option(
+      names = "--print-config",
+      description = "Shows each option's value and where it comes from, and starts nothing.")
+  private boolean printConfig;
+
+  @Option(
+      names = "--id",
+      paramLabel = "N",
+      description = "This node's id. Default: the one that it got when it joined.")
+  private int node;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description =
+          "Port to listen on, for clients and other servers. Default: that of the address it joined"
+              + " with.")
+  private int port;
+
+  @Option(
+      names = "--peers",
+      split = ",",
+      paramLabel = "HOST:PORT:ID",
+      converter = MemberConverter.class,
+      description =
+          "The other founders, separated by commas; always the same ids, also after some have left."
+              + " You may list this one too, with the address that clients can reach. For a server"
+              + " that joined: new addresses of itself and of older servers.")
+  private List<Member> peers = new ArrayList<>();
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "This node's data directory, made by 'apex format' or by --bootstrap.")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      converter = ClusterIdConverter.class,
+      description =
+          "Start only if the data directory belongs to this cluster. Then --bootstrap formats"
+              + " nothing.")
+  private @Nullable ClusterId cluster;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      defaultValue = "127.0.0.1",
+      description =
+          "Address to listen on. There is no authentication yet. Default: 127.0.0.1, or the host of"
+              + " the address it joined with.")
+  private String bind;
+
+  @Option(
+      names = "--log-file",
+      paramLabel = "FILE",
+      description = "Writes messages to this file instead of standard output. See --log-file-size.")
+  private @Nullable Path logFile;
+
+  @Option(
+      names = "--pid-file",
+      paramLabel = "FILE",
+      description = "Writes the id of this process to this file, and then when it started.")
+  private @Nullable Path pidFile;
+
+  @Mixin private BootstrapOptions bootstrap;
+  @Mixin private ClusterKeyOption key;
+  @Mixin private NodeOptions options;
+  @Mixin private DowntimeOption skipDowntime;
+  @Mixin private RecordOptions recording;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    NodeConfig config = NodeConfig.complete(spec.commandLine(), System.getenv());
+    try {
+      return printConfig ? print(config) : run(config);
+    } catch (StartRefused refused) {
+      int code = refused.isTemporary() ? NO_PORT : ExitCodes.WRONG_USE;
+      throw config.withSources(new UserMistake(code, refused.problem(), refused.remedy()));
+    } catch (UserMistake mistake) {
+      throw config.withSources(mistake);
+    }
+  }
+
+  private int print(NodeConfig config) {
+    options.requireValid();
+    config.table().forEach(spec.commandLine().getOut()::println);
+    MachineMemory.here()
+        .warning(options.memoryBytes())
+        .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
+    return ExitCodes.OK;
+  }
+
+  private int run(NodeConfig config) throws StartRefused, IOException, InterruptedException {
+    // Java would remember a name for 30 s. A container that restarts has a new address at once.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
+      Bootstrap first = new Bootstrap(settings(founders(config)), bootstrap.groups());
+      startLogs();
+      first.run();
+    }
+    List<Member> joinedWith = JoinFiles.servers(directory());
+    NodeSettings settings =
+        settings(joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config));
+    HttpStart http = new HttpStart(options.http(), settings);
+    writePid();
+    Optional<MutantInFront> mutant = MutantInFront.find();
+    Node running = Node.open(settings, http.files());
+    startLogs();
+    MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
+    warnOfClassesInFront(mutant);
+    MachineMemory.here().warning(settings.memoryBytes()).ifPresent(LOG::warn);
+    if (skipDowntime.isOn()) {
+      running.skipDowntime();
+      LOG.warn(
+          "--skip-downtime: keys keep the time to live that they had when the cluster stopped");
+    }
+    Optional<HttpFront> front = http.open(running);
+    Shutdown shutdown = Shutdown.install(running, settings.drainMillis());
+    // Else the first collection copies all that the start has made, and stops heartbeats for long.
+    System.gc();
+    boolean isAsJoined = !joinedWith.isEmpty() && settings.members().contains(joinedWith.getLast());
+    new OwnAddress(settings, isAsJoined).announce();
+    Ending ending = running.run();
+    front.ifPresent(HttpFront::close);
+    int code = exitCode(ending);
+    explain(ending, code);
+    shutdown.ended(code);
+    return code;
+  }
+
+  private void writePid() {
+    if (pidFile == null) {
+      return;
+    }
+    try {
+      new PidFile(pidFile).writeThisProcess();
+    } catch (IOException refused) {
+      throw new UserMistake(
+          "--pid-file is '"
+              + pidFile
+              + "', which can't be written: "
+              + FileProblem.of(refused)
+              + ".",
+          "Give a file in a directory that exists, and where you may write.");
+    }
+  }
+
+  private void startLogs() {
+    try {
+      Logs.start(options.logLevel(), logFile, options.logFileBytes());
+    } catch (IOException refused) {
+      throw new UserMistake(
+          "--log-file is '"
+              + logFile
+              + "', which can't be written: "
+              + FileProblem.of(refused)
+              + ".",
+          "Give a file in a directory that exists, and where you may write.");
+    }
+  }
+
+  /** Warns that this node does not run ApexKV's own classes alone. */
+  private static void warnOfClassesInFront(Optional<MutantInFront> mutant) {
+    String places = System.getProperty(MutantInFront.CLASSES_FIRST, "");
+    if (!places.isEmpty()) {
+      LOG.warn("other classes come before ApexKV's own: {}", places);
+    }
+    mutant.ifPresent(planted -> LOG.warn("this node has a deliberate bug: {}", planted.title()));
+  }
+
+  private void explain(Ending ending, int code) {
+    String why =
+        switch (ending) {
+          case Ending.Stopped stopped -> "";
+          case Ending.Halted halted -> halted.message();
+          case Ending.Broken broken ->
+              "a bug in ApexKV; the log has the stack trace: " + broken.cause();
+        };
+    if (!why.isEmpty()) {
+      spec.commandLine().getErr().println(LastHalt.line(node, code, why));
+    }
+  }
+
+  static int exitCode(Ending ending) {
+    return switch (ending) {
+      case Ending.Stopped stopped -> ExitCodes.OK;
+      case Ending.Broken broken -> ExitCodes.BUG;
+      case Ending.Halted halted -> exitCode(halted.reason());
+    };
+  }
+
+  private static int exitCode(HaltReason reason) {
+    return switch (reason) {
+      case WRONG_IDENTITY -> WRONG_IDENTITY;
+      case NOT_FORMATTED -> NOT_FORMATTED;
+      case DAMAGE -> DAMAGE;
+      case DISK_FAILURE -> DISK_FAILURE;
+      case OUT_OF_MEMORY -> OUT_OF_MEMORY;
+      case REMOVED -> ExitCodes.REMOVED;
+    };
+  }
+
+  private NodeSettings settings(List<Member> members) {
+    if (port < 1 || port > 65_535) {
+      throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
+    }
+    NodeSettings settings =
+        NodeSettings.of(node, bind, port, members, directory()).withCluster(cluster);
+    return recording.applyTo(options.applyTo(settings.withKeys(key.keys())));
+  }
+
+  private Path directory() {
+    if (dataDirectory == null) {
+      throw new UserMistake(
+          "Missing required option: a node needs --data-dir.",
+          "Give the directory that 'apex format' made.");
+    }
+    return dataDirectory;
+  }
+
+  /** Takes from the join what the user did not give, and answers the servers. */
+  private List<Member> adopt(List<Member> joinedWith, NodeConfig config) {
+    Member self = joinedWith.getLast();
+    Address address = Address.parse(self.address());
+    List<Member> given = new ArrayList<>(peers);
+    if (config.has("--id") && isRenumbered(self, config)) {
+      given.remove(new Member(node, self.address())); // that id may be another server's
+      node = self.node();
+    }
+    node = config.has("--id") ? node : self.node();
+    port = config.has("--port") ? port : address.port();
+    bind = config.has("--bind") ? bind : address.host();
+    List<Member> members = new ArrayList<>(joinedWith);
+    for (Member peer : given) {
+      members.replaceAll(member -> member.node() == peer.node() ? peer : member);
+      if (peer.node() > self.node()) { // an unknown one with a lower id had left before the join
+        throw new UserMistake(
+            "--peers has " + peer + ", but this server joined with " + joinedWith + ".",
+            "Leave that one out: servers that came later connect by themselves.");
+      }
+    }
+    return members;
+  }
+
+  /** Whether --bootstrap has joined at the address of --id, and the cluster chose another id. */
+  private boolean isRenumbered(Member joined, NodeConfig config) {
+    return bootstrap.isOn()
+        && node != joined.node()
+        && founders(config).contains(new Member(node, joined.address()));
+  }
+
+  /** All founders, this one included, ascending by id. */
+  private List<Member> founders(NodeConfig config) {
+    if (!config.has("--id") || !config.has("--port")) {
+      throw new UserMistake(
+          "'"
+              + dataDirectory
+              + "' was not made by 'apex format --join', so --id and --port are required.",
+          "Give both, and the other founders with --peers.");
+    }
+    OptionRange.require("--id", node, 1, OptionRange.MAX_NODE);
+    List<Member> members = new ArrayList<>(peers);
+    if (peers.stream().noneMatch(member -> member.node() == node)) {
+      members.add(new Member(node, ownHost() + ":" + port));
+    }
+    members.sort(Comparator.comparingInt(Member::node));
+    for (int i = 1; i < members.size(); i++) {
+      if (members.get(i - 1).node() == members.get(i).node()) {
+        throw new UserMistake(
+            "--peers has id "
+                + members.get(i).node()
+                + " twice: "
+                + members.get(i - 1)
+                + " and "
+                + members.get(i)
+                + ".",
+            "Give each server its own id.");
+      }
+    }
+    return members;
+  }
+
+  /** The host of a founder that --peers does not list. */
+  private String ownHost() {
+    if (!bind.equals("0.0.0.0") && !bind.equals("::")) {
+      return bind.contains(":") ? "[" + bind + "]" : bind;
+    }
+    if (bootstrap.isOn() && peers.isEmpty()) {
+      return "localhost"; // alone in a container: clients stay with the address that they used
+    }
+    throw new UserMistake(
+        "--bind is " + bind + ", which other machines can't connect to.",
+        "List this node in --peers too, with an address that clients can reach.");
+  }
+}

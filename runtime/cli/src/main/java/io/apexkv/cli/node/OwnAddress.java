@@ -1,0 +1,220 @@
+package io.apexkv.cli.node;
+
+import io.apexkv.client.core.Address;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.node.NodeSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the cluster when this server has a new address. It does so as a client, because the servers
+ * that dial this one can't reach it before they know.
+ *
+ * <p>The map may rightly have another address than the server calls its own: that of a proxy, or
+ * another name. So the file {@code address} keeps what the server called its own when it last
+ * agreed with the map. While that stays, nothing has moved. The file is empty during a move.
+ */
+final class OwnAddress {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.OwnAddress");
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(3);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+  /** Who answers as this server at the map's address. */
+  private enum Occupant {
+    NOBODY,
+    THIS_PROCESS,
+    A_COPY
+  }
+
+  private final NodeSettings settings;
+  private final Path file;
+
+  /** Where this process reaches its node. */
+  private final String local;
+
+  private final String own;
+
+  /** Whether {@link #own} is only where the node listens: a forwarded port may lead there. */
+  private final boolean isInferred;
+
+  /** What the file had at the start; null if there was none. */
+  private final @Nullable String before;
+
+  private String lastWarning = "";
+
+  /**
+   * @param hasJoined whether its own address in the settings is still the one that it joined with
+   */
+  OwnAddress(NodeSettings settings, boolean hasJoined) {
+    this.settings = settings;
+    file = settings.dataDirectory().resolve("address");
+    String bind = settings.bind();
+    boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
+    String host = bind.contains(":") && !bind.startsWith("[") ? "[" + bind + "]" : bind;
+    local = (bindsAll ? "127.0.0.1" : host) + ":" + settings.port();
+    isInferred = hasJoined && !bindsAll && !local.equals(listed(settings));
+    own = isInferred ? local : listed(settings);
+    before = read(file);
+  }
+
+  /** The address that a node's settings list for it. */
+  static String listed(NodeSettings settings) {
+    return settings.members().stream()
+        .filter(member -> member.node() == settings.node())
+        .map(Member::address)
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** Works in the background until the map is right, unless nothing has changed. */
+  void announce() {
+    if (!own.equals(before)) {
+      Thread.ofPlatform().daemon().name("address").start(this::insist);
+    }
+  }
+
+  private void insist() {
+    for (long pauseNanos = FIRST_PAUSE.toNanos(); !isSettled(); ) {
+      LockSupport.parkNanos(pauseNanos);
+      pauseNanos = Math.min(pauseNanos * 5 / 4, LONGEST_PAUSE.toNanos());
+    }
+  }
+
+  /** One attempt. */
+  boolean isSettled() {
+    try (NodeConnection node = new NodeConnection(local, ANSWER_TIME)) {
+      ClusterDescription self = node.describe();
+      ClusterMap map = node.map().map();
+      ServerRow row = map.server(settings.node());
+      if (row == null
+          || map.level() < MapChange.Move.LEVEL
+          || self.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
+        return false;
+      }
+      if (!row.address().equals(own) && mayHaveMoved(self, map, row)) {
+        Occupant occupant = occupantOf(row.address(), self, node);
+        if (occupant == Occupant.A_COPY) {
+          warn("another process answers as this server at " + row.address() + "; stop one of them");
+          return false;
+        }
+        if ((occupant == Occupant.NOBODY || (before != null && !isInferred)) && !move(self, map)) {
+          return false;
+        }
+      }
+      write(own);
+      return true;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  private boolean mayHaveMoved(ClusterDescription self, ClusterMap map, ServerRow row) {
+    if (isLoopback(own)
+        && map.servers().stream()
+            .anyMatch(one -> one.id() != row.id() && !isLoopback(one.address()))) {
+      return false; // the others would connect to themselves
+    }
+    if (before != null) {
+      return true;
+    }
+    boolean isFoundersFirstStart = row.token() == 0 && self.bootCounter() <= 1;
+    return isInferred ? hostOf(own).equals(hostOf(row.address())) : !isFoundersFirstStart;
+  }
+
+  private static boolean isLoopback(String address) {
+    String host = hostOf(address);
+    return host.startsWith("127.") || host.equals("localhost") || host.matches("\\[?::1]?");
+  }
+
+  private static String hostOf(String address) {
+    return Address.parse(address).host();
+  }
+
+  /** A copy of the data directory has the same boot counter perhaps, but has not run as long. */
+  private static Occupant occupantOf(String address, ClusterDescription self, NodeConnection node)
+      throws IOException {
+    ClusterDescription told;
+    try (NodeConnection other = new NodeConnection(address, ANSWER_TIME)) {
+      told = other.describe();
+    } catch (IOException silent) {
+      return Occupant.NOBODY;
+    }
+    if (told.node() != self.node() || !ToldIdentity.of(told).admits(ToldIdentity.of(self))) {
+      return Occupant.NOBODY;
+    }
+    boolean isSelf =
+        self.upNanos() <= told.upNanos() && told.upNanos() <= node.describe().upNanos();
+    return isSelf ? Occupant.THIS_PROCESS : Occupant.A_COPY;
+  }
+
+  /** Asks each server of this cluster that it can reach, until one has committed the change. */
+  private boolean move(ClusterDescription self, ClusterMap map) {
+    write("");
+    Set<String> addresses = new LinkedHashSet<>(Set.of(local));
+    self.members().forEach(member -> addresses.add(member.address()));
+    settings.members().forEach(member -> addresses.add(member.address()));
+    MapChange change = new MapChange.Move(settings.node(), own);
+    String trouble = "no server with a leader answers";
+    for (String address : addresses) {
+      try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+        if (node.map().map().identity().lineage() == map.identity().lineage()) {
+          NodeConnection.AnswerFrame answer =
+              node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
+          if (answer.code() == ClientAnswer.OK) {
+            LOG.info("the cluster knows this server's new address, {}", own);
+            return true;
+          }
+          trouble = answer.message();
+        }
+      } catch (IOException ignored) {
+        // The next server may answer.
+      }
+    }
+    warn("the cluster does not know this server's new address " + own + " yet: " + trouble);
+    return false;
+  }
+
+  private void warn(String warning) {
+    if (!warning.equals(lastWarning)) {
+      LOG.warn(warning);
+    }
+    lastWarning = warning;
+  }
+
+  private static @Nullable String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    } catch (IOException none) {
+      return null;
+    }
+  }
+
+  /** If this fails, as on a full disk, the next start only asks again. */
+  private void write(String address) {
+    try {
+      Files.writeString(file, address + "\n");
+    } catch (IOException failed) {
+      LOG.debug("'{}' can't be written: {}", file, failed.toString());
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.apexkv.cli.process;
+
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A process, identified by its id and the time of its start (its birth).
+ *
+ * <p>Operating systems reuse process ids. So a process gets a signal only if its birth is the one
+ * that was saved with its id.
+ *
+ * @param pid the process id
+ * @param birth when it started, as a text that no other process with this id has. On Linux: the id
+ *     of the machine's boot and the clock tick of the start, which do not depend on the wall clock
+ */
+public record NodeProcess(long pid, String birth) {
+
+  private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+  private static final int STATE_FIELD = 0;
+  private static final int THREADS_FIELD = 17;
+  private static final int START_FIELD = 19;
+  private static final long POLL_MILLIS = 20;
+
+  /** What a process is doing. */
+  public enum State {
+    RUNNING,
+    /** Stopped by a signal; it goes on when told to. */
+    PAUSED,
+    /** Some process of another user has this id, and the system hides whose it is. */
+    HIDDEN,
+    GONE
+  }
+
+  /** The process that has this id now, or null if there is none. */
+  public static @Nullable NodeProcess of(long pid) {
+    String birth = birthOf(pid);
+    return birth == null ? null : new NodeProcess(pid, birth);
+  }
+
+  /** What it is doing now. */
+  public State state() {
+    if (!birth.equals(birthOf(pid))) {
+      return isHidden(pid) ? State.HIDDEN : State.GONE;
+    }
+    String[] fields = statOf(pid);
+    if (fields == null) {
+      return Files.exists(BOOT_ID) ? State.GONE : State.RUNNING;
+    }
+    return stateOf(fields);
+  }
+
+  /**
+   * The state is that of the first thread, which may end before the others. Ports and locks are
+   * free only when the last one has ended.
+   */
+  static State stateOf(String[] fields) {
+    return switch (fields[STATE_FIELD]) {
+      case "Z", "X", "x" ->
+          Integer.parseInt(fields[THREADS_FIELD]) > 1 ? State.RUNNING : State.GONE;
+      case "T", "t" -> State.PAUSED;
+      default -> State.RUNNING;
+    };
+  }
+
+  /** Whether it exists, paused or not, as far as this user can see. */
+  public boolean isAlive() {
+    State now = state();
+    return now == State.RUNNING || now == State.PAUSED;
+  }
+
+  /** Whose it is, if the system tells. */
+  Optional<String> user() {
+    return ProcessHandle.of(pid).flatMap(process -> process.info().user());
+  }
+
+  /**
+   * Sends a signal, unless the process is gone.
+   *
+   * @return false if it is gone, or the system refuses
+   */
+  public boolean signal(Signal signal) throws IOException {
+    if (!isAlive()) {
+      return false;
+    }
+    return kill(signal.name(), pid).isEmpty();
+  }
+
+  /** Sends a signal, and answers the system's complaint; empty if there is none. */
+  private static String kill(String signal, long pid) throws IOException {
+    ProcessBuilder kill =
+        // the shell's own kill: not every machine has it as a program
+        new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid).redirectErrorStream(true);
+    kill.environment().put("LC_ALL", "C");
+    Process process = kill.start();
+    try (InputStream output = process.getInputStream()) {
+      String complaint = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      return process.waitFor() == 0 ? "" : "refused: " + complaint;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return "interrupted";
+    }
+  }
+
+  /** Whether a process of another user has this id on a system that shows only one's own. */
+  private static boolean isHidden(long pid) {
+    if (!Files.exists(BOOT_ID) || Files.exists(Path.of("/proc/1/stat"))) {
+      return false; // no /proc, or all of it
+    }
+    try {
+      return statOf(pid) == null && kill("0", pid).contains("ermitted");
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  /**
+   * Waits for its end.
+   *
+   * @return whether it ended in time
+   */
+  public boolean awaitEnd(Duration limit) {
+    return await(() -> !isAlive(), limit);
+  }
+
+  /** Waits until a signal has had its effect, and answers whether that came in time. */
+  public boolean await(State wanted, Duration limit) {
+    return await(() -> state() == wanted, limit);
+  }
+
+  private static boolean await(BooleanSupplier condition, Duration limit) {
+    long end = System.nanoTime() + limit.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - end >= 0) {
+        return false;
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static @Nullable String birthOf(long pid) {
+    String[] fields = statOf(pid);
+    if (fields != null) {
+      try {
+        return Files.readString(BOOT_ID).strip() + ":" + fields[START_FIELD];
+      } catch (IOException noBootId) {
+        return "tick:" + fields[START_FIELD];
+      }
+    }
+    return ProcessHandle.of(pid)
+        .filter(ProcessHandle::isAlive)
+        .flatMap(process -> process.info().startInstant())
+        .map(start -> "time:" + start.toEpochMilli())
+        .orElse(null);
+  }
+
+  /** The fields of /proc/PID/stat behind the command's name; null without such a file. */
+  private static String @Nullable [] statOf(long pid) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ");
+      return fields.length > START_FIELD ? fields : null;
+    } catch (IOException gone) {
+      return null;
+    }
+  }
+}

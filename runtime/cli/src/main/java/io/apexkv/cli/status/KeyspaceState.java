@@ -1,0 +1,184 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.KeyspaceReport;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.quorum.Stamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One quorum keyspace, as the servers that answered see it.
+ *
+ * @param reports by server
+ */
+public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
+
+  /** What a server has of it; null if that server did not answer, or does not serve it now. */
+  private @Nullable Holding holding(int server) {
+    KeyspaceReport report = reports.get(server);
+    return report == null ? null : report.holding(keyspace.id());
+  }
+
+  private Stream<Holding> holdings() {
+    return reports.values().stream()
+        .map(report -> report.holding(keyspace.id()))
+        .filter(Objects::nonNull);
+  }
+
+  /** Whether a server serves it in the epoch that the map has. */
+  public boolean isServedBy(int server) {
+    Holding holding = holding(server);
+    return keyspace.isPlaced() && holding != null && holding.epoch() == keyspace.epoch();
+  }
+
+  /** Exact if all copies answer and are equal. Else an estimate from those that answer. */
+  public long keys() {
+    long copies = 0;
+    for (int server : reports.keySet()) {
+      copies += holding(server) == null ? 0 : Long.bitCount(keyspace.partitionsOn(server));
+    }
+    long keys = holdings().mapToLong(Holding::keys).sum();
+    return Math.round((double) keys * Keyspace.PARTITIONS / Math.max(1, copies));
+  }
+
+  /** Writes that wait on stand-ins. */
+  public long hints() {
+    return holdings().mapToLong(Holding::hints).sum();
+  }
+
+  /** Copies of partitions that may lack writes, as their servers tell. */
+  public long differing() {
+    return holdings().mapToLong(Holding::differing).sum();
+  }
+
+  /** The age of the oldest tombstone, by the clock of its server. */
+  public Optional<Duration> oldestTombstone() {
+    List<Duration> ages = new ArrayList<>();
+    for (KeyspaceReport report : reports.values()) {
+      Holding holding = report.holding(keyspace.id());
+      if (holding != null && holding.tombstones() > 0) {
+        long millis = report.stampMillis() - Stamp.millis(holding.oldestTombstone());
+        ages.add(Duration.ofMillis(Math.max(0, millis)));
+      }
+    }
+    return ages.stream().max(Duration::compareTo);
+  }
+
+  /** The partitions whose copies have different digests, among those that answered. */
+  public List<Integer> unequalPartitions() {
+    return IntStream.range(0, keyspace.copies().size()).filter(this::isUnequal).boxed().toList();
+  }
+
+  private boolean isUnequal(int partition) {
+    return keyspace.copies().get(partition).stream()
+            .map(this::holding)
+            .filter(Objects::nonNull)
+            .map(holding -> holding.digests().get(partition))
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /** Such as {@code 3 hints, 40 copies may differ, oldest tombstone 2m5s}. */
+  public String summary() {
+    List<String> parts = new ArrayList<>();
+    parts.add(hints() == 0 ? "no hints" : Amounts.count(hints(), "hint"));
+    parts.add(differing() == 0 ? "no copies differ" : copies(differing()) + " may differ");
+    oldestTombstone().ifPresent(age -> parts.add("oldest tombstone " + Amounts.span(age)));
+    if (keyspace.isMoving()) {
+      parts.add("moving");
+    }
+    List<Integer> idle = absent(reports.keySet());
+    if (!idle.isEmpty()) {
+      parts.add(
+          "not served by " + Amounts.numbered("server", idle) + " (loading, or out of memory)");
+    }
+    long full = serversWithoutMemory();
+    if (full > 0) {
+      parts.add("no memory for their copies on " + Amounts.count(full, "server"));
+    }
+    long stuck = partitionsWithoutQuorum();
+    if (stuck > 0) {
+      parts.add("no quorum answers for " + stuck + " of " + Keyspace.PARTITIONS + " partitions");
+    }
+    return String.join(", ", parts);
+  }
+
+  private long serversWithoutMemory() {
+    return holdings().filter(holding -> holding.steps().lacksMemory()).count();
+  }
+
+  /** Those of some servers that did not answer, or do not serve it; ascending. */
+  public List<Integer> absent(Collection<Integer> servers) {
+    return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
+  }
+
+  /** Whether all servers that answered serve it and have room, and each key has a quorum. */
+  boolean isWell() {
+    return absent(reports.keySet()).isEmpty()
+        && serversWithoutMemory() == 0
+        && partitionsWithoutQuorum() == 0;
+  }
+
+  /** How many {@link #lacksQuorum(int) lack a quorum}. */
+  public long partitionsWithoutQuorum() {
+    return IntStream.range(0, Keyspace.PARTITIONS).filter(this::lacksQuorum).count();
+  }
+
+  /** Whether too few servers answer for the reads of a partition, or for its writes. */
+  public boolean lacksQuorum(int partition) {
+    return answering(partition) < Math.max(keyspace.settings().read(), keyspace.settings().write());
+  }
+
+  /** The servers that count for a partition's quorums. In a move, the fewer of old and new. */
+  public int answering(int partition) {
+    if (!keyspace.isPlaced()) {
+      return 0;
+    }
+    return keyspace.settings().isSloppy()
+        ? answering(reports.keySet())
+        : Math.min(
+            answering(keyspace.copies().get(partition)), answering(keyspace.next().get(partition)));
+  }
+
+  private int answering(Collection<Integer> servers) {
+    return servers.size() - absent(servers).size();
+  }
+
+  /** {@code 1 copy}, {@code 3 copies}. */
+  public static String copies(long count) {
+    return count + (count == 1 ? " copy" : " copies");
+  }
+
+  /** For programs. */
+  public Facts facts() {
+    KeyspaceSettings settings = keyspace.settings();
+    return new Facts()
+        .add("name", settings.name())
+        .add("kind", "quorum")
+        .add("copies", settings.copies())
+        .add("read", settings.read())
+        .add("write", settings.write())
+        .add("sloppy", settings.isSloppy())
+        .add("graceMillis", settings.graceMillis())
+        .add("epoch", keyspace.epoch())
+        .add("moving", keyspace.isMoving())
+        .add("keys", keys())
+        .add("hints", hints())
+        .add("differingCopies", differing())
+        .add("partitionsWithoutQuorum", partitionsWithoutQuorum())
+        .add("oldestTombstoneMillis", oldestTombstone().orElse(Duration.ZERO).toMillis());
+  }
+}

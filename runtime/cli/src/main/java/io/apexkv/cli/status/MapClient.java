@@ -1,0 +1,129 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.http.NodeConnection.AnswerFrame;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ErrorWord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/** Reads and changes a cluster's map. It asks the nodes in turn, until one of them succeeds. */
+public final class MapClient {
+  /** A node answers within this time, or never. */
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private interface MapQuestion<T> {
+    T ask(NodeConnection node) throws IOException;
+  }
+
+  private final List<String> addresses;
+  private final Duration timeout;
+  private int turn;
+
+  /** That of the first node that was sure of it. Nodes of other clusters are left out. */
+  private @Nullable NodeOrigin own;
+
+  /**
+   * @param addresses of nodes of one cluster, at least 1
+   * @param timeout how long each call may try
+   */
+  public MapClient(List<String> addresses, Duration timeout) {
+    this.addresses = List.copyOf(addresses);
+    this.timeout = timeout;
+  }
+
+  /** What some node says of itself and its cluster. */
+  public ClusterDescription describe() {
+    return repeat("reach the cluster", NodeConnection::describe);
+  }
+
+  /**
+   * Repeats a change until it is committed; that does no harm.
+   *
+   * @throws UserMistake with {@link ExitCodes#WRONG_USE} if the cluster refuses it, and with {@link
+   *     ExitCodes#FAILED} if the time is over. Then the change may still take effect
+   */
+  public void change(MapChange change) {
+    AnswerFrame answer = repeat("change the cluster's map", node -> send(node, change));
+    if (answer.code() != ClientAnswer.OK) {
+      String sentence = answer.message().replaceFirst("^[A-Z_]+: ", "");
+      throw new UserMistake("the cluster refuses: " + sentence + ".", "Nothing was changed.");
+    }
+  }
+
+  private static AnswerFrame send(NodeConnection node, MapChange change) throws IOException {
+    AnswerFrame answer = node.ask(ClientCommand.CHANGE_MAP, MapCodec.encode(change));
+    if (answer.code() != ClientAnswer.OK && ErrorWord.of(answer.message()) != ErrorWord.REFUSED) {
+      throw new IOException(answer.message());
+    }
+    return answer;
+  }
+
+  /**
+   * Waits until some node has a map that is as wanted.
+   *
+   * @param what the wait is for, to follow "can't"
+   * @throws UserMistake if the time is over
+   */
+  public ClusterMap await(String what, Predicate<ClusterMap> wanted) {
+    return repeat(
+        what,
+        node -> {
+          ClusterMap map = node.map().map();
+          if (!wanted.test(map)) {
+            throw new IOException("its map does not show it");
+          }
+          return map;
+        });
+  }
+
+  private void requireOwn(String address, NodeConnection node) throws IOException {
+    NodeOrigin origin = NodeOrigin.of(address, node.describe(), node.map().map());
+    if (own != null && own.differsFrom(origin)) {
+      throw new IOException("a node of another cluster answers there");
+    }
+    own = own != null && own.isSure() ? own : origin;
+  }
+
+  private <T> T repeat(String what, MapQuestion<T> question) {
+    long beganNanos = System.nanoTime();
+    while (true) {
+      String address = addresses.get(turn);
+      try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+        requireOwn(address, node);
+        return question.ask(node);
+      } catch (IOException failed) {
+        if (System.nanoTime() - beganNanos > timeout.toNanos()) {
+          throw new UserMistake(
+              ExitCodes.FAILED,
+              "can't "
+                  + what
+                  + " within "
+                  + timeout.toSeconds()
+                  + " s; "
+                  + address
+                  + ": "
+                  + failed.getMessage()
+                  + ".",
+              "A change needs a majority of the servers. Check them with 'apex status', then repeat"
+                  + " the command. If the majority is lost for good, see 'apex refound'.");
+        }
+      }
+      turn = (turn + 1) % addresses.size();
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+}

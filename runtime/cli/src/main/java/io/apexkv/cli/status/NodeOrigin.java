@@ -1,0 +1,125 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ToldIdentity;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.map.ClusterMap;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * Which cluster a node is of, for commands that talk to several nodes. Unlike for a client, a
+ * cluster stays the same when it is refounded: then only its lineage tells.
+ */
+public final class NodeOrigin {
+
+  /** How long nodes may take to learn the incarnation that their cluster has just got. */
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
+
+  private final String address;
+  private final ClusterDescription told;
+  private final ToldIdentity identity;
+
+  /** Asked only if the incarnations differ; 0 if it is not known. */
+  private final LongSupplier lineage;
+
+  private NodeOrigin(String address, ClusterDescription told, LongSupplier lineage) {
+    this.address = address;
+    this.told = told;
+    this.identity = ToldIdentity.of(told);
+    this.lineage = lineage;
+  }
+
+  /** That of a node which has described itself. */
+  public static NodeOrigin of(String address, ClusterDescription told) {
+    return new NodeOrigin(address, told, () -> askForLineage(address));
+  }
+
+  /** That of a node which has also told its map. */
+  public static NodeOrigin of(String address, ClusterDescription told, ClusterMap map) {
+    return new NodeOrigin(address, told, () -> map.identity().lineage());
+  }
+
+  private static long askForLineage(String address) {
+    try (NodeConnection node = new NodeConnection(address, ClusterView.PATIENCE)) {
+      return node.map().map().identity().lineage();
+    } catch (IOException silent) {
+      return 0;
+    }
+  }
+
+  /** Whether the node knows if its cluster has an incarnation, and which. */
+  public boolean isSure() {
+    return identity.isSure();
+  }
+
+  /** Whether the two nodes say that they are of different clusters. */
+  public boolean differsFrom(NodeOrigin other) {
+    if (identity.admits(other.identity) || other.identity.admits(identity)) {
+      return false;
+    }
+    long own = hasIdOf(other) ? lineage.getAsLong() : 0;
+    return own == 0 || own != other.lineage.getAsLong();
+  }
+
+  private boolean hasIdOf(NodeOrigin other) {
+    return ClusterView.idOf(told).equals(ClusterView.idOf(other.told));
+  }
+
+  /**
+   * Asks addresses that a user gave, all at once; answers stand in the same order.
+   *
+   * @throws UserMistake if they are of different clusters
+   */
+  static List<NodeProbe.Answer> askOneCluster(List<String> addresses, Duration patience) {
+    long settledNanos = System.nanoTime() + SETTLING_TIME.toNanos();
+    while (true) {
+      List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, patience);
+      List<NodeOrigin> pair = twoThatDiffer(addresses, answers);
+      if (pair.isEmpty()) {
+        return answers;
+      }
+      if (pair.getFirst().identity.excludes(pair.getLast().identity)
+          || System.nanoTime() - settledNanos > 0) {
+        throw pair.getFirst().disagreementWith(pair.getLast());
+      }
+      LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
+    }
+  }
+
+  private static List<NodeOrigin> twoThatDiffer(
+      List<String> addresses, List<NodeProbe.Answer> answers) {
+    List<NodeOrigin> earlier = new ArrayList<>();
+    for (int i = 0; i < answers.size(); i++) {
+      if (answers.get(i) instanceof NodeProbe.Answer.Described(ClusterDescription told)) {
+        NodeOrigin origin = of(addresses.get(i), told);
+        for (NodeOrigin other : earlier) {
+          if (other.differsFrom(origin)) {
+            return List.of(other, origin);
+          }
+        }
+        earlier.add(origin);
+      }
+    }
+    return List.of();
+  }
+
+  private UserMistake disagreementWith(NodeOrigin other) {
+    String id = ClusterView.idOf(told);
+    return new UserMistake(
+        address
+            + " and "
+            + other.address
+            + " are of different clusters"
+            + (hasIdOf(other)
+                ? ", although both have the id " + id
+                : ": " + id + " and " + ClusterView.idOf(other.told))
+            + ".",
+        "Give only the addresses of one. 'apex status ADDRESS' shows the servers of each.");
+  }
+}

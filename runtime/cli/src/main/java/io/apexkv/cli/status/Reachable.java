@@ -1,0 +1,155 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.client.core.Address;
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** Nodes that answered a moment ago, for a client to connect to. */
+public final class Reachable {
+
+  /** Exit code if no node can be reached. */
+  public static final int CANNOT_CONNECT = 3;
+
+  /** How long a command waits for nodes that start, and how often it asks them meanwhile. */
+  public static final Duration START_TIME = Duration.ofSeconds(30);
+
+  public static final Duration RETRY_TIME = Duration.ofMillis(100);
+
+  /** If no node answers quickly, the machine may be busy: then each gets this time. */
+  private static final Duration SLOW_ANSWER_TIME = Duration.ofSeconds(4);
+
+  private final List<String> answering;
+  private final @Nullable ClusterFiles files;
+
+  private Reachable(List<String> answering, @Nullable ClusterFiles files) {
+    this.answering = answering;
+    this.files = files;
+  }
+
+  /**
+   * The nodes of the local cluster.
+   *
+   * @param where how the user gives an address instead, such as "with --servers"
+   * @throws UserMistake if there is none, or none of its nodes answers
+   */
+  public static Reachable local(DirOption dir, String where) throws IOException {
+    ClusterFiles files = dir.files();
+    if (!files.hasCluster()) {
+      throw new UserMistake(
+          CANNOT_CONNECT,
+          "there is no local cluster in " + ClusterFiles.shown(files.root()) + ".",
+          "Give the address of a node " + where + ", or start a cluster: ./apex up");
+    }
+    ClusterView view = ClusterView.of(files, LocalCluster.read(files));
+    long untilNanos = System.nanoTime() + START_TIME.toNanos();
+    while (view.answering().isEmpty()) {
+      view = ClusterView.of(files, LocalCluster.read(files), SLOW_ANSWER_TIME);
+      if (view.nodes().stream().noneMatch(node -> node.condition() == NodeView.Condition.SILENT)
+          || System.nanoTime() - untilNanos > 0) {
+        break;
+      }
+      LockSupport.parkNanos(RETRY_TIME.toNanos());
+    }
+    List<String> answering = view.answering();
+    if (answering.isEmpty()) {
+      refuseOthers(files, view, where);
+      throw new UserMistake(
+          CANNOT_CONNECT,
+          "no node of the local cluster answers.",
+          "To start it: ./apex up"
+              + dir.toPaste()
+              + ". To see what runs: ./apex status"
+              + dir.toPaste());
+    }
+    return new Reachable(answering, files);
+  }
+
+  /** Another cluster may run on the ports of this one while it is down. */
+  private static void refuseOthers(ClusterFiles files, ClusterView view, String where) {
+    List<String> others =
+        view.nodes().stream()
+            .filter(node -> node.condition() == NodeView.Condition.FOREIGN)
+            .map(NodeView::address)
+            .toList();
+    if (!others.isEmpty()) {
+      throw new UserMistake(
+          CANNOT_CONNECT,
+          "no node of the local cluster in "
+              + ClusterFiles.shown(files.root())
+              + " answers: another cluster runs at "
+              + String.join(", ", others)
+              + ".",
+          "To use that cluster, give "
+              + others.getFirst()
+              + " "
+              + where
+              + ". To use your own, stop the other one first, and then:"
+              + " ./apex up");
+    }
+  }
+
+  /**
+   * Those of some nodes anywhere that answer.
+   *
+   * @param given addresses; one text may have several, with commas between them
+   * @throws UserMistake if one is none, no node answers at any, or they are of different clusters
+   */
+  public static Reachable at(List<String> given) {
+    List<String> addresses =
+        given.stream().flatMap(some -> Arrays.stream(some.split(",", -1))).toList();
+    for (String address : addresses) {
+      String problem = Address.problem(address);
+      if (problem != null) {
+        throw new UserMistake(problem + ".", "Give the address of a node's client port.");
+      }
+    }
+    List<String> answering = answering(addresses, ClusterView.PATIENCE);
+    if (answering.isEmpty()) {
+      answering = answering(addresses, SLOW_ANSWER_TIME);
+    }
+    if (answering.isEmpty()) {
+      throw new UserMistake(
+          CANNOT_CONNECT,
+          "no ApexKV node answers at " + String.join(", ", addresses) + ".",
+          "Check that a node runs there, and that it listens on this address and port.");
+    }
+    return new Reachable(answering, null);
+  }
+
+  /** Whether a node answers at one of these addresses, even if it does not serve yet. */
+  public static boolean listensAny(List<String> addresses) {
+    return !answering(addresses, SLOW_ANSWER_TIME).isEmpty();
+  }
+
+  private static List<String> answering(List<String> addresses, Duration patience) {
+    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, patience);
+    List<String> answering = new ArrayList<>();
+    for (int i = 0; i < addresses.size(); i++) {
+      if (answers.get(i) instanceof NodeProbe.Answer.Described) {
+        answering.add(addresses.get(i));
+      }
+    }
+    return answering;
+  }
+
+  /** Addresses "host:port", at least one. */
+  public List<String> addresses() {
+    return answering;
+  }
+
+  /** Looks at all nodes of the cluster; null if none answers any more. */
+  public @Nullable ClusterView view() throws IOException {
+    return files == null
+        ? ClusterView.of(answering)
+        : ClusterView.of(files, LocalCluster.read(files));
+  }
+}

@@ -1,0 +1,74 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.base.Nullable;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/** What is full, so that the leader of a group refuses writes. */
+enum Shortage {
+  /** The log of the leader has reached its budget. */
+  LOG,
+  /** The disk of the leader is full, or no majority has room. */
+  DISK,
+  /** The leader found no memory for a value, or a majority has none for the next entry. */
+  MEMORY;
+
+  /** How a node begins what it says of its disk if that is full. */
+  private static final String FULL = "full (";
+
+  /** {@code disk}. */
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** What clients of the groups notice. */
+  String effect() {
+    return this == MEMORY ? "refusing new values" : "serving reads only";
+  }
+
+  /**
+   * Why a group refuses writes; null if nothing says that it does.
+   *
+   * @param leader of the group
+   * @param serving what those that serve said
+   */
+  static @Nullable Shortage of(
+      long group, ClusterDescription leader, Quorums quorums, List<ClusterDescription> serving) {
+    if (leader.logBytes() >= leader.logBudgetBytes()) {
+      return LOG;
+    }
+    boolean anyFull = serving.stream().anyMatch(Shortage::isDiskFull);
+    boolean mostHaveRoom = quorums.isMajority(group, nodes(serving, one -> !isDiskFull(one)));
+    if (isDiskFull(leader) || (anyFull && !mostHaveRoom)) {
+      return DISK;
+    }
+    GroupStatus status = Health.statusOf(group, leader);
+    boolean mostStalled =
+        quorums.isMajority(group, nodes(serving, one -> Health.statusOf(group, one).stalled()));
+    return status.refusing() || status.stalled() || mostStalled ? MEMORY : null;
+  }
+
+  private static List<Integer> nodes(
+      List<ClusterDescription> serving, Predicate<ClusterDescription> test) {
+    return serving.stream().filter(test).map(ClusterDescription::node).toList();
+  }
+
+  /** Whether a node can add nothing to its log because its disk is full. */
+  static boolean isDiskFull(ClusterDescription one) {
+    return one.diskMode().startsWith(FULL);
+  }
+
+  /** Whether a node takes no more entries, or applies none, in some group. */
+  static boolean isHampered(ClusterDescription one) {
+    return isDiskFull(one) || one.groups().stream().anyMatch(GroupStatus::stalled);
+  }
+
+  /** How a node writes, also if its disk is full. */
+  static String diskMode(ClusterDescription one) {
+    String told = one.diskMode();
+    return isDiskFull(one) ? told.substring(FULL.length(), told.length() - 1) : told;
+  }
+}

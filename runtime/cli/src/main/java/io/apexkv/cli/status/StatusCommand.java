@@ -1,0 +1,88 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.Version;
+import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.text.HelpText;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code apex status}: how a cluster is. */
+@Command(
+    name = "status",
+    description = {
+      "Shows the nodes of the local cluster, or of the cluster that the given nodes belong to.",
+      "LOG is the share of its budget that a node's log has used. Snapshots keep it below 100%%,"
+          + " where writes would wait; their size is shown below the table. BEHIND is how many"
+          + " committed entries a node has not applied yet. GETS and PUTS count since the node"
+          + " started. A wider terminal shows more, --json shows everything."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    exitCodeListHeading = HelpText.EXIT_CODES,
+    exitCodeList = {
+      "0:Healthy: every node serves, and every group has a leader that all follow.",
+      "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
+          + " or disk, log or memory is full. Or too few nodes answer to tell.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footerHeading = HelpText.EXAMPLES,
+    footer = {
+      "  ./apex status",
+      "  ./apex status --json",
+      "  ./apex status 10.0.0.1:7001 && echo healthy"
+    })
+public final class StatusCommand implements Callable<Integer> {
+
+  @Parameters(
+      arity = "0..*",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "Nodes of another cluster. One that answers is enough.")
+  private List<String> addresses = List.of();
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description = "The same as an option, as other commands have it.")
+  private List<String> servers = List.of();
+
+  @Option(names = "--json", description = "Writes one JSON object.")
+  private boolean json;
+
+  @Mixin private DirOption dir;
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    Screen screen = Screen.of(spec);
+    List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
+    ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
+    KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
+    if (json) {
+      screen.say(StatusJson.of(view, survey));
+    } else {
+      int columns = TerminalWidth.of(screen);
+      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey);
+    }
+    return view.health().with(survey).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private ClusterView local() throws IOException {
+    ClusterFiles files = dir.files();
+    return ClusterView.of(files, LocalCluster.read(files));
+  }
+}

@@ -1,0 +1,105 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.process.NodeProcess;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.JsonLine;
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import java.util.Locale;
+import tools.jackson.core.JsonGenerator;
+
+/** A cluster's nodes as one line of JSON for programs. */
+public final class StatusJson {
+
+  private StatusJson() {}
+
+  /** The line. */
+  public static String of(ClusterView view) {
+    return of(view, view.surveyKeyspaces());
+  }
+
+  /** The same with what the nodes have said of the quorum keyspaces. */
+  public static String of(ClusterView view, KeyspaceSurvey survey) {
+    return JsonLine.object(json -> write(view, survey, json));
+  }
+
+  private static void write(ClusterView view, KeyspaceSurvey survey, JsonGenerator json) {
+    Health health = view.health().with(survey);
+    json.writeStringProperty("health", word(health));
+    json.writeNumberProperty("members", health.members());
+    json.writeNumberProperty("serving", health.serving());
+    json.writeArrayPropertyStart("leaders");
+    for (long group = 1; group <= view.groups(); group++) {
+      json.writeStartObject();
+      json.writeNumberProperty("group", group);
+      json.writeNumberProperty("node", view.leaderOf(group));
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeArrayPropertyStart("nodes");
+    for (NodeView node : view.nodes()) {
+      json.writeStartObject();
+      write(node, json);
+      view.haltOf(node.node())
+          .ifPresent(halt -> json.writeNumberProperty("exitCode", halt.exitCode()));
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    survey.addTo(new Facts()).write(json);
+  }
+
+  private static String word(Health health) {
+    Shortage shortage = health.isAvailable() ? health.shortage() : null;
+    if (shortage != null) {
+      return shortage == Shortage.MEMORY ? "refusing-values" : "read-only";
+    }
+    return health.level().name().toLowerCase(Locale.ROOT);
+  }
+
+  private static void write(NodeView node, JsonGenerator json) {
+    json.writeNumberProperty("node", node.node());
+    json.writeStringProperty("address", node.address());
+    json.writeStringProperty("state", node.condition().name().toLowerCase(Locale.ROOT));
+    NodeProcess process = node.process();
+    if (process != null) {
+      json.writeNumberProperty("pid", process.pid());
+    }
+    ClusterDescription told = node.description();
+    if (told == null) {
+      return;
+    }
+    if (!node.innerAddress().isEmpty()) {
+      json.writeStringProperty("innerAddress", node.innerAddress());
+    }
+    json.writeStringProperty("cluster", ClusterView.idOf(told));
+    json.writeNumberProperty("bootCounter", told.bootCounter());
+    json.writeNumberProperty("upNanos", told.upNanos());
+    json.writeNumberProperty("logBytes", told.logBytes());
+    json.writeNumberProperty("logBudgetBytes", told.logBudgetBytes());
+    json.writeNumberProperty("snapshotBytes", told.snapshotBytes());
+    json.writeStringProperty("diskMode", Shortage.diskMode(told));
+    json.writeStringProperty("durability", told.durability().name().toLowerCase(Locale.ROOT));
+    json.writeBooleanProperty("diskFull", Shortage.isDiskFull(told));
+    json.writeNumberProperty("gets", told.metrics().gets());
+    json.writeNumberProperty("puts", told.metrics().puts());
+    json.writeNumberProperty("p99GetMicros", told.metrics().p99GetMicros());
+    json.writeNumberProperty("p99PutMicros", told.metrics().p99PutMicros());
+    json.writeNumberProperty("partitions", told.placement().partitions());
+    json.writeArrayPropertyStart("groups");
+    for (GroupStatus group : told.groups()) {
+      json.writeStartObject();
+      json.writeNumberProperty("group", group.group());
+      json.writeStringProperty("role", StatusTable.word(group.role()));
+      json.writeNumberProperty("leader", group.leader());
+      json.writeNumberProperty("term", group.term());
+      json.writeNumberProperty("commit", group.commit());
+      json.writeNumberProperty("applied", group.applied());
+      json.writeNumberProperty("lastIndex", group.lastIndex());
+      json.writeBooleanProperty("stalled", group.stalled());
+      json.writeBooleanProperty("refusing", group.refusing());
+      json.writeBooleanProperty("inDoubt", group.inDoubt());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+}

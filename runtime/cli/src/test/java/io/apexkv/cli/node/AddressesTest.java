@@ -1,0 +1,118 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.FailedException;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.server.node.DataDirectory;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.RunningNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server moves, and its old address goes to a cluster with the same id. */
+@Tag("full")
+@Timeout(120)
+class AddressesTest {
+
+  @TempDir Path directory;
+  private final List<RunningNode> running = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws Exception {
+    for (RunningNode node : running) {
+      node.close();
+    }
+  }
+
+  @Test
+  void theOthersFollowAServerAndNobodyTakesTheStrangerForIt() throws Exception {
+    List<Member> places = RunningNode.members(4);
+    List<Member> founders = places.subList(0, 3);
+    String first = founders.getFirst().address();
+    String old = founders.getLast().address();
+    String moved = places.getLast().address();
+    start(1, founders, "1");
+    start(2, founders, "2");
+    NodeSettings before = start(3, founders, "3");
+    await(new OwnAddress(before, false)::isSettled);
+    assertFalse(third(first).hasMoved());
+
+    running.removeLast().close();
+    List<Member> itsView = List.of(founders.get(0), founders.get(1), new Member(3, moved));
+    OwnAddress announcer = new OwnAddress(start(3, itsView, "3"), false);
+    await(announcer::isSettled);
+    await(() -> third(first).address().equals(moved));
+    await(() -> report(moved).connected().containsAll(List.of(1, 2))); // it dials nobody
+    assertEquals(moved, Files.readString(directory.resolve("3/address")).strip());
+    assertTrue(report(first).map().isAsFounded(), "a move alone begins no rebalancing");
+    try (ApexClient client = ApexClient.connect(first)) {
+      assertEquals(moved, client.describe(first).addressOf(3));
+    }
+
+    start(1, List.of(new Member(1, old)), "stranger");
+    await(() -> report(old).map().incarnation() != 0);
+    List<String> both = List.of(first, old);
+    String refusal = assertThrows(UserMistake.class, () -> Reachable.at(both)).getMessage();
+    assertTrue(String.valueOf(refusal).contains("although both have the id"), refusal);
+    assertThrows(UserMistake.class, () -> ClusterView.require(both));
+    try (ApexClient client = ApexClient.connect(first + "," + old)) {
+      String failure = assertThrows(FailedException.class, () -> client.put("k", "v")).getMessage();
+      assertTrue(String.valueOf(failure).startsWith("WRONG_CLUSTER"), failure);
+    }
+  }
+
+  private NodeSettings start(int node, List<Member> members, String name) throws Exception {
+    Path data = directory.resolve(name);
+    if (!Files.exists(data)) {
+      DataDirectory.format(data, RunningNode.CLUSTER, node, 1);
+    }
+    NodeSettings settings = RunningNode.settings(node, members, data);
+    running.add(RunningNode.start(settings));
+    return settings;
+  }
+
+  private static ServerRow third(String address) throws IOException {
+    return Objects.requireNonNull(report(address).map().server(3));
+  }
+
+  private static MapReport report(String address) throws IOException {
+    try (NodeConnection node = new NodeConnection(address, Duration.ofSeconds(30))) {
+      return node.map();
+    }
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (true) {
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (IOException ignored) {
+        // The node still recovers.
+      }
+      Thread.sleep(10);
+    }
+  }
+}

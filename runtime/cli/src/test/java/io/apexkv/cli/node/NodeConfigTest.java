@@ -1,0 +1,195 @@
+package io.apexkv.cli.node;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.cli.ApexRun;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.config.MachineMemory;
+import io.apexkv.cli.config.NodeConfig;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Options of {@code apex node} from the environment and from a file. */
+class NodeConfigTest {
+
+  @TempDir Path directory;
+  private final CommandLine node = new CommandLine(new NodeCommand());
+  private MachineMemory machine = new MachineMemory(4L << 30);
+
+  private String file(String text) throws IOException {
+    return Files.writeString(directory.resolve("a.yaml"), text).toString();
+  }
+
+  private List<String> table(Map<String, String> environment, String... arguments) {
+    node.parseArgs(arguments);
+    return NodeConfig.complete(node, environment, machine).table().stream()
+        .map(line -> line.replace(directory + "/", "").replaceAll(" {2,}", " | "))
+        .toList();
+  }
+
+  private String value(String option) {
+    return Objects.toString(node.getCommandSpec().findOption(option).getValue());
+  }
+
+  @Test
+  void optionWinsOverVariableOverEntryOverTopOverDefault() throws IOException {
+    String file =
+        file(
+            """
+            port: 1
+            bind: top
+            log-level: warn
+            http: off
+            peers: [a:1:1, b:2:2]
+            nodes:
+              1: {log-level: error}
+              2: {port: 2, bind: entry, log-level: debug}
+            """);
+    Map<String, String> environment =
+        Map.of(
+            "APEX_NODE_CONFIG", file,
+            "APEX_NODE_ID", "2",
+            "APEX_NODE_PORT", "3",
+            "APEX_NODE_BIND", "variable");
+    List<String> table = table(environment, "--port", "4");
+    List<String> expected =
+        List.of(
+            "port | command line | 4",
+            "bind | APEX_NODE_BIND | variable",
+            "log-level | a.yaml, line 8 | debug",
+            "http | a.yaml, line 4 | off",
+            "memory | default | 1g");
+    assertTrue(table.containsAll(expected), table::toString);
+    assertEquals(
+        List.of("4", "variable", "debug", "off", "[a:1:1, b:2:2]"),
+        List.of("--port", "--bind", "--log-level", "--http", "--peers").stream()
+            .map(this::value)
+            .toList());
+  }
+
+  @Test
+  void anOptionReplacesAListAndAFlagOfTheFile() throws IOException {
+    String file = file("peers: a:1:1\nadmin: true\nbootstrap: true");
+    table(Map.of(), "--config", file, "--peers", "b:2:2", "--admin=false", "--bootstrap");
+    assertEquals("[b:2:2]", value("--peers"));
+    assertEquals("false", value("--admin"));
+    assertEquals("true", value("--bootstrap"));
+  }
+
+  @Test
+  void whatKubernetesSetsForServicesIsNoOption() {
+    Map<String, String> environment =
+        Map.of(
+            "APEXKV_PORT", "tcp://10.0.0.1:7001",
+            "APEX_SERVERS", "a:1",
+            "APEX_NODE_PORT", "tcp://10.0.0.1:7001",
+            "APEX_NODE_PORT_7001_TCP_ADDR", "10.0.0.1",
+            "APEX_NODE_SERVICE_PORT_HTTP", "9001",
+            "APEX_NODE_1_SERVICE_HOST", "10.0.0.1",
+            "APEX_NODE_MEMORY", "");
+    List<String> table = table(environment);
+    assertEquals(1, table.stream().filter(line -> !line.contains("| default |")).count());
+  }
+
+  @Test
+  void theMemoryFitsASmallContainerOrGetsAWarning() {
+    machine = new MachineMemory(1L << 30);
+    assertTrue(table(Map.of()).contains("memory | the size of this machine | 640m"));
+    assertEquals("" + (640 << 20), value("--memory"));
+    assertTrue(machine.warning(640 << 20).isEmpty());
+    assertTrue(machine.warning(641 << 20).orElseThrow().endsWith("Give at most --memory 640m."));
+    String file = "../../deploy/apexkv.yaml";
+    ApexRun run =
+        ApexRun.of(List.of("node", "--config", file, "--memory=99999g", "--print-config"));
+    assertTrue(run.err().startsWith("warning: --memory is "), run::toString);
+  }
+
+  @Test
+  void aGivenMemoryWinsOverTheSizeOfTheMachine() {
+    machine = new MachineMemory(1L << 30);
+    assertTrue(table(Map.of("APEX_NODE_MEMORY", "2g")).contains("memory | APEX_NODE_MEMORY | 2g"));
+  }
+
+  @Test
+  void aWrongVariableIsNamed() {
+    assertEquals(
+        "the variable APEX_NODE_DATADIR is not an option of a node. Did you mean"
+            + " APEX_NODE_DATA_DIR?",
+        assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_DATADIR", "d"))).paragraph());
+    String said =
+        assertThrows(UserMistake.class, () -> table(Map.of("APEX_NODE_MEMORY", "lots")))
+            .paragraph();
+    assertTrue(said.endsWith("--memory comes from APEX_NODE_MEMORY."), said);
+  }
+
+  @Test
+  void aMistakeInTheFileIsNamedWithItsLine() throws IOException {
+    refused(
+        "port: 1\nmemroy: 1g", "line 2: 'memroy' is not an option here. Did you mean 'memory'?");
+    refused("nodes:\n  1: {port: 1}\n  2: {bnd: x}", "line 3: 'bnd' is not an option here");
+    refused("node:\n  1: {port: 1}", "line 1: 'node' is not an option here. Did you mean 'nodes'?");
+    refused("nodes:\n  one: {port: 1}", "line 2: 'one' is not a node's id");
+    refused("nodes:\n  2: {port: 1}", "has only the nodes [2]");
+    refused("port: 1\nport: 2", "line 2: 'port' is given twice");
+    refused("port:", "line 1: 'port' has no value");
+    refused("data-dir: ~", "line 1: 'data-dir' has no value");
+    refused("cluster-key: null", "line 1: 'cluster-key' has no value");
+    refused("port: {a: b}", "line 1: expected a single value");
+    refused("port=1", "line 1: expected names with values");
+    refused("port: 1\n\tbind: x", "line 2: found character");
+    refused("port: 1\r\n\r\nbind: a\007", "line 3: it has the character U+0007");
+    refused("\ndata-dir: \u201cmy data\u201d", "line 2: it has the character U+201C");
+    refused("port:\u00a07001", "line 1: it has the character U+00A0 (NO-BREAK SPACE)");
+    refused("id: 1\nport:\u00a07001\nbind: x", "Line 2 has a no-break space");
+    refused("\nport: many", "--port comes from a.yaml, line 2.");
+    refused("\n\nlog-level: loud", "--log-level comes from a.yaml, line 3.");
+  }
+
+  @Test
+  void filesAreReadAsWindowsSavesThem() throws IOException {
+    Path file = directory.resolve("a.yaml");
+    for (Charset charset : List.of(StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1)) {
+      Files.writeString(file, "# K\u00f6ln\r\nport: 7 # gr\u00fcn\r\n", charset);
+      assertTrue(
+          table(Map.of(), "--config", file.toString()).contains("port | a.yaml, line 2 | 7"));
+    }
+    Files.writeString(file, "port: 7\ndata-dir: K\u00f6ln", StandardCharsets.ISO_8859_1);
+    String said = printConfig(file.toString()).err();
+    assertTrue(said.contains("line 2: 'K\uFFFDln' is not UTF-8"), said);
+
+    Files.writeString(file, "# ours\r\n" + "ab".repeat(32) + "\r\n", StandardCharsets.UTF_16);
+    ClusterKeyOption key = new ClusterKeyOption();
+    new CommandLine(key).parseArgs("--cluster-key", file.toString());
+    assertDoesNotThrow(key::keys);
+  }
+
+  private void refused(String text, String words) throws IOException {
+    ApexRun run = printConfig(file(text));
+    assertEquals(ExitCodes.WRONG_USE, run.exitCode(), text);
+    assertTrue(run.err().replace(directory + "/", "").contains(words), run.err());
+  }
+
+  @Test
+  void theExampleIsValid() {
+    ApexRun run = printConfig("../../deploy/apexkv.yaml");
+    assertEquals(ExitCodes.OK, run.exitCode(), run.err());
+    assertTrue(run.out().lines().anyMatch(line -> line.matches("bind .*  10.0.0.1")), run.out());
+  }
+
+  private static ApexRun printConfig(String file) {
+    return ApexRun.of(List.of("node", "--config", file, "--id", "1", "--print-config"));
+  }
+}

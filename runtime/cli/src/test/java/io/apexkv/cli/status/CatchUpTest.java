@@ -1,0 +1,34 @@
+package io.apexkv.cli.status;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.client.core.ClusterDescription;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CatchUpTest {
+
+  private final CatchUp catchUp = new CatchUp(List.of(2));
+
+  @Test
+  void aNodeMustHaveAppliedWhatWasCommittedAtTheLastLook() {
+    assertFalse(catchUp.isDone(List.of(told(1, 100, false), told(2, 0, false))));
+    assertFalse(catchUp.isDone(List.of(told(1, 200, false), told(2, 99, false))));
+    assertFalse(catchUp.isDone(List.of(told(1, 300, false))));
+    assertTrue(catchUp.isDone(List.of(told(1, 400, false), told(2, 300, false))));
+  }
+
+  @Test
+  void nobodyWaitsForAStalledNode() {
+    assertTrue(catchUp.isDone(List.of(told(1, 100, false), told(2, 0, true))));
+  }
+
+  private static ClusterDescription told(int node, long index, boolean stalled) {
+    GroupStatus group =
+        new GroupStatus(
+            1, ClusterDescription.Role.FOLLOWER, 3, 1, index, index, index, stalled, false, false);
+    return ExampleDescriptions.of(node, List.of(group));
+  }
+}
