@@ -15,7 +15,7 @@ public final class Damage {
           + " start it with an older copy of its directory, nor with a newly formatted one:"
           + " acknowledged writes could be lost. To replace it, run 'apex server replace' with its"
           + " id, and add a new server with 'apex format --join'. See 'A damaged node' in"
-          + " docs/internals/runtime.md.";
+          + " docs/guides/repair.md.";
 
   /** For a directory that another node has refused. */
   public static final String WAY_BACK =
