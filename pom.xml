@@ -35,6 +35,7 @@
     <module>sim/checker</module>
     <module>sim/world</module>
     <module>sim/junit</module>
+    <module>sim/tools</module>
     <module>runtime/server</module>
     <module>runtime/http</module>
     <module>runtime/cli</module>
@@ -119,6 +120,11 @@
       <dependency>
         <groupId>io.apexkv</groupId>
         <artifactId>apexkv-sim</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.apexkv</groupId>
+        <artifactId>apexkv-sim-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

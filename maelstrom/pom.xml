@@ -36,7 +36,7 @@
     <!-- the checker that judges what the router's clients saw, and planted bugs for it -->
     <dependency>
       <groupId>io.apexkv</groupId>
-      <artifactId>apexkv-sim</artifactId>
+      <artifactId>apexkv-sim-tools</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-sim-tools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
       <artifactId>apexkv-server</artifactId>
     </dependency>
     <dependency>

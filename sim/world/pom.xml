@@ -15,11 +15,6 @@
   <name>ApexKV simulator</name>
   <description>A seeded world that tests the kernel, and the checks that judge it</description>
 
-  <properties>
-    <!-- Each mutant loads all classes anew, and ends before optimized code would pay for itself. -->
-    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.apexkv</groupId>
@@ -33,37 +28,15 @@
       <groupId>io.apexkv</groupId>
       <artifactId>apexkv-checker</artifactId>
     </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-      </resource>
-      <resource>
-        <directory>src/main/java</directory>
-        <targetPath>META-INF/sources</targetPath>
-      </resource>
-      <!-- The golden scenarios, so that ./apex scenario and the hunt for mutants have them at hand. -->
-      <resource>
-        <directory>../scenarios</directory>
-        <targetPath>scenarios</targetPath>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>for-tests-in-a-browser</id>
+            <id>for-tests-of-tools-and-commands</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -71,6 +44,7 @@
               <includes>
                 <include>io/apexkv/sim/page/Chromium*</include>
                 <include>io/apexkv/sim/page/JsonReader*</include>
+                <include>io/apexkv/sim/run/Sabotage*</include>
               </includes>
             </configuration>
           </execution>

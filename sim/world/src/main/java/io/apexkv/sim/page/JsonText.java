@@ -3,7 +3,7 @@ package io.apexkv.sim.page;
 /**
  * Writes compact JSON that may stand inside a script element. {@code <} is always escaped, so no
  * text of a run can end the element. This class uses no library, because it also runs inside a
- * {@link io.apexkv.sim.mutants.MutantLoader}, which knows none.
+ * mutant's class loader, which knows none.
  */
 final class JsonText {
 

@@ -1,0 +1,87 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.apexkv</groupId>
+    <artifactId>apexkv</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>apexkv-sim-tools</artifactId>
+  <name>ApexKV tools of the simulator</name>
+  <description>Campaigns, mutants, replays, and the commands that run them</description>
+
+  <properties>
+    <!-- Each mutant loads all classes anew, and ends before optimized code would pay for itself. -->
+    <test-java.more>-XX:TieredStopAtLevel=1</test-java.more>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-kernel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-checker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.apexkv</groupId>
+      <artifactId>apexkv-sim</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>src/main/java</directory>
+        <targetPath>META-INF/sources</targetPath>
+      </resource>
+      <!-- The golden scenarios, so that ./apex scenario and the hunt for mutants have them at hand. -->
+      <resource>
+        <directory>../scenarios</directory>
+        <targetPath>scenarios</targetPath>
+      </resource>
+    </resources>
+  </build>
+
+  <profiles>
+    <!-- A browser and broken kernels for tests; -Dfast compiles no tests and so makes no jar of them. -->
+    <profile>
+      <id>contract</id>
+      <activation>
+        <property>
+          <name>!fast</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.apexkv</groupId>
+          <artifactId>apexkv-sim</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
