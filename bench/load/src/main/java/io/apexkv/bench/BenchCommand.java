@@ -2,11 +2,10 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.Load;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
@@ -17,18 +16,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex bench}: measures a cluster, and compares it with the limits of the machine. */
 @Command(
@@ -44,8 +40,6 @@ import picocli.CommandLine.Spec;
       "put-many and get-many use 5,000,000 keys, which do not fit the processor's cache. They run"
           + " only if you name them."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
     subcommands = {
       VerifyWritesCommand.class,
       CompareCommand.class,
@@ -55,7 +49,6 @@ import picocli.CommandLine.Spec;
     },
     synopsisSubcommandLabel = "[verify | compare | quorum | parts | watch]",
     commandListHeading = "%nCommands:%n",
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every request was answered correctly.",
       "1:A request failed, or --verify found a lost write. Or --smoke or --calibrate found a ratio"
@@ -63,7 +56,6 @@ import picocli.CommandLine.Spec;
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex bench",
       "  ./apex bench put-32 get-32 --seconds 60 --png bench.png",
@@ -79,7 +71,7 @@ import picocli.CommandLine.Spec;
       "  ./apex bench parts",
       "  ./apex bench watch"
     })
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends ApexCommand {
 
   private static final int USUAL_NODES = 3;
   private static final int MOST_NODES = 9;
@@ -185,7 +177,6 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean calibrate;
 
   @Mixin private ReportOptions report;
-  @Spec private CommandSpec spec;
 
   private final Supplier<Machine> machineNow;
 

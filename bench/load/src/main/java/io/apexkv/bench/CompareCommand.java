@@ -4,10 +4,9 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
@@ -18,16 +17,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex bench compare}: the same load on other systems, in one run. */
 @Command(
@@ -40,22 +36,18 @@ import picocli.CommandLine.Spec;
           + " bench/rivals/pom.xml -Dfast package'). Missing systems are skipped with a message. A"
           + " system that fails drops out of the rest."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every request was answered correctly.",
       "1:A request failed, on a system that did not drop out.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex bench compare",
       "  ./apex bench compare put-32 get-32 --systems etcd --png compare.png",
       "  ./apex bench compare put-1 --rounds 5 --json"
     })
-final class CompareCommand implements Callable<Integer> {
+final class CompareCommand extends ApexCommand {
 
   private static final int NODES = 3;
   private static final int MOST_ROUNDS = 1000;
@@ -86,7 +78,6 @@ final class CompareCommand implements Callable<Integer> {
 
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
-  @Spec private CommandSpec spec;
 
   /** By name of a system: why it is not, or not everywhere, in the results. */
   private final Map<String, String> absent = new LinkedHashMap<>();

@@ -1,15 +1,13 @@
 package io.apexkv.bench;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -25,17 +23,13 @@ import picocli.CommandLine.Parameters;
       "All parts together take about five minutes. Each runs for a few seconds in its own JVM, so"
           + " the figures are rough. For better ones, give options of JMH after --."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex bench parts",
       "  ./apex bench parts Engine",
       "  ./apex bench parts Crc -- -f 1 -wi 1 -i 1"
     })
-final class PartsCommand implements Callable<Integer> {
+final class PartsCommand extends ApexCommand {
 
   /** Unless options are given: one JVM each, 3 s to warm up, 5 s measured. */
   private static final List<String> USUAL =

@@ -1,23 +1,19 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex bench quorum}: a quorum keyspace and the linearizable one take turns. */
 @Command(
@@ -27,18 +23,14 @@ import picocli.CommandLine.Spec;
       "It starts three nodes, and both keyspaces take turns at each load. Requests for the quorum"
           + " keyspace go to all nodes, the others to the leader."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every request was answered correctly.",
       "1:A request failed.",
       ExitCodes.WRONG_USE_TEXT,
       ExitCodes.BUG_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex bench quorum", "  ./apex bench quorum put-1 get-1 --rounds 5 --json"})
-final class QuorumBenchCommand implements Callable<Integer> {
+final class QuorumBenchCommand extends ApexCommand {
 
   private static final String LINEARIZABLE = "linearizable";
   private static final int MOST_ROUNDS = 1000;
@@ -59,7 +51,6 @@ final class QuorumBenchCommand implements Callable<Integer> {
 
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -2,10 +2,9 @@ package io.apexkv.bench;
 
 import io.apexkv.bench.load.AcknowledgedWrites;
 import io.apexkv.bench.load.ReadBack;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
@@ -14,11 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex bench verify}: whether a cluster still has what it acknowledged. */
 @Command(
@@ -27,21 +23,17 @@ import picocli.CommandLine.Spec;
       "Reads every key that 'apex bench --verify' wrote to a running cluster, and fails if one is"
           + " older than its last acknowledged write. Run it after a crash of the cluster.",
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Nothing is lost.",
       "1:An acknowledged write is lost, or the keys could not be read.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex bench put-64 --verify --servers 127.0.0.1:7001",
       "  ./apex kill all && ./apex up",
       "  ./apex bench verify --servers 127.0.0.1:7001"
     })
-final class VerifyWritesCommand implements Callable<Integer> {
+final class VerifyWritesCommand extends ApexCommand {
 
   private static final String FILE_NAME = "acknowledged-writes";
 
@@ -52,8 +44,6 @@ final class VerifyWritesCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       description = "The cluster that the load wrote to.")
   private List<String> servers = new ArrayList<>();
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -1,27 +1,23 @@
 package io.apexkv.bench;
 
 import io.apexkv.bench.load.Load;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex bench watch}: how soon a change reaches many watchers, while a load runs. */
 @Command(
@@ -32,17 +28,13 @@ import picocli.CommandLine.Spec;
       "It starts three nodes and removes them afterwards. It changes the key, waits until all"
           + " watchers have the change, and pauses for 50 ms. Times count from before the PUT."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every watcher got every change, and every request was answered correctly.",
       "1:A watcher missed a change, or a request failed.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex bench watch --seconds 30", "  ./apex bench watch --clients 1000"})
-final class WatchBenchCommand implements Callable<Integer> {
+final class WatchBenchCommand extends ApexCommand {
   private static final int NODES = 3;
   private static final int MOST_WATCHERS = 8_000;
   private static final int MOST_CLIENTS = 1_000;
@@ -65,8 +57,6 @@ final class WatchBenchCommand implements Callable<Integer> {
   private int clients;
 
   @Mixin private LoadOptions options;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {

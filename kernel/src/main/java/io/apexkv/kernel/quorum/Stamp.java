@@ -33,6 +33,11 @@ public final class Stamp {
     return time >>> COUNT_BITS;
   }
 
+  /** How long before a Unix time a stamp's time is; 0 if it is later. */
+  public static long ageMillis(long time, long nowMillis) {
+    return Math.max(0, nowMillis - millis(time));
+  }
+
   static int origin(int server, int era, boolean isTombstone) {
     return server << 16 | (era << 1 & 0xFFFE) | (isTombstone ? 1 : 0);
   }

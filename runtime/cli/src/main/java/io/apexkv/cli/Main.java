@@ -5,6 +5,7 @@ import io.apexkv.cli.backup.MigrateCommand;
 import io.apexkv.cli.backup.RestoreCommand;
 import io.apexkv.cli.chaos.ChaosCommand;
 import io.apexkv.cli.chaos.DemoCommand;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.command.Version;
@@ -32,7 +33,6 @@ import io.apexkv.cli.server.ServerCommand;
 import io.apexkv.cli.status.StatusCommand;
 import io.apexkv.cli.text.ByteWriter;
 import io.apexkv.cli.text.ControlFilter;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.sim.cli.CheckCommand;
@@ -228,9 +228,9 @@ public final class Main {
 
   /** Picocli's own command has neither examples nor exit codes. */
   private static void completeHelpOfHelp(UsageMessageSpec help) {
-    help.exitCodeListHeading(HelpText.EXIT_CODES)
+    help.exitCodeListHeading(ApexCommand.EXIT_CODES)
         .exitCodeList(UsageMessageSpec.keyValuesMap(ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT))
-        .footerHeading(HelpText.EXAMPLES)
+        .footerHeading(ApexCommand.EXAMPLES)
         .footer("  ./apex help", "  ./apex help up");
   }
 

@@ -17,6 +17,6 @@ record NodeKeyspaces(int node, List<Keyspace> keyspaces, KeyspaceReport report) 
   long oldestTombstoneMillis(Holding holding) {
     return holding.oldestTombstone() == 0
         ? 0
-        : Math.max(0, report.stampMillis() - Stamp.millis(holding.oldestTombstone()));
+        : Stamp.ageMillis(holding.oldestTombstone(), report.stampMillis());
   }
 }

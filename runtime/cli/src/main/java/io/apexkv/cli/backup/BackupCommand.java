@@ -1,15 +1,15 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.map.ClusterMap;
@@ -24,13 +24,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex backup}: saves a running cluster in one file. */
 @Command(
@@ -42,9 +39,6 @@ import picocli.CommandLine.Spec;
           + " from the file."
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The file is complete and on disk.",
       "1:The backup failed.",
@@ -52,12 +46,11 @@ import picocli.CommandLine.Spec;
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex backup monday.backup",
       "  ./apex backup --servers 10.0.0.1:7001,10.0.0.2:7001 --json monday.backup"
     })
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 86_400;
   private static final int INCOMPLETE = 2;
@@ -68,14 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
       description = "The file to make. It must not exist.")
   private Path file;
 
-  @Option(
-      names = "--servers",
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description =
-          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
-              + " local cluster.")
-  private List<String> servers = List.of();
+  @Mixin private ServersOption servers;
 
   @Option(
       names = "--timeout",
@@ -94,15 +80,12 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin private DirOption dir;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException {
     long beganNanos = System.nanoTime();
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
     requireNewFile();
-    Reachable nodes =
-        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+    Reachable nodes = servers.reach(dir);
     Screen screen = Screen.of(spec);
     KeyspaceBackup keyspaces = save(nodes, screen);
     List<String> leftOut = withoutKeyspaces ? quorumKeyspaces(nodes) : keyspaces.leftOut();

@@ -1,11 +1,10 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
@@ -20,12 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex migrate}: makes a backup from the data directories of disk format 1. */
 @Command(
@@ -37,20 +33,16 @@ import picocli.CommandLine.Spec;
       "",
       "A local cluster does not need this: 'apex up' migrates it."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The file is complete and on disk.",
       "1:The file could not be written.",
       "64:Invalid argument, or the directories are not an intact majority of one stopped cluster."
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex migrate old.backup data1 data2 data3",
       "  ./apex restore old.backup --cluster 5eed2 --id 1 new-data1"
     })
-public final class MigrateCommand implements Callable<Integer> {
+public final class MigrateCommand extends ApexCommand {
 
   /** What everybody must read who starts nodes from the file by hand. */
   static final String OLD_CLIENTS =
@@ -71,8 +63,6 @@ public final class MigrateCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

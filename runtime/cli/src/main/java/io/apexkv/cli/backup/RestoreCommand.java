@@ -1,10 +1,10 @@
 package io.apexkv.cli.backup;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ClusterIdConverter;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
@@ -12,7 +12,6 @@ import io.apexkv.cli.process.NewCluster;
 import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
@@ -31,13 +30,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex restore}: makes a new local cluster, or one node's directory, from a backup. */
 @Command(
@@ -52,16 +48,12 @@ import picocli.CommandLine.Spec;
           + " every node of the new cluster from the same file."
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex restore monday.backup && ./apex up",
       "  ./apex restore monday.backup --cluster 5eed2 --id 1 /var/lib/apexkv/node1"
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends ApexCommand {
 
   @Parameters(index = "0", paramLabel = "FILE", description = "A file that 'apex backup' wrote.")
   private Path file;
@@ -110,8 +102,6 @@ public final class RestoreCommand implements Callable<Integer> {
   private boolean json;
 
   @Mixin private DirOption dir;
-
-  @Spec private CommandSpec spec;
 
   private long doneBytes;
 

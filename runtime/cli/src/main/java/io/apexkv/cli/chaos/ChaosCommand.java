@@ -1,12 +1,11 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
@@ -14,12 +13,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex chaos}: breaks a real cluster while clients use it, and checks what they saw. */
 @Command(
@@ -43,9 +39,6 @@ import picocli.CommandLine.Spec;
           + " restart nodes as you like. At the end it verifies every acknowledged write. Ctrl-C"
           + " ends it early, with a verdict."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The history is linearizable, and enough happened. With --servers: it is linearizable, and"
           + " no acknowledged write is lost.",
@@ -54,7 +47,6 @@ import picocli.CommandLine.Spec;
           + " which.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex chaos",
       "  ./apex chaos --seconds 600 --history long.jsonl && ./apex check long.jsonl",
@@ -63,7 +55,7 @@ import picocli.CommandLine.Spec;
       "  ./apex chaos --servers 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003",
       "  ./apex chaos --seconds 20 --client-bug retry-under-new-session    must fail"
     })
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand extends ApexCommand {
 
   private static final int LEAST_SECONDS = 10;
 
@@ -170,8 +162,6 @@ public final class ChaosCommand implements Callable<Integer> {
               + " another session, so it may be applied twice. --sin is a deprecated name.")
   private @Nullable ClientBug bug;
 
-  @Spec private CommandSpec spec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean own = servers.isEmpty();
@@ -191,7 +181,9 @@ public final class ChaosCommand implements Callable<Integer> {
       return changeServers(plan, screen);
     }
     RunDirectory directory = RunDirectory.make("chaos", dir, history, plan.diskBytes());
-    ChaosResult result = new ChaosRun(plan, directory, screen).run(keep);
+    ChaosResult result =
+        new OwnCluster(directory, nodes, 1)
+            .runShown(screen, new ChaosRun(plan, directory)::run, one -> wipes(one.problems()));
     if (json) {
       screen.say(ChaosJson.of(result, directory));
     } else {
@@ -209,7 +201,10 @@ public final class ChaosCommand implements Callable<Integer> {
     }
     RunDirectory directory =
         RunDirectory.make("chaos", dir, history, ChaosPlan.diskBytes(nodes + MembershipRun.JOINS));
-    MembershipResult result = new MembershipRun(plan, directory, screen).run(keep);
+    MembershipResult result =
+        new OwnCluster(directory, nodes, MembershipRun.GROUPS)
+            .runShown(
+                screen, new MembershipRun(plan, directory)::run, one -> wipes(one.problems()));
     MembershipReport report = new MembershipReport(result, directory);
     if (json) {
       screen.say(report.json());
@@ -252,6 +247,10 @@ public final class ChaosCommand implements Callable<Integer> {
       new WitnessTable(result, directory, prefix, screen).print();
     }
     return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private boolean wipes(List<String> problems) {
+    return problems.isEmpty() && !keep;
   }
 
   private void requireCheckable() {

@@ -18,10 +18,7 @@ final class ChaosJson {
 
   private static void write(JsonGenerator json, ChaosResult result, RunDirectory directory) {
     RunCounts counts = result.counts();
-    json.writeBooleanProperty("passed", result.problems().isEmpty());
-    json.writeStringProperty("verdict", result.check().verdictWords());
-    strings(json, "problems", result.problems());
-    strings(json, "explanation", result.check().explanation());
+    verdict(json, result.problems(), result.check());
     json.writeNumberProperty("seconds", result.plan().seconds());
     json.writeNumberProperty("nodes", result.plan().nodes());
     json.writeNumberProperty("clients", result.plan().clients());
@@ -58,6 +55,14 @@ final class ChaosJson {
     json.writeBooleanProperty("majorityLeft", fault.majorityLeft());
     json.writeNumberProperty("nanos", failover.nanos());
     json.writeEndObject();
+  }
+
+  /** What the object of every kind of run begins with. */
+  static void verdict(JsonGenerator json, List<String> problems, HistoryCheck check) {
+    json.writeBooleanProperty("passed", problems.isEmpty());
+    json.writeStringProperty("verdict", check.verdictWords());
+    strings(json, "problems", problems);
+    strings(json, "explanation", check.explanation());
   }
 
   static void strings(JsonGenerator json, String name, List<String> strings) {

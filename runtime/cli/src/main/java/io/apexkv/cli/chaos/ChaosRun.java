@@ -3,13 +3,11 @@ package io.apexkv.cli.chaos;
 import io.apexkv.checker.history.ByteString;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
-import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.cli.trial.TrialCluster.Fall;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -21,60 +19,29 @@ import java.util.concurrent.TimeUnit;
  */
 final class ChaosRun {
 
-  private static final Duration HEALTH_LIMIT = Duration.ofMinutes(1);
   private static final Duration LAST_READ_LIMIT = Duration.ofSeconds(20);
-  private static final Duration CHECK_LIMIT = Duration.ofMinutes(2);
-  private static final long LOOK_MILLIS = 200;
-  private static final long LOOKS_A_LINE = 50; // where a line can't move
 
   private final ChaosPlan plan;
   private final RunDirectory directory;
-  private final Screen screen;
   private final FailoverMeter meter = new FailoverMeter();
 
-  ChaosRun(ChaosPlan plan, RunDirectory directory, Screen screen) {
+  ChaosRun(ChaosPlan plan, RunDirectory directory) {
     this.plan = plan;
     this.directory = directory;
-    this.screen = screen;
   }
 
-  /**
-   * Runs it.
-   *
-   * @param keepCluster whether nodes' data and logs stay though all went well
-   */
-  ChaosResult run(boolean keepCluster) throws IOException, InterruptedException {
-    TrialCluster cluster =
-        TrialCluster.make(directory.cluster(), plan.nodes(), ChaosPlan.NODE_OPTIONS);
-    ChaosResult result;
-    try (ProgressLine progress = new ProgressLine(screen);
-        OnInterrupt interrupt = new OnInterrupt(cluster, directory.history(), progress::close);
-        cluster) {
-      progress.show("starting " + Amounts.count(plan.nodes(), "node"));
-      if (!cluster.heal(HEALTH_LIMIT)) {
-        throw cluster.failedStart();
-      }
-      result = run(cluster, progress);
-    }
-    if (result.problems().isEmpty() && !keepCluster) {
-      cluster.wipe();
-    }
-    return result;
-  }
-
-  private ChaosResult run(TrialCluster cluster, ProgressLine progress)
+  ChaosResult run(TrialCluster cluster, ProgressLine progress)
       throws IOException, InterruptedException {
     List<ByteString> keys = plan.keyNames();
     RunCounts counts;
     Fall fall;
     boolean healed;
-    try (HistoryRecorder recorder =
-            new HistoryRecorder(Files.newBufferedWriter(directory.history()));
+    try (HistoryRecorder recorder = directory.newRecorder();
         ClientPool clients = new ClientPool(cluster.addresses())) {
       counts = storm(cluster, new ChaosClients(plan, keys, clients), recorder, progress);
       progress.show("every node comes back, and every key is read");
       fall = cluster.fallen();
-      healed = fall == null && cluster.heal(HEALTH_LIMIT);
+      healed = fall == null && cluster.heal(OwnCluster.HEALTH_LIMIT);
       fall = fall == null ? cluster.fallen() : fall;
       if (healed) {
         Invoker reader = new SafeInvoker(clients.withSessions(LAST_READ_LIMIT));
@@ -90,18 +57,18 @@ final class ChaosRun {
       TrialCluster cluster, ChaosClients clients, HistoryRecorder recorder, ProgressLine progress)
       throws IOException, InterruptedException {
     try (TaskGroup tasks = new TaskGroup()) {
-      long beganNanos = System.nanoTime();
-      Deadline deadline = new Deadline(beganNanos + TimeUnit.SECONDS.toNanos(plan.seconds()));
+      Deadline deadline = new Deadline(plan.seconds());
+      long beganNanos = deadline.beganNanos;
       List<PlannedFault> schedule = Schedule.of(plan.seed(), plan.seconds());
       Nemesis nemesis =
           new Nemesis(cluster, meter, recorder, schedule, beganNanos, deadline::isOver);
       clients.all(recorder, meter, beganNanos, deadline::isOver).forEach(tasks::start);
       tasks.start(nemesis);
       for (long look = 0; !deadline.isOver(); look++) {
-        if (progress.moves() || look % LOOKS_A_LINE == 0) {
+        if (Deadline.isLineDue(progress, look)) {
           progress.show(describe(recorder, nemesis));
         }
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(Deadline.LOOK_MILLIS);
         if (tasks.hasFailed() || cluster.fallen() != null) {
           deadline.endNow();
         }
@@ -132,7 +99,7 @@ final class ChaosRun {
   private ChaosResult result(RunCounts counts, @Nullable Fall fall, boolean healed)
       throws IOException {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-    HistoryCheck check = HistoryCheck.of(directory.history(), CHECK_LIMIT);
+    HistoryCheck check = HistoryCheck.of(directory.history(), HistoryCheck.LIMIT);
     return new ChaosResult(plan, counts, meter.failovers(), check, fall, healed, load);
   }
 }

@@ -1,20 +1,16 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code apex demo}: shows in half a minute that a cluster loses leaders, but no write. */
 @Command(
@@ -28,19 +24,13 @@ import picocli.CommandLine.Spec;
       "On a terminal it draws a moving picture; otherwise it prints a line for each event. It uses"
           + " its own directory and ports, and leaves no process behind."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:No acknowledged write is lost, and the history is linearizable.",
       "1:A write is lost or could not be read back, or the history is not linearizable.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex demo", "  NO_COLOR=1 ./apex demo"})
-public final class DemoCommand implements Callable<Integer> {
-
-  @Spec private CommandSpec spec;
+public final class DemoCommand extends ApexCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -7,7 +7,6 @@ import io.apexkv.cli.trial.TrialCluster;
 import io.apexkv.cli.trial.TrialSnapshot;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +45,6 @@ final class DemoRun {
   private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final Duration HEALTH_LIMIT = Duration.ofMinutes(1);
   private static final Duration CHECK_LIMIT = Duration.ofMinutes(1);
   private static final long FRAME_MILLIS = 80;
 
@@ -96,19 +94,8 @@ final class DemoRun {
    * @param onInterrupt what to do to the terminal if the user ends it
    */
   Result run(Runnable onInterrupt) throws IOException, InterruptedException {
-    TrialCluster cluster = TrialCluster.make(directory.cluster(), NODES, ChaosPlan.NODE_OPTIONS);
-    Result result;
-    try (OnInterrupt interrupt = new OnInterrupt(cluster, directory.history(), onInterrupt);
-        cluster) {
-      if (!cluster.heal(HEALTH_LIMIT)) {
-        throw cluster.failedStart();
-      }
-      result = run(cluster);
-    }
-    if (result.passed()) {
-      cluster.wipe();
-    }
-    return result;
+    return new OwnCluster(directory, NODES, 1)
+        .run(onInterrupt, cluster -> run(cluster), Result::passed);
   }
 
   /** What all parts of a run need. */
@@ -117,11 +104,7 @@ final class DemoRun {
       ClientPool clients,
       HistoryRecorder recorder,
       FaultLog story,
-      long beganNanos) {
-
-    long elapsedNanos() {
-      return System.nanoTime() - beganNanos;
-    }
+      Deadline deadline) {
 
     Invoker connection() {
       return new SafeInvoker(clients.withSessions(PATIENCE));
@@ -132,13 +115,13 @@ final class DemoRun {
     AtomicInteger read = new AtomicInteger();
     AtomicInteger lost = new AtomicInteger();
     List<ByteString> acknowledged;
-    try (HistoryRecorder recorder =
-            new HistoryRecorder(Files.newBufferedWriter(directory.history()));
+    try (HistoryRecorder recorder = directory.newRecorder();
         ClientPool clients = new ClientPool(cluster.addresses())) {
-      long beganNanos = System.nanoTime();
-      Stage stage = new Stage(cluster, clients, recorder, new FaultLog(beganNanos), beganNanos);
+      Deadline deadline = new Deadline(MOST_SECONDS);
+      Stage stage =
+          new Stage(cluster, clients, recorder, new FaultLog(deadline.beganNanos), deadline);
       acknowledged = write(stage);
-      cluster.heal(HEALTH_LIMIT);
+      cluster.heal(OwnCluster.HEALTH_LIMIT);
       readBack(stage, acknowledged, read, lost);
     }
     TrialCluster.Fall fall = cluster.fallen();
@@ -151,7 +134,7 @@ final class DemoRun {
 
   /** Clients and nemesis at the same time; answers the keys whose writes were acknowledged. */
   private List<ByteString> write(Stage stage) throws IOException, InterruptedException {
-    Deadline deadline = new Deadline(stage.beganNanos() + TimeUnit.SECONDS.toNanos(MOST_SECONDS));
+    Deadline deadline = stage.deadline();
     List<NewKeysScript> scripts = new ArrayList<>();
     try (TaskGroup tasks = new TaskGroup()) {
       Invoker connection = stage.connection();
@@ -165,7 +148,7 @@ final class DemoRun {
             new ChaosClient(
                 connection,
                 script,
-                pace(client, stage.beganNanos()),
+                pace(client, deadline.beganNanos),
                 stage.recorder(),
                 meter,
                 deadline::isOver));
@@ -176,23 +159,23 @@ final class DemoRun {
               meter,
               stage.recorder(),
               SCHEDULE,
-              stage.beganNanos(),
+              deadline.beganNanos,
               deadline::isOver);
       nemesis.beThorough();
       tasks.start(nemesis);
-      long troubledNanos = stage.beganNanos();
+      long troubledNanos = deadline.beganNanos;
       while (!deadline.isOver()) {
         troubledNanos = nemesis.isDone() ? troubledNanos : System.nanoTime();
         boolean isWhole =
             nemesis.isDone()
                 && meter.lastWriteNanos() - troubledNanos > AFTERMATH.toNanos()
-                && stage.elapsedNanos() >= TimeUnit.SECONDS.toNanos(SECONDS);
+                && deadline.elapsedNanos() >= TimeUnit.SECONDS.toNanos(SECONDS);
         if (isWhole || tasks.hasFailed() || stage.cluster().fallen() != null) {
           deadline.endNow();
         }
         String footer =
             String.format(Locale.ROOT, "%,d writes acknowledged", stage.recorder().writes());
-        frame(stage, stage.elapsedNanos(), footer);
+        frame(stage, deadline.elapsedNanos(), footer);
       }
       tasks.join();
     }
@@ -209,7 +192,7 @@ final class DemoRun {
   private void readBack(
       Stage stage, List<ByteString> acknowledged, AtomicInteger read, AtomicInteger lost)
       throws InterruptedException {
-    long wroteNanos = stage.elapsedNanos();
+    long wroteNanos = stage.deadline().elapsedNanos();
     try (TaskGroup tasks = new TaskGroup()) {
       tasks.start(
           () ->
@@ -244,7 +227,7 @@ final class DemoRun {
             seconds + (seconds <= SECONDS ? " of " + SECONDS + " s" : " s; the nodes are slow"));
     show.frame(
         new Picture.Scene(
-            stage.beganNanos(),
+            stage.deadline().beganNanos,
             elapsedNanos,
             WRITES_A_SECOND,
             meter,

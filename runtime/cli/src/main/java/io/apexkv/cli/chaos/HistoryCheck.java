@@ -31,6 +31,9 @@ import java.util.Optional;
 record HistoryCheck(
     Verdict verdict, int operations, int keys, long tookNanos, List<String> explanation) {
 
+  /** How long {@code chaos} checks. */
+  static final Duration LIMIT = Duration.ofMinutes(2);
+
   private static final int STEPS_BETWEEN_CLOCK_READINGS = 1 << 12;
 
   /** Reads and checks a history; after {@code limit} the verdict is UNKNOWN. */

@@ -74,10 +74,7 @@ record MembershipReport(MembershipResult result, RunDirectory directory) {
   }
 
   private void write(JsonGenerator json) {
-    json.writeBooleanProperty("passed", result.problems().isEmpty());
-    json.writeStringProperty("verdict", result.check().verdictWords());
-    ChaosJson.strings(json, "problems", result.problems());
-    ChaosJson.strings(json, "explanation", result.check().explanation());
+    ChaosJson.verdict(json, result.problems(), result.check());
     json.writeNumberProperty("seconds", result.plan().seconds());
     json.writeNumberProperty("seed", result.plan().seed());
     json.writeNumberProperty("acknowledged", result.counts().acknowledged());

@@ -22,6 +22,12 @@ record RunCounts(
     long unknown,
     int keysRead) {
 
+  /** Of a run without a nemesis. */
+  static RunCounts of(HistoryRecorder recorder, long acknowledged, int read) {
+    return new RunCounts(
+        0, 0, 0, acknowledged, recorder.writes(), recorder.failed(), recorder.unknown(), read);
+  }
+
   RunCounts withKeysRead(int read) {
     return new RunCounts(
         leaderKills, pauses, otherKills, acknowledged, writes, failed, unknown, read);

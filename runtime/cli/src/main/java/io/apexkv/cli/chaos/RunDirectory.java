@@ -157,4 +157,9 @@ record RunDirectory(Path root, Path history) {
   Path cluster() {
     return root.resolve("cluster");
   }
+
+  /** Begins the history. */
+  HistoryRecorder newRecorder() throws IOException {
+    return new HistoryRecorder(Files.newBufferedWriter(history));
+  }
 }

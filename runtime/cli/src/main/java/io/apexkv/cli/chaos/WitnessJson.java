@@ -13,10 +13,7 @@ final class WitnessJson {
     FinalState look = result.finalState();
     return JsonLine.object(
         json -> {
-          json.writeBooleanProperty("passed", result.problems().isEmpty());
-          json.writeStringProperty("verdict", result.check().verdictWords());
-          ChaosJson.strings(json, "problems", result.problems());
-          ChaosJson.strings(json, "explanation", result.check().explanation());
+          ChaosJson.verdict(json, result.problems(), result.check());
           json.writeNumberProperty("seconds", result.seconds());
           json.writeNumberProperty("acknowledged", counts.acknowledged());
           json.writeNumberProperty("writesAcknowledged", counts.writes());

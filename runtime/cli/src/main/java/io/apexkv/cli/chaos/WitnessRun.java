@@ -6,7 +6,6 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.core.Outcome;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,9 +25,6 @@ final class WitnessRun {
 
   private static final Duration RETURN_LIMIT = Duration.ofMinutes(2);
   private static final Duration LAST_LIMIT = Duration.ofSeconds(30);
-  private static final Duration CHECK_LIMIT = Duration.ofMinutes(2);
-  private static final long LOOK_MILLIS = 200;
-  private static final long LOOKS_A_LINE = 50; // where a line can't move
 
   /** Of so many clients one writes new keys, each once. */
   private static final int CLIENTS_A_WRITER = 4;
@@ -60,31 +56,20 @@ final class WitnessRun {
   }
 
   WitnessResult run() throws IOException, InterruptedException {
-    long beganNanos = System.nanoTime();
-    Deadline deadline = new Deadline(beganNanos + TimeUnit.SECONDS.toNanos(plan.seconds()));
+    Deadline deadline = new Deadline(plan.seconds());
     try (EndEarly signals = new EndEarly(deadline::endNow, this::farewell)) {
       FinalState look;
       int seconds;
       RunCounts counts;
-      try (HistoryRecorder recorder =
-              new HistoryRecorder(Files.newBufferedWriter(directory.history()));
+      try (HistoryRecorder recorder = directory.newRecorder();
           ClientPool clients = new ClientPool(servers)) {
-        storm(clients, recorder, beganNanos, deadline);
-        seconds = (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
+        storm(clients, recorder, deadline);
+        seconds = (int) TimeUnit.NANOSECONDS.toSeconds(deadline.elapsedNanos());
         look = lookAndDelete(new SafeInvoker(clients.withSessions(LAST_LIMIT)), recorder);
-        counts =
-            new RunCounts(
-                0,
-                0,
-                0,
-                recorder.acknowledged(),
-                recorder.writes(),
-                recorder.failed(),
-                recorder.unknown(),
-                look.read());
+        counts = RunCounts.of(recorder, recorder.acknowledged(), look.read());
       }
       progress.show("checking the history");
-      HistoryCheck check = HistoryCheck.of(directory.history(), CHECK_LIMIT);
+      HistoryCheck check = HistoryCheck.of(directory.history(), HistoryCheck.LIMIT);
       return new WitnessResult(seconds, counts, look, silences, check);
     }
   }
@@ -121,9 +106,9 @@ final class WitnessRun {
             + "' were not deleted");
   }
 
-  private void storm(
-      ClientPool clients, HistoryRecorder recorder, long beganNanos, Deadline deadline)
+  private void storm(ClientPool clients, HistoryRecorder recorder, Deadline deadline)
       throws InterruptedException {
+    long beganNanos = deadline.beganNanos;
     int writers = keys.writers().size();
     ChaosPlan mixed =
         new ChaosPlan(
@@ -156,9 +141,9 @@ final class WitnessRun {
       }
       long lookedNanos = Long.MIN_VALUE;
       for (long look = 0; !deadline.isOver(); look++) {
-        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(Deadline.LOOK_MILLIS);
         lookedNanos = tellSilences(beganNanos, lookedNanos);
-        if (progress.moves() || look % LOOKS_A_LINE == 0) {
+        if (Deadline.isLineDue(progress, look)) {
           progress.showTimed(describe(recorder, beganNanos));
         }
         if (tasks.hasFailed()) {
@@ -228,7 +213,7 @@ final class WitnessRun {
           "the cluster does not answer; start it again within "
               + RETURN_LIMIT.toMinutes()
               + " minutes, or there is no verdict");
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(Deadline.LOOK_MILLIS);
     }
   }
 }

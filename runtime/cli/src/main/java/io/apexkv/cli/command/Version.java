@@ -5,25 +5,17 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code apex version}: what is running, on which Java. */
 @Command(
     name = "version",
     description = "Prints the version of ApexKV and of the Java that runs it.",
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT},
     footerHeading = "%nExample:%n",
     footer = "  ./apex version")
-public final class Version implements Callable<Integer>, IVersionProvider {
-
-  @Spec private CommandSpec spec;
+public final class Version extends ApexCommand implements IVersionProvider {
 
   @Override
   public Integer call() {

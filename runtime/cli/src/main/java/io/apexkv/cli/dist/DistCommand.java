@@ -1,10 +1,10 @@
 package io.apexkv.cli.dist;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,12 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex dist}: packs the release archives and the clients' packages. */
 @Command(
@@ -35,18 +32,14 @@ import picocli.CommandLine.Spec;
       "Unpack an archive anywhere, and run ./apex in its folder. The same sources and the same JDK"
           + " make the same bytes."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {ExitCodes.OK_TEXT, "1:A file could not be written.", ExitCodes.WRONG_USE_TEXT},
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex dist                       target/apexkv-VERSION-PLATFORM.tar.gz",
       "  ./apex dist --jdk /opt/jdk-25-aarch64",
       "  ./apex dist --output /tmp/apexkv.tar.gz",
       "  ./apex dist --packages /tmp       only the clients' packages"
     })
-public final class DistCommand implements Callable<Integer> {
+public final class DistCommand extends ApexCommand {
 
   @Option(
       names = "--output",
@@ -78,8 +71,6 @@ public final class DistCommand implements Callable<Integer> {
           "Writes the clients' packages and the notices to this folder. Then archives are packed"
               + " only with --output, --platform or --jdk. Default: target.")
   private @Nullable Path packages;
-
-  @Spec private CommandSpec spec;
 
   private final Path repository;
   private final Path javaHome;

@@ -2,10 +2,10 @@ package io.apexkv.cli.exchange;
 
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code export} and {@code import} that say how to reach the cluster. */
@@ -13,14 +13,7 @@ final class ClusterOptions {
 
   private static final int MOST_SECONDS = 86_400;
 
-  @Option(
-      names = "--servers",
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description =
-          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
-              + " local cluster.")
-  private List<String> servers = List.of();
+  @Mixin private ServersOption servers;
 
   @Option(
       names = "--timeout",
@@ -36,8 +29,6 @@ final class ClusterOptions {
 
   ClusterAccess connect(DirOption dir) throws IOException {
     Duration timeout = timeout();
-    return new ClusterAccess(
-        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers),
-        timeout);
+    return new ClusterAccess(servers.reach(dir), timeout);
   }
 }

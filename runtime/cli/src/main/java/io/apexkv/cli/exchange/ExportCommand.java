@@ -1,12 +1,11 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexException;
@@ -25,13 +24,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex export}: writes the keys of a running cluster as JSON lines. */
 @Command(
@@ -44,9 +40,6 @@ import picocli.CommandLine.Spec;
           + " Locks are left out."
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The export is complete.",
       "1:The export failed. No file was made; standard output lacks the end line.",
@@ -54,13 +47,12 @@ import picocli.CommandLine.Spec;
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex export keys.jsonl",
       "  ./apex export --keyspace default --prefix user: users.jsonl.gz",
       "  ./apex export | ./apex import --servers 10.0.0.1:7001"
     })
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends ApexCommand {
 
   private static final int IN_DOUBT = 2;
 
@@ -94,8 +86,6 @@ public final class ExportCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
 
   @Mixin private DirOption dir;
-
-  @Spec private CommandSpec spec;
 
   private final List<String> doubts = new ArrayList<>();
 

@@ -1,10 +1,9 @@
 package io.apexkv.cli.exchange;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.DirOption;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.kernel.base.Nullable;
@@ -14,13 +13,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex import}: writes keys from JSON lines or from Redis into a running cluster. */
 @Command(
@@ -33,9 +29,6 @@ import picocli.CommandLine.Spec;
           + " on. If it stops, run it again."
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Everything is imported.",
       "1:The import stopped before the end.",
@@ -43,13 +36,12 @@ import picocli.CommandLine.Spec;
       "3:No node answers, or Redis does not.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex import keys.jsonl",
       "  ./apex import redis://127.0.0.1:6379/0",
       "  ./apex import redis://reader@10.0.0.9/2 --password-file secret.txt"
     })
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends ApexCommand {
 
   private static final int SOME_LEFT_OUT = 2;
 
@@ -91,8 +83,6 @@ public final class ImportCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
 
   @Mixin private DirOption dir;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

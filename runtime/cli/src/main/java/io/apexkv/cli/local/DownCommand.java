@@ -1,16 +1,15 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.NodeStopper;
 import io.apexkv.cli.process.Wipe;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.sim.cli.shell.ShellLine;
@@ -20,13 +19,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex down}: stops the local cluster, and deletes it with {@code --wipe}. */
 @Command(
@@ -36,21 +32,17 @@ import picocli.CommandLine.Spec;
       "Each node answers its pending requests and stops. If that takes too long, it is killed. No"
           + " acknowledged write is lost either way."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:No node runs any more.",
       "1:You answered no, and nothing was done.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex down",
       "  ./apex down --wipe",
       "  ./apex down --wipe --yes   # in a script"
     })
-public final class DownCommand implements Callable<Integer> {
+public final class DownCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 86_400;
 
@@ -71,7 +63,6 @@ public final class DownCommand implements Callable<Integer> {
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -1,8 +1,8 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
@@ -12,7 +12,6 @@ import io.apexkv.cli.process.Users;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeView;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
@@ -22,13 +21,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex kill}: crashes, stops or pauses nodes of the local cluster. */
 @Command(
@@ -37,22 +33,18 @@ import picocli.CommandLine.Spec;
       "Sends a signal to nodes of the local cluster: by default KILL, which is a crash.",
       "If a majority is left, it waits until the cluster serves, and names the leader."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The signal was sent. If a majority is left, it serves.",
       "1:The node does not run, there is no leader, or the rest did not serve in time.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex kill leader",
       "  ./apex kill 2 --signal STOP    pauses it, like a machine that hangs",
       "  ./apex kill 2 --signal CONT    lets it go on",
       "  ./apex kill all                like a power failure"
     })
-public final class KillCommand implements Callable<Integer> {
+public final class KillCommand extends ApexCommand {
 
   private static final Duration DEATH_LIMIT = Duration.ofSeconds(10);
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
@@ -70,7 +62,6 @@ public final class KillCommand implements Callable<Integer> {
   private Signal signal;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -1,14 +1,13 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LogLine;
 import io.apexkv.cli.process.LogTail;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import java.io.IOException;
@@ -20,14 +19,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex logs}: what the nodes of the local cluster say. */
 @Command(
@@ -36,13 +32,9 @@ import picocli.CommandLine.Spec;
       "Shows the messages of the local cluster's nodes, sorted by time.",
       "The log files have one JSON object per line. --json shows these lines unchanged."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.WRONG_USE_TEXT},
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex logs", "  ./apex logs leader -f", "  ./apex logs 2 -n 100 --json"})
-public final class LogsCommand implements Callable<Integer> {
+public final class LogsCommand extends ApexCommand {
 
   private static final long POLL_MILLIS = 200;
   private static final int MOST_LINES = 1_000_000;
@@ -70,7 +62,6 @@ public final class LogsCommand implements Callable<Integer> {
   private boolean json;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   /** A line, and whose it is. */
   private record Said(int node, Instant time, String text) {}

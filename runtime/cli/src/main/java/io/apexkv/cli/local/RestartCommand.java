@@ -1,9 +1,9 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.ClusterLock;
 import io.apexkv.cli.process.DirOption;
@@ -17,7 +17,6 @@ import io.apexkv.cli.process.Rehearsal;
 import io.apexkv.cli.status.CatchUp;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.text.Amounts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,13 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex restart}: stops nodes of the local cluster and starts them again. */
 @Command(
@@ -42,17 +38,13 @@ import picocli.CommandLine.Spec;
           + " without downtime. If a node does not come back, the remaining nodes are not"
           + " restarted."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:The nodes run again, and follow the leader.",
       "1:A node ended at its start or took too long; the message shows why.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex restart 2", "  ./apex restart all"})
-public final class RestartCommand implements Callable<Integer> {
+public final class RestartCommand extends ApexCommand {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
@@ -72,7 +64,6 @@ public final class RestartCommand implements Callable<Integer> {
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

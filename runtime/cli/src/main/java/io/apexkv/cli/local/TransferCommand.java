@@ -1,18 +1,18 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.local.LeaderMoves.Move;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Quorums;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
@@ -24,13 +24,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex transfer}: gives groups another leader. */
 @Command(
@@ -43,18 +40,14 @@ import picocli.CommandLine.Spec;
           + " transfer back after about 10 seconds."
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:All groups have their new leader.",
       "1:A group did not get it in time.",
       "3:No node answers.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex transfer --to 2", "  ./apex transfer 1 4 --json"})
-public final class TransferCommand implements Callable<Integer> {
+public final class TransferCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 3_600;
 
@@ -72,14 +65,7 @@ public final class TransferCommand implements Callable<Integer> {
       description = "The next leader. Default: the follower with the longest log.")
   private @Nullable Integer to;
 
-  @Option(
-      names = "--servers",
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description =
-          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
-              + " local cluster.")
-  private List<String> servers = List.of();
+  @Mixin private ServersOption servers;
 
   @Option(
       names = "--timeout",
@@ -92,13 +78,11 @@ public final class TransferCommand implements Callable<Integer> {
   private boolean json;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {
     OptionRange.require("--timeout", timeoutSeconds, 1, MOST_SECONDS);
-    Reachable nodes =
-        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+    Reachable nodes = servers.reach(dir);
     ClusterDescription cluster = describe(nodes.addresses().getFirst());
     int target = target(cluster);
     ClusterMap map = NodeProbe.newestMap(nodes.addresses(), ClusterView.PATIENCE);

@@ -1,9 +1,9 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.NodeOptions;
 import io.apexkv.cli.config.PartitionsOption;
@@ -24,7 +24,6 @@ import io.apexkv.cli.process.PortList;
 import io.apexkv.cli.process.Rehearsal;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.cli.status.ClusterView;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
@@ -33,12 +32,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex up}: starts a local cluster, and makes it first if there is none. */
 @Command(
@@ -58,15 +54,11 @@ import picocli.CommandLine.Spec;
           + " background; 'apex ring' shows that. To remove a node: ./apex server leave ID"
     },
     sortOptions = false,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every node serves and every group has a leader.",
       "1:The cluster did not become healthy. The message says which nodes run.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex up",
       "  ./apex up --nodes 5 --groups 4",
@@ -74,7 +66,7 @@ import picocli.CommandLine.Spec;
       "  ./apex up --add --zone b",
       "  ./apex up --memory 2g --log-level debug"
     })
-public final class UpCommand implements Callable<Integer> {
+public final class UpCommand extends ApexCommand {
 
   private static final int MOST_SECONDS = 86_400;
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
@@ -117,7 +109,6 @@ public final class UpCommand implements Callable<Integer> {
 
   @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

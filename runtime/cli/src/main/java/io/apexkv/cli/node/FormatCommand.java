@@ -1,11 +1,11 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.bootstrap.Joining;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ClusterIdConverter;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.config.PartitionsOption;
 import io.apexkv.cli.status.Reachable;
@@ -22,13 +22,10 @@ import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex format}: makes a node's data directory, once. */
 @Command(
@@ -43,9 +40,6 @@ import picocli.CommandLine.Spec;
       "Never format a second directory for the same id: the node could vote twice. 'apex up' and"
           + " 'apex node --bootstrap' format by themselves, and prevent that."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCodes.OK_TEXT,
       "1:The cluster did not confirm the join in time. Repeat the command.",
@@ -54,12 +48,11 @@ import picocli.CommandLine.Spec;
       ExitCodes.BUG_TEXT
     },
     sortOptions = false,
-    footerHeading = "%nExamples:%n",
     footer = {
       "  ./apex format --cluster 5eed --id 1 /var/lib/apexkv/node1",
       "  ./apex format --join 10.0.0.1:7001 --address 10.0.0.4:7001 /var/lib/apexkv"
     })
-public final class FormatCommand implements Callable<Integer> {
+public final class FormatCommand extends ApexCommand {
 
   @Option(
       names = "--cluster",
@@ -105,8 +98,6 @@ public final class FormatCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "The directory to make. If it exists, it must be empty.")
   private Path directory;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -1,11 +1,11 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.bootstrap.Bootstrap;
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ClusterIdConverter;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.config.DowntimeOption;
 import io.apexkv.cli.config.MachineMemory;
 import io.apexkv.cli.config.NodeConfig;
@@ -34,15 +34,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code apex node}: runs one server in this process. */
 @Command(
@@ -59,10 +56,7 @@ import picocli.CommandLine.Spec;
       "",
       "SIGTERM stops it cleanly: it answers pending requests for at most 5 s, and exits with 0."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
     sortOptions = false,
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Stopped cleanly.",
       "1:The node did not stop within 10 s of SIGTERM.",
@@ -89,7 +83,7 @@ import picocli.CommandLine.Spec;
       "      --peers 127.0.0.1:7002:2,127.0.0.1:7003:3",
       "  ./apex node --config apexkv.yaml --id 1 --print-config"
     })
-public final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand extends ApexCommand {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.cli.NodeCommand");
 
@@ -181,7 +175,6 @@ public final class NodeCommand implements Callable<Integer> {
   @Mixin private NodeOptions options;
   @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException, InterruptedException {

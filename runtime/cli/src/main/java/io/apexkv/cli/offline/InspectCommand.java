@@ -1,10 +1,9 @@
 package io.apexkv.cli.offline;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.FileId;
@@ -17,13 +16,10 @@ import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code apex inspect}: explains a backup, or a file of the data directory of a node that does not
@@ -36,21 +32,17 @@ import picocli.CommandLine.Spec;
       "It writes nothing. A node's file must be in its data directory, because the superblock there"
           + " tells whose file it is. docs/reference/disk-format.md describes all fields."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       ExitCodes.OK_TEXT,
       "1:The file is damaged. 'apex verify' tells what that means for a node.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex inspect monday.backup",
       "  ./apex inspect .apex/node-1/data/superblock-0000000000000000",
       "  ./apex inspect --all .apex/node-1/data/wal-0000000000000001 | less"
     })
-public final class InspectCommand implements Callable<Integer> {
+public final class InspectCommand extends ApexCommand {
 
   @Parameters(index = "0", paramLabel = "PATH", description = "The file.")
   private Path path;
@@ -64,8 +56,6 @@ public final class InspectCommand implements Callable<Integer> {
       names = "--json",
       description = "Writes one JSON object. With --all, one more for each batch or key.")
   private boolean json;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

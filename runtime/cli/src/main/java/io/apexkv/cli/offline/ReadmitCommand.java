@@ -1,9 +1,8 @@
 package io.apexkv.cli.offline;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
@@ -13,11 +12,8 @@ import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex readmit}: lets a node start again with a directory that was wrongly refused. */
 @Command(
@@ -27,18 +23,12 @@ import picocli.CommandLine.Spec;
       "Use it if the directory is the node's latest one, and a node of another cluster has refused"
           + " it. The servers of its own cluster judge it again, and still refuse an older copy."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {"0:The directory is not marked as refused.", ExitCodes.WRONG_USE_TEXT},
-    footerHeading = HelpText.EXAMPLES,
     footer = "  ./apex readmit .apex/node-1/data")
-public final class ReadmitCommand implements Callable<Integer> {
+public final class ReadmitCommand extends ApexCommand {
 
   @Parameters(index = "0", paramLabel = "DIR", description = "The node's data directory.")
   private Path directory;
-
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

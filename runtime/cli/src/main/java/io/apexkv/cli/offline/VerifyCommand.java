@@ -1,12 +1,11 @@
 package io.apexkv.cli.offline;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
@@ -27,12 +26,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex verify}: checks the data directory of a node that does not run. */
 @Command(
@@ -42,17 +38,13 @@ import picocli.CommandLine.Spec;
           + " snapshots.",
       "It names each damage, and says whether the node would start. It writes nothing."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Everything is intact, and the node would start.",
       "1:Something is damaged, or the node would not start.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex verify .apex/node-1/data", "  ./apex verify --json /var/lib/apexkv/node1"})
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends ApexCommand {
 
   private static final int MOST_DAMAGES = 20;
 
@@ -61,8 +53,6 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
-
-  @Spec private CommandSpec spec;
 
   /** What a migration would find, if the directory has disk format 1. */
   private @Nullable String oldLog;

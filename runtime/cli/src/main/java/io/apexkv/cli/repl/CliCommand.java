@@ -1,13 +1,12 @@
 package io.apexkv.cli.repl;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.Watch;
@@ -23,14 +22,11 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex cli}: commands to a cluster. */
 @Command(
@@ -48,9 +44,6 @@ import picocli.CommandLine.Spec;
       "You can give any node: the command finds the leaders by itself. A write without a definite"
           + " answer is UNKNOWN: it may or may not have been applied."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Every command succeeded. (A prompt always exits with 0.)",
       "1:A command did not find its key, did not swap, took its ELSE, FAILED, or showed a cluster"
@@ -59,7 +52,6 @@ import picocli.CommandLine.Spec;
       "3:No node could be reached.",
       "64:Invalid command or option. If it was given with -c, no command was run."
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex cli",
       "  ./apex cli PUT greeting hello, world",
@@ -71,7 +63,7 @@ import picocli.CommandLine.Spec;
       "  ./apex cli -x PUT photo < photo.png",
       "  ./apex cli --raw GET photo > photo.png"
     })
-public final class CliCommand implements Callable<Integer> {
+public final class CliCommand extends ApexCommand {
 
   /** The command's name. */
   static final String NAME = "cli";
@@ -126,7 +118,6 @@ public final class CliCommand implements Callable<Integer> {
   private int timeoutSeconds;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

@@ -4,6 +4,7 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.NodeOrigin;
+import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
@@ -21,13 +22,11 @@ import io.apexkv.kernel.wire.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -112,26 +111,18 @@ record Census(List<Voice> voices) implements Liveness.Seen {
         .toList();
   }
 
-  private static List<Voice> ask(Collection<String> addresses) {
-    List<CompletableFuture<Optional<Voice>>> questions =
-        addresses.stream()
-            .map(one -> CompletableFuture.supplyAsync(() -> ask(one), Thread::startVirtualThread))
-            .toList();
+  private static List<Voice> ask(List<String> addresses) {
     List<Voice> voices = new ArrayList<>();
-    questions.forEach(question -> question.join().ifPresent(voices::add));
+    NodeProbe.atOnce(addresses, one -> NodeProbe.ask(one, ANSWER_TIME, node -> hear(one, node)))
+        .forEach(answer -> answer.ifPresent(voices::add));
     return voices;
   }
 
-  private static Optional<Voice> ask(String address) {
-    try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
-      ClusterDescription description = node.describe();
-      MapReport report = node.map();
-      KeyspaceReport keyspaces =
-          report.map().keyspaces().rows().isEmpty() ? null : node.keyspaces();
-      return Optional.of(new Voice(address, description, report, keyspaces));
-    } catch (IOException silent) {
-      return Optional.empty();
-    }
+  private static Voice hear(String address, NodeConnection node) throws IOException {
+    ClusterDescription description = node.describe();
+    MapReport report = node.map();
+    KeyspaceReport keyspaces = report.map().keyspaces().rows().isEmpty() ? null : node.keyspaces();
+    return new Voice(address, description, report, keyspaces);
   }
 
   /** The report with the newest map. */
@@ -180,7 +171,7 @@ record Census(List<Voice> voices) implements Liveness.Seen {
 
   /** Whether the map was ever changed. Until then nobody plans, and no leader hands over. */
   boolean isPlanned() {
-    return report().version() > 0 && !map().isAsFounded();
+    return NodeProbe.showsChange(report());
   }
 
   /** Where servers answered. */

@@ -1,14 +1,14 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.text.Facts;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
@@ -20,25 +20,16 @@ import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * What all commands of this package share: how they find the cluster, change it, wait and print.
  */
-@Command(
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
-    footerHeading = HelpText.EXAMPLES)
-abstract class MapCommand implements Callable<Integer> {
+abstract class MapCommand extends ApexCommand {
 
   static final String NO_ANSWER_TEXT = "3:No node answers.";
   static final String NOT_CHANGED_TEXT = "1:The cluster did not confirm the change in time.";
@@ -48,30 +39,21 @@ abstract class MapCommand implements Callable<Integer> {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final int MOST_SECONDS = 86_400;
 
-  @Option(
-      names = "--servers",
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description =
-          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
-              + " local cluster.")
-  private List<String> servers = List.of();
+  @Mixin private ServersOption servers;
 
   @Option(names = "--json", description = "Writes one JSON object.")
   private boolean json;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   private int exitCode = ExitCodes.OK;
 
   @Override
   public final Integer call() throws IOException {
     checkOptions();
-    Reachable nodes =
-        servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+    Reachable nodes = servers.reach(dir);
     run(Census.take(nodes.addresses()));
-    if (servers.isEmpty() && removesServer()) {
+    if (isLocal() && removesServer()) {
       nodes.view(); // notes in the local cluster's files who is out
     }
     return exitCode;
@@ -143,16 +125,20 @@ abstract class MapCommand implements Callable<Integer> {
     return ShellLine.apex() + " " + words + whichCluster();
   }
 
+  private boolean isLocal() {
+    return servers.given().isEmpty();
+  }
+
   private String whichCluster() {
-    return servers.isEmpty() ? dir.toPaste() : " --servers " + String.join(",", servers);
+    return isLocal() ? dir.toPaste() : " --servers " + String.join(",", servers.given());
   }
 
   /** Says how to add a server to this cluster. */
   final String howToAddServer() {
-    return servers.isEmpty()
+    return isLocal()
         ? "To add one: " + pasted("up --add")
         : "To add one, use 'apex format --join "
-            + servers.getFirst()
+            + servers.given().getFirst()
             + "'. A node that waits with --bootstrap joins by itself.";
   }
 

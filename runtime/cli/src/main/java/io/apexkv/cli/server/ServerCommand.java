@@ -1,9 +1,8 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
-import io.apexkv.cli.command.Version;
-import io.apexkv.cli.text.HelpText;
 import picocli.CommandLine.Command;
 
 /** {@code apex server}: only holds its commands. */
@@ -22,21 +21,17 @@ import picocli.CommandLine.Command;
     },
     synopsisSubcommandLabel = "COMMAND",
     commandListHeading = "%nCommands:%n",
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       ExitCodes.OK_TEXT,
       ExitCodes.FAILED_TEXT,
       MapCommand.NO_ANSWER_TEXT,
       MapCommand.REFUSED_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {"  ./apex server list", "  ./apex server leave 4", "  ./apex server leave --help"})
-public final class ServerCommand implements Runnable {
+public final class ServerCommand extends ApexCommand {
 
   @Override
-  public void run() {
+  public Integer call() {
     throw new UserMistake(
         "'apex server' needs a command: list, leave, replace, set or policy.",
         "To run a server, use 'apex up' or 'apex node'.");

@@ -5,7 +5,6 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.Member;
 import io.apexkv.client.core.ClusterDescription.Role;
@@ -164,12 +163,7 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
    *     clusters
    */
   public static ClusterView require(List<String> addresses) {
-    for (String address : addresses) {
-      String problem = Address.problem(address);
-      if (problem != null) {
-        throw new UserMistake(problem + ".", "Give the address of a node's client port.");
-      }
-    }
+
     ClusterView view = of(addresses, NodeOrigin.askOneCluster(addresses, PATIENCE));
     if (view == null) {
       throw new UserMistake(

@@ -166,7 +166,11 @@ public record Health(
   }
 
   static GroupStatus statusOf(long group, ClusterDescription description) {
-    for (GroupStatus status : description.groups()) {
+    List<GroupStatus> all = description.groups();
+    if (group >= 1 && group <= all.size() && all.get((int) group - 1).group() == group) {
+      return all.get((int) group - 1); // the usual place
+    }
+    for (GroupStatus status : all) {
       if (status.group() == group) {
         return status;
       }

@@ -69,8 +69,8 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     for (KeyspaceReport report : reports.values()) {
       Holding holding = report.holding(keyspace.id());
       if (holding != null && holding.tombstones() > 0) {
-        long millis = report.stampMillis() - Stamp.millis(holding.oldestTombstone());
-        ages.add(Duration.ofMillis(Math.max(0, millis)));
+        ages.add(
+            Duration.ofMillis(Stamp.ageMillis(holding.oldestTombstone(), report.stampMillis())));
       }
     }
     return ages.stream().max(Duration::compareTo);

@@ -25,10 +25,6 @@ public final class MapClient {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private interface MapQuestion<T> {
-    T ask(NodeConnection node) throws IOException;
-  }
-
   private final List<String> addresses;
   private final Duration timeout;
   private int turn;
@@ -98,7 +94,7 @@ public final class MapClient {
     own = own != null && own.isSure() ? own : origin;
   }
 
-  private <T> T repeat(String what, MapQuestion<T> question) {
+  private <T> T repeat(String what, NodeProbe.Question<T> question) {
     long beganNanos = System.nanoTime();
     while (true) {
       String address = addresses.get(turn);

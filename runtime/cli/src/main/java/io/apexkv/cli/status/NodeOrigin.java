@@ -1,11 +1,11 @@
 package io.apexkv.cli.status;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +46,9 @@ public final class NodeOrigin {
   }
 
   private static long askForLineage(String address) {
-    try (NodeConnection node = new NodeConnection(address, ClusterView.PATIENCE)) {
-      return node.map().map().identity().lineage();
-    } catch (IOException silent) {
-      return 0;
-    }
+    return NodeProbe.ask(address, ClusterView.PATIENCE, NodeConnection::map)
+        .map(report -> report.map().identity().lineage())
+        .orElse(0L);
   }
 
   /** Whether the node knows if its cluster has an incarnation, and which. */
@@ -74,9 +72,15 @@ public final class NodeOrigin {
   /**
    * Asks addresses that a user gave, all at once; answers stand in the same order.
    *
-   * @throws UserMistake if they are of different clusters
+   * @throws UserMistake if one is not an address, or they are of different clusters
    */
   static List<NodeProbe.Answer> askOneCluster(List<String> addresses, Duration patience) {
+    for (String address : addresses) {
+      String problem = Address.problem(address);
+      if (problem != null) {
+        throw new UserMistake(problem + ".", "Give the address of a node's client port.");
+      }
+    }
     long settledNanos = System.nanoTime() + SETTLING_TIME.toNanos();
     while (true) {
       List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, patience);

@@ -1,5 +1,7 @@
 package io.apexkv.cli.status;
 
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
@@ -10,21 +12,24 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Asks one node for its state, on a separate connection. */
+/** Asks nodes for their state, each on a separate connection. */
 public final class NodeProbe {
 
   private NodeProbe() {}
+
+  /** What to ask one node. */
+  public interface Question<T> {
+    /** Fails if the node does not answer. */
+    T ask(NodeConnection node) throws IOException;
+  }
 
   /** What came of asking. */
   public sealed interface Answer {
@@ -56,26 +61,18 @@ public final class NodeProbe {
 
   /** The newest map that these nodes have; null if the cluster was never changed, or none tells. */
   public static @Nullable ClusterMap newestMap(List<String> addresses, Duration limit) {
-    return atOnce(addresses, address -> askForMap(address, limit)).stream()
+    return atOnce(addresses, address -> ask(address, limit, NodeConnection::map)).stream()
         .flatMap(Optional::stream)
-        .filter(report -> report.version() > 0 && !report.map().isAsFounded())
+        .filter(NodeProbe::showsChange)
         .max(Comparator.comparingLong(MapReport::version))
         .map(MapReport::map)
         .orElse(null);
   }
 
-  private static Optional<MapReport> askForMap(String address, Duration limit) {
-    try (NodeConnection node = new NodeConnection(address, limit)) {
-      return Optional.of(node.map());
-    } catch (IOException failed) {
-      return Optional.empty();
-    }
-  }
-
   /** By node: what those of these nodes that answer have of the quorum keyspaces. */
   static Map<Integer, KeyspaceReport> keyspaces(List<NodeView> nodes, Duration limit) {
     List<Optional<KeyspaceReport>> answers =
-        atOnce(nodes.stream().map(NodeView::address).toList(), one -> askForKeyspaces(one, limit));
+        atOnce(nodes, node -> ask(node.address(), limit, NodeConnection::keyspaces));
     Map<Integer, KeyspaceReport> reports = new TreeMap<>();
     for (int i = 0; i < nodes.size(); i++) {
       int node = nodes.get(i).node();
@@ -84,27 +81,26 @@ public final class NodeProbe {
     return reports;
   }
 
-  private static Optional<KeyspaceReport> askForKeyspaces(String address, Duration limit) {
-    try (NodeConnection node = new NodeConnection(address, limit)) {
-      return Optional.of(node.keyspaces());
-    } catch (IOException failed) {
-      return Optional.empty();
-    }
+  /** Whether a cluster's map was ever changed. */
+  public static boolean showsChange(MapReport report) {
+    return report.version() > 0 && !report.map().isAsFounded();
   }
 
-  private static <T> List<T> atOnce(List<String> addresses, Function<String, T> question) {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<T>> asked = new ArrayList<>();
-      for (String address : addresses) {
-        asked.add(threads.submit(() -> question.apply(address)));
-      }
-      List<T> answers = new ArrayList<>();
-      for (Future<T> future : asked) {
-        answers.add(future.get());
-      }
-      return answers;
-    } catch (Exception impossible) { // a question throws nothing that is not a bug
-      throw new IllegalStateException(impossible);
+  /** Asks all nodes at once; answers stand in the same order. */
+  public static <N, T> List<T> atOnce(List<N> nodes, Function<N, T> question) {
+    List<CompletableFuture<T>> asked =
+        nodes.stream()
+            .map(node -> supplyAsync(() -> question.apply(node), Thread::startVirtualThread))
+            .toList();
+    return asked.stream().map(CompletableFuture::join).toList();
+  }
+
+  /** What a node answers; empty if it does not. */
+  public static <T> Optional<T> ask(String address, Duration limit, Question<T> question) {
+    try (NodeConnection node = new NodeConnection(address, limit)) {
+      return Optional.of(question.ask(node));
+    } catch (IOException silent) {
+      return Optional.empty();
     }
   }
 

@@ -4,7 +4,6 @@ import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
@@ -106,12 +105,7 @@ public final class Reachable {
   public static Reachable at(List<String> given) {
     List<String> addresses =
         given.stream().flatMap(some -> Arrays.stream(some.split(",", -1))).toList();
-    for (String address : addresses) {
-      String problem = Address.problem(address);
-      if (problem != null) {
-        throw new UserMistake(problem + ".", "Give the address of a node's client port.");
-      }
-    }
+
     List<String> answering = answering(addresses, ClusterView.PATIENCE);
     if (answering.isEmpty()) {
       answering = answering(addresses, SLOW_ANSWER_TIME);

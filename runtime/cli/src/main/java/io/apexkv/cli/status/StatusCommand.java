@@ -1,23 +1,19 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.Version;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
-import io.apexkv.cli.text.HelpText;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apex status}: how a cluster is. */
 @Command(
@@ -29,22 +25,18 @@ import picocli.CommandLine.Spec;
           + " committed entries a node has not applied yet. GETS and PUTS count since the node"
           + " started. A wider terminal shows more, --json shows everything."
     },
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
-    exitCodeListHeading = HelpText.EXIT_CODES,
     exitCodeList = {
       "0:Healthy: every node serves, and every group has a leader that all follow.",
       "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
           + " or disk, log or memory is full. Or too few nodes answer to tell.",
       ExitCodes.WRONG_USE_TEXT
     },
-    footerHeading = HelpText.EXAMPLES,
     footer = {
       "  ./apex status",
       "  ./apex status --json",
       "  ./apex status 10.0.0.1:7001 && echo healthy"
     })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends ApexCommand {
 
   @Parameters(
       arity = "0..*",
@@ -64,7 +56,6 @@ public final class StatusCommand implements Callable<Integer> {
   private boolean json;
 
   @Mixin private DirOption dir;
-  @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws IOException {

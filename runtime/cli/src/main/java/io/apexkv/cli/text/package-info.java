@@ -9,7 +9,6 @@
  *   <li>{@link io.apexkv.cli.text.ProgressLine}: one line that says what the command waits for.
  *   <li>{@link io.apexkv.cli.text.Amounts}: bytes, times and shares as a person reads them.
  *   <li>{@link io.apexkv.cli.text.JsonLine}: the same facts for a program.
- *   <li>{@link io.apexkv.cli.text.HelpText}: headings of the commands' help.
  *   <li>{@link io.apexkv.cli.text.ControlFilter}: escapes control characters in all output.
  * </ul>
  */

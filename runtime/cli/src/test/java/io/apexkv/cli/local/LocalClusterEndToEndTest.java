@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -92,6 +93,7 @@ class LocalClusterEndToEndTest {
 
   /** A write once went to whatever cluster ran on the same ports, and was answered by OK. */
   @Test
+  @Tag("full")
   void anotherClusterOnTheSamePortsIsNeitherReadNorWritten() throws Exception {
     PortList ports = freePorts(1);
     ApexRun up = apex("up", "--ports", ports.toString(), "--timeout", "120");
@@ -125,6 +127,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatCannotStartIsExplainedByItsOwnWords() throws Exception {
     ApexRun up = apex("up", "--ports", freePorts(1).toString(), "--timeout", "120");
     assertEquals(0, up.exitCode(), up::toString);
@@ -147,6 +150,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @Tag("full")
   void restartAllBeginsWithWhoIsDownAndNeverStopsTwoNodesAtATime() throws Exception {
     String ports = freePorts(3).toString();
     ApexRun up =

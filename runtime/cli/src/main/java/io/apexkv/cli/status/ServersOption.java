@@ -1,0 +1,34 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.DirOption;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The option {@code --servers} of a command that works on the local cluster without it. */
+public final class ServersOption {
+
+  @Option(
+      names = "--servers",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Nodes of the cluster, separated by commas; one that answers is enough. Default: the"
+              + " local cluster.")
+  private List<String> servers = List.of();
+
+  /** Empty for the local cluster. */
+  public List<String> given() {
+    return servers;
+  }
+
+  /**
+   * Finds the nodes that answer.
+   *
+   * @throws UserMistake if none does
+   */
+  public Reachable reach(DirOption dir) throws IOException {
+    return servers.isEmpty() ? Reachable.local(dir, "with --servers") : Reachable.at(servers);
+  }
+}
