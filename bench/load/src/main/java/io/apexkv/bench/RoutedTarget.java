@@ -11,7 +11,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -32,16 +34,17 @@ final class RoutedTarget implements Target {
     Placement placement = Placement.dealt(view.groups());
     int[] leaderOfGroup = IntStream.rangeClosed(1, view.groups()).map(view::leaderOf).toArray();
     ByteBuffer bytes = ByteBuffer.allocate(Load.KEY_BYTES);
+    Map<Integer, BitSet> keysOfLeader = new HashMap<>();
+    for (int key = 0; key < load.keys(); key++) {
+      long group = placement.groupOf(bytes.putLong(0, key), 0, Load.KEY_BYTES);
+      keysOfLeader.computeIfAbsent(leaderOfGroup[(int) group - 1], _ -> new BitSet()).set(key);
+    }
     RoutedTarget routed = new RoutedTarget(forwarding.servers());
     int led = 0;
     for (NodeView node : view.nodes()) {
-      BitSet keys = new BitSet();
-      for (int key = 0; key < load.keys(); key++) {
-        long group = placement.groupOf(bytes.putLong(0, key), 0, Load.KEY_BYTES);
-        keys.set(key, leaderOfGroup[(int) group - 1] == node.node());
-      }
-      led += keys.cardinality();
-      if (!keys.isEmpty()) {
+      BitSet keys = keysOfLeader.get(node.node());
+      if (keys != null) {
+        led += keys.cardinality();
         routed.leaders.add(new Leader(ServerAddress.resolve(node.address()), keys::get));
       }
     }

@@ -38,9 +38,4 @@ final class Zipf {
     int found = Arrays.binarySearch(cumulative, point);
     return keyOfRank[found >= 0 ? found : Math.min(-found - 1, cumulative.length - 1)];
   }
-
-  /** The key that is drawn most often. */
-  int mostPopular() {
-    return keyOfRank[0];
-  }
 }

@@ -1,6 +1,6 @@
 package io.apexkv.server.net;
 
-import io.apexkv.kernel.map.ClusterMap;
+import java.util.function.Consumer;
 
 /**
  * The bounds of a node's connections: sizes in bytes, times in nanoseconds.
@@ -41,9 +41,6 @@ public record NetBounds(
 
   private static final long SECOND = 1_000_000_000L;
 
-  /** Most other servers at a time: those of a full map, and a few that have not heard they left. */
-  public static final int MOST_PEERS = ClusterMap.MAX_PEERS;
-
   /** A server's bounds. */
   public static final NetBounds DEFAULT =
       new NetBounds(
@@ -80,91 +77,72 @@ public record NetBounds(
 
   /** These bounds with another patience, handshake time and silence: for tests that can't wait. */
   public NetBounds withPatience(long patience, long handshake, long silence) {
-    return new NetBounds(
-        connections,
-        standing,
-        clientBufferBytes,
-        backlogPauseBytes,
-        backlogCloseBytes,
-        batchRequests,
-        peerCreditBytes,
-        patience,
-        handshake,
-        idleNanos,
-        silence,
-        dialLeastNanos,
-        dialMostNanos);
+    return but(
+        copy -> {
+          copy.patienceNanos = patience;
+          copy.handshakeNanos = handshake;
+          copy.peerSilenceNanos = silence;
+        });
   }
 
   /** These bounds with room for other numbers of connections. */
   public NetBounds withPlaces(int mostConnections, int mostStanding) {
-    return new NetBounds(
-        mostConnections,
-        mostStanding,
-        clientBufferBytes,
-        backlogPauseBytes,
-        backlogCloseBytes,
-        batchRequests,
-        peerCreditBytes,
-        patienceNanos,
-        handshakeNanos,
-        idleNanos,
-        peerSilenceNanos,
-        dialLeastNanos,
-        dialMostNanos);
+    return but(
+        copy -> {
+          copy.connections = mostConnections;
+          copy.standing = mostStanding;
+        });
   }
 
   /** These bounds with as many bytes of buffers for clients. */
   public NetBounds withClientBuffers(long bytes) {
-    return new NetBounds(
-        connections,
-        standing,
-        bytes,
-        backlogPauseBytes,
-        backlogCloseBytes,
-        batchRequests,
-        peerCreditBytes,
-        patienceNanos,
-        handshakeNanos,
-        idleNanos,
-        peerSilenceNanos,
-        dialLeastNanos,
-        dialMostNanos);
+    return but(copy -> copy.clientBufferBytes = bytes);
   }
 
   /** These bounds with others for clients. */
   public NetBounds withClients(int mostConnections, int pauseBytes, int closeBytes) {
-    return new NetBounds(
-        mostConnections,
-        standing,
-        clientBufferBytes,
-        pauseBytes,
-        closeBytes,
-        batchRequests,
-        peerCreditBytes,
-        patienceNanos,
-        handshakeNanos,
-        idleNanos,
-        peerSilenceNanos,
-        dialLeastNanos,
-        dialMostNanos);
+    return but(
+        copy -> {
+          copy.connections = mostConnections;
+          copy.backlogPauseBytes = pauseBytes;
+          copy.backlogCloseBytes = closeBytes;
+        });
   }
 
   /** These bounds with as many requests in a batch. */
   public NetBounds withBatch(int requests) {
+    return but(copy -> copy.batchRequests = requests);
+  }
+
+  private NetBounds but(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new NetBounds(
-        connections,
-        standing,
-        clientBufferBytes,
-        backlogPauseBytes,
-        backlogCloseBytes,
-        requests,
+        copy.connections,
+        copy.standing,
+        copy.clientBufferBytes,
+        copy.backlogPauseBytes,
+        copy.backlogCloseBytes,
+        copy.batchRequests,
         peerCreditBytes,
-        patienceNanos,
-        handshakeNanos,
+        copy.patienceNanos,
+        copy.handshakeNanos,
         idleNanos,
-        peerSilenceNanos,
+        copy.peerSilenceNanos,
         dialLeastNanos,
         dialMostNanos);
+  }
+
+  /** The components that a {@code with} method can change. */
+  private final class Copy {
+    int connections = connections();
+    int standing = standing();
+    long clientBufferBytes = clientBufferBytes();
+    int backlogPauseBytes = backlogPauseBytes();
+    int backlogCloseBytes = backlogCloseBytes();
+    int batchRequests = batchRequests();
+    long patienceNanos = patienceNanos();
+    long handshakeNanos = handshakeNanos();
+    long peerSilenceNanos = peerSilenceNanos();
   }
 }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;
@@ -38,7 +39,7 @@ final class Peers {
   private final int self;
   private final Layout layout;
 
-  /** Those that are dialled or connected: at most {@link NetBounds#MOST_PEERS}, and gone ones. */
+  /** Those that are dialled or connected: at most {@link ClusterMap#MAX_PEERS}, and gone ones. */
   private final List<Peer> others = new ArrayList<>();
 
   /** Lost servers whose address this node has taken. */
@@ -279,13 +280,13 @@ final class Peers {
     }
     if (byNode(sender) == null
         && others.stream().filter(peer -> !peer.isGone || peer.link != null).count()
-            >= NetBounds.MOST_PEERS) {
+            >= ClusterMap.MAX_PEERS) {
       return new Refusal(
           Refusal.SENDER,
           "node "
               + self
               + " has no room for more than "
-              + NetBounds.MOST_PEERS
+              + ClusterMap.MAX_PEERS
               + " other servers; stop those that have left");
     }
     return null;

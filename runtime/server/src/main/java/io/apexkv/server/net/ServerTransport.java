@@ -102,7 +102,7 @@ public final class ServerTransport implements AutoCloseable {
     this.peerBuffers =
         new BufferPool(
             2L
-                * NetBounds.MOST_PEERS
+                * ClusterMap.MAX_PEERS
                 * (bounds.peerCreditBytes() + 3L * BufferPool.LARGEST_FRAME_BYTES));
     this.clients = new Clients(this, bounds, protocols);
     this.peers = new Peers(this, bounds, cluster, node, members, layout);

@@ -1,6 +1,7 @@
 package io.apexkv.server.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.server.disk.FileDisk;
 import io.apexkv.server.net.NetBounds;
 import java.lang.management.ManagementFactory;
@@ -52,7 +53,7 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   NetBounds applyTo(NetBounds bounds, int peers) throws StartRefused {
     long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + 2L * peers;
     needed +=
-        Math.clamp((mostFiles - needed) / LATER_PARTS, 0, NetBounds.MOST_PEERS); // for later ones
+        Math.clamp((mostFiles - needed) / LATER_PARTS, 0, ClusterMap.MAX_PEERS); // for later ones
     long left = mostFiles - needed;
     int standing = Math.clamp(left / 8, 2, bounds.standing());
     long clients = Math.min(left - standing, heapBytes / HEAP_SHARE / HEAP_BYTES_A_CLIENT);

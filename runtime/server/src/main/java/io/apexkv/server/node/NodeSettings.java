@@ -12,6 +12,7 @@ import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.RedisAtomicity;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The settings of a node.
@@ -61,44 +62,6 @@ public record NodeSettings(
     members = List.copyOf(members);
   }
 
-  /** Settings whose Redis commands are atomic as a whole. */
-  public NodeSettings(
-      int node,
-      String bind,
-      int port,
-      List<Member> members,
-      Path dataDirectory,
-      @Nullable ClusterId cluster,
-      Limits limits,
-      Timing timing,
-      DurabilityMode durability,
-      NetBounds bounds,
-      long memoryBytes,
-      long drainMillis,
-      @Nullable Path record,
-      long recordBytes,
-      ClusterKeys keys,
-      Compatibility compatibility) {
-    this(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        limits,
-        timing,
-        durability,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        keys,
-        compatibility,
-        RedisAtomicity.WHOLE);
-  }
-
   /** A node with the usual bounds. */
   public static NodeSettings of(
       int node, String bind, int port, List<Member> members, Path dataDirectory) {
@@ -118,160 +81,88 @@ public record NodeSettings(
         null,
         DEFAULT_RECORD_BYTES,
         ClusterKeys.NONE,
-        Compatibility.DEFAULT);
+        Compatibility.DEFAULT,
+        RedisAtomicity.WHOLE);
   }
 
   /** The same, which must belong to a cluster. */
   public NodeSettings withCluster(@Nullable ClusterId itsCluster) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        itsCluster,
-        limits,
-        timing,
-        durability,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        keys,
-        compatibility,
-        redisAtomicity);
+    return but(copy -> copy.cluster = itsCluster);
   }
 
   /** The same with other bounds of the kernel. */
   public NodeSettings withLimits(Limits others, Timing otherTiming, long otherMemoryBytes) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        others,
-        otherTiming,
-        durability,
-        bounds,
-        otherMemoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        keys,
-        compatibility,
-        redisAtomicity);
+    return but(
+        copy -> {
+          copy.limits = others;
+          copy.timing = otherTiming;
+          copy.memoryBytes = otherMemoryBytes;
+        });
   }
 
   /** The same with another rule for when an entry is stored. */
   public NodeSettings withDurability(DurabilityMode mode) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        limits,
-        timing,
-        mode,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        keys,
-        compatibility,
-        redisAtomicity);
+    return but(copy -> copy.durability = mode);
   }
 
   /** The same, recorded. */
   public NodeSettings withRecord(@Nullable Path file, long bytes) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        limits,
-        timing,
-        durability,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        file,
-        bytes,
-        keys,
-        compatibility,
-        redisAtomicity);
+    return but(
+        copy -> {
+          copy.record = file;
+          copy.recordBytes = bytes;
+        });
   }
 
   /** The same with the cluster's keys. */
   public NodeSettings withKeys(ClusterKeys others) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        limits,
-        timing,
-        durability,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        others,
-        compatibility,
-        redisAtomicity);
+    return but(copy -> copy.keys = others);
   }
 
   /** The same with other help for the programs of earlier releases. */
   public NodeSettings withCompatibility(Compatibility other) {
-    return new NodeSettings(
-        node,
-        bind,
-        port,
-        members,
-        dataDirectory,
-        cluster,
-        limits,
-        timing,
-        durability,
-        bounds,
-        memoryBytes,
-        drainMillis,
-        record,
-        recordBytes,
-        keys,
-        other,
-        redisAtomicity);
+    return but(copy -> copy.compatibility = other);
   }
 
   /** The same with another rule for Redis commands about several partitions. */
   public NodeSettings withRedisAtomicity(RedisAtomicity other) {
+    return but(copy -> copy.redisAtomicity = other);
+  }
+
+  private NodeSettings but(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new NodeSettings(
         node,
         bind,
         port,
         members,
         dataDirectory,
-        cluster,
-        limits,
-        timing,
-        durability,
+        copy.cluster,
+        copy.limits,
+        copy.timing,
+        copy.durability,
         bounds,
-        memoryBytes,
+        copy.memoryBytes,
         drainMillis,
-        record,
-        recordBytes,
-        keys,
-        compatibility,
-        other);
+        copy.record,
+        copy.recordBytes,
+        copy.keys,
+        copy.compatibility,
+        copy.redisAtomicity);
+  }
+
+  /** The components that a {@code with} method can change. */
+  private final class Copy {
+    @Nullable ClusterId cluster = cluster();
+    Limits limits = limits();
+    Timing timing = timing();
+    DurabilityMode durability = durability();
+    long memoryBytes = memoryBytes();
+    @Nullable Path record = record();
+    long recordBytes = recordBytes();
+    ClusterKeys keys = keys();
+    Compatibility compatibility = compatibility();
+    RedisAtomicity redisAtomicity = redisAtomicity();
   }
 }

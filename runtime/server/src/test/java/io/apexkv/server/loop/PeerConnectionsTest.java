@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.Refusal;
@@ -184,7 +185,7 @@ class PeerConnectionsTest {
   void serversThatJoinedAreAcceptedWithinABound() throws Exception {
     List<RawPeer> joined = new ArrayList<>();
     try {
-      for (int id = 10; joined.size() < NetBounds.MOST_PEERS - 1; id++) { // node 3 is expected
+      for (int id = 10; joined.size() < ClusterMap.MAX_PEERS - 1; id++) { // node 3 is expected
         joined.add(greetAsJoined(id));
         joined.getLast().readHello();
       }
