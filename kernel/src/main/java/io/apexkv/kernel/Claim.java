@@ -1,6 +1,8 @@
 package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Identity;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +13,19 @@ import java.util.List;
  * docs/reference/peer-protocol.md}.
  *
  * @param sinceBoot all its boots from this counter on have had the same bits for the directory
- * @param lineage of its cluster; 0 if it knows none
+ * @param identity of its cluster, as far as it knows it
  * @param refusedBootId the boot in which its directory was refused before an operator readmitted
  *     it; 0 if that never happened
  * @param others the other servers that it knows
  */
 public record Claim(
-    int node, long bootId, long sinceBoot, long lineage, long refusedBootId, List<Heard> others) {
+    int node,
+    long bootId,
+    long sinceBoot,
+    Identity identity,
+    long refusedBootId,
+    List<Heard> others,
+    RecentBoots boots) {
 
   /**
    * Another server.
@@ -29,11 +37,16 @@ public record Claim(
   /** Most other servers that a claim names. */
   static final int MOST_OTHERS = 80;
 
-  private static final int HEAD_BYTES = 36;
+  private static final int HEAD_BYTES = 28;
   private static final int ROW_BYTES = 10;
 
   public Claim {
     others = List.copyOf(others);
+  }
+
+  /** The lineage of its cluster; 0 if it knows none. */
+  public long lineage() {
+    return identity.lineage();
   }
 
   /** Why the two servers must not be connected; empty if they may be. */
@@ -43,13 +56,24 @@ public record Claim(
   }
 
   private String objectionTo(Claim other) {
-    boolean bothKnow = lineage != 0 && other.lineage != 0;
-    if (bothKnow && lineage != other.lineage) {
+    boolean bothKnow = lineage() != 0 && other.lineage() != 0;
+    if (bothKnow && lineage() != other.lineage()) {
       return "nodes "
           + node
           + " and "
           + other.node
           + " belong to different clusters that have the same id";
+    }
+    if (bothKnow
+        && identity.incarnation() != other.identity.incarnation()
+        && !identity.succeeds(other.identity, other.node)
+        && !other.identity.succeeds(identity, node)) {
+      return "nodes "
+          + node
+          + " and "
+          + other.node
+          + " are on different sides of a refounding. Stop the servers that were given up, and all"
+          + " that have joined them";
     }
     if (knowsLostBoot(other)) {
       return "node "
@@ -68,7 +92,7 @@ public record Claim(
           + " with another data directory. This one is of another cluster with the same id, or"
           + " newly formatted, or an older copy";
     }
-    if (lineage != 0 && other.lineage == 0 && !other.isNew() && !sharesDirectory(other)) {
+    if (lineage() != 0 && other.lineage() == 0 && !other.isNew() && !sharesDirectory(other)) {
       return "node "
           + other.node
           + " has run with other servers than those of node "
@@ -96,8 +120,8 @@ public record Claim(
 
   /** Whether all that this server remembers under the other's id is about the other. */
   boolean isWitnessOf(Claim other) {
-    if (lineage != 0 && other.lineage != 0) {
-      return lineage == other.lineage;
+    if (lineage() != 0 && other.lineage() != 0) {
+      return lineage() == other.lineage();
     }
     long heard = heard(other.node);
     return heard == 0 || BootId.isOfSameDirectory(heard, other.bootId);
@@ -133,31 +157,45 @@ public record Claim(
 
   /** Its bytes, as HELLO and recordings have them. */
   public byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + ROW_BYTES * others.size());
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            HEAD_BYTES + ROW_BYTES * others.size() + identity.bytes() + boots.bytes());
     out.putChar((char) node).putChar((char) others.size());
-    out.putLong(bootId).putLong(sinceBoot).putLong(lineage).putLong(refusedBootId);
+    out.putLong(bootId).putLong(sinceBoot).putLong(refusedBootId);
     for (Heard each : others) {
       out.putChar((char) each.node).putLong(each.bootId);
     }
+    identity.encode(out);
+    boots.encode(out);
     return out.array();
   }
 
   /** Reads a claim, and skips what follows it; null if the bytes are too few. */
   public static @Nullable Claim decode(ByteBuffer buffer, int offset, int length) {
-    if (length < HEAD_BYTES || length < HEAD_BYTES + ROW_BYTES * buffer.getChar(offset + 2)) {
+    if (length < HEAD_BYTES) {
       return null;
     }
-    List<Heard> others = new ArrayList<>();
-    for (int row = 0; row < buffer.getChar(offset + 2); row++) {
-      int at = offset + HEAD_BYTES + ROW_BYTES * row;
-      others.add(new Heard(buffer.getChar(at), buffer.getLong(at + 2)));
+    ByteBuffer in = buffer.slice(offset, length);
+    try {
+      int node = in.getChar();
+      int rows = in.getChar();
+      long bootId = in.getLong();
+      long sinceBoot = in.getLong();
+      long refusedBootId = in.getLong();
+      List<Heard> others = new ArrayList<>();
+      for (int row = 0; row < rows; row++) {
+        others.add(new Heard(in.getChar(), in.getLong()));
+      }
+      return new Claim(
+          node,
+          bootId,
+          sinceBoot,
+          Identity.decode(in),
+          refusedBootId,
+          others,
+          RecentBoots.decode(in));
+    } catch (BufferUnderflowException cut) {
+      return null;
     }
-    return new Claim(
-        buffer.getChar(offset),
-        buffer.getLong(offset + 4),
-        buffer.getLong(offset + 12),
-        buffer.getLong(offset + 20),
-        buffer.getLong(offset + 28),
-        others);
   }
 }

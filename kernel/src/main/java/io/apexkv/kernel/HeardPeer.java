@@ -92,6 +92,14 @@ final class HeardPeer {
     accuses = false;
   }
 
+  /**
+   * Whether the peer's last boots show a {@link #loss}, which later boots and writes have hidden.
+   */
+  boolean isAnotherCopy(RecentBoots boots) {
+    loss = boots.contradiction(earlierBootId, leastPosition);
+    return !loss.isEmpty();
+  }
+
   /** The peer may be a stranger. What it has said must not count against the real server. */
   void disbelieve() {
     isIgnored = true;

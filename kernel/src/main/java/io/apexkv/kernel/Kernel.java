@@ -466,6 +466,7 @@ public final class Kernel implements Inputs, RaftListener {
     bootId = BootId.of(bootCounter, seed, wal.notes().own().firstBootId());
     traces.add(Trace.RECOVERED, 0, bootCounter, entries);
     outbox.logReached(wal.notes().logPosition());
+    wal.notes().booted(bootId);
     rollbackGuard.recovered();
     if (wal.notes().isInDoubt()) {
       groups.recoverInDoubt();

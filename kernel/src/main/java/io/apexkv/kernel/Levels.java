@@ -3,12 +3,12 @@ package io.apexkv.kernel;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.service.MapService;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockNotes;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ final class Levels implements PeerReceiver {
    *   2  disk format 5; docs/guides/upgrading.md lists the rest
    * </pre>
    */
-  static final int PROGRAM = 2;
+  static final int PROGRAM = ClusterLevel.TWO;
 
   private static final int UNKNOWN = -1;
 
@@ -95,24 +95,33 @@ final class Levels implements PeerReceiver {
               + ", but this program knows only level "
               + own
               + ". Start this server with the version of ApexKV that the others run");
-    } else if (map.level() < offered && lowest(map) > map.level()) {
-      if (!kernel.hasMapGroup() && lowest(map) >= 2) {
+    } else if (map.level() < own && due(map) > map.level()) {
+      if (!kernel.hasMapGroup() && due(map) >= ClusterLevel.TWO) {
         // So a new cluster has its level before a partition takes a key with a time to live.
         kernel.group(ClusterMap.GROUP).recovery().hurry(kernel.nowNanos());
       }
       kernel.group(ClusterMap.GROUP);
       if (maps.isIdleLeader()) {
-        ClusterMap risen = map.withLevel(lowest(map));
+        ClusterMap risen = map.withLevel(due(map));
         maps.write(map.incarnation() == 0 ? maps.renewed(risen) : risen);
       }
     }
+  }
+
+  /**
+   * The level that the cluster shall have. A restored one has data of level 2 from its start, so no
+   * server can hold it below, and none of a release may get in.
+   */
+  private int due(ClusterMap map) {
+    int ofData = kernel.wal().notes().isAtLevel2() ? ClusterLevel.TWO : 0;
+    return map.servers().isEmpty() ? UNKNOWN : Math.max(Math.min(own, ofData), lowest(map));
   }
 
   @SuppressWarnings("ReferenceEquality") // a map never changes
   private int lowest(ClusterMap map) {
     if (lowestOf != map) {
       lowestOf = map;
-      lowest = map.servers().isEmpty() ? UNKNOWN : offered;
+      lowest = offered;
       int absent = 0;
       for (ServerRow server : map.servers()) {
         if (server.id() == kernel.config().node() || server.state() == ServerRow.State.LOST) {
@@ -124,7 +133,7 @@ final class Levels implements PeerReceiver {
           lowest = (int) Math.min(lowest, told.get(server.id()));
         }
       }
-      if (absent > 0 && (lowest < Identity.LEVEL || 2 * absent >= map.servers().size())) {
+      if (absent > 0 && (lowest < ClusterLevel.TWO || 2 * absent >= map.servers().size())) {
         lowest = UNKNOWN;
       }
     }

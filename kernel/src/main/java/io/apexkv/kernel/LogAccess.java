@@ -4,6 +4,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.LogReads;
 import io.apexkv.kernel.raft.LogSink;
 import io.apexkv.kernel.raft.RoomLevel;
+import io.apexkv.kernel.service.LogEntry;
 import io.apexkv.kernel.service.Service;
 import io.apexkv.kernel.store.wal.ReadHandler;
 import io.apexkv.kernel.store.wal.Wal;
@@ -41,9 +42,14 @@ final class LogAccess implements LogSink, LogReads, Service.LogView {
     return wal.truncate(group, fromIndex);
   }
 
+  /** Entries of level 2 wait until the superblock keeps older programs from reading them. */
   @Override
   public int entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
+    if (!wal.notes().isDurablyAtLevel2() && LogEntry.needLevel2(buffer, offset, count)) {
+      wal.notes().atLevel2();
+      return 0;
+    }
     return wal.entries(group, firstIndex, count, buffer, offset, length);
   }
 
@@ -83,6 +89,11 @@ final class LogAccess implements LogSink, LogReads, Service.LogView {
   @Override
   public void endRead() {
     wal.endRead();
+  }
+
+  @Override
+  public long committedVersion(long group) {
+    return wal.notes().committedVersion(group);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.map.ServerRow;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.service.MapService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +136,7 @@ final class Membership implements MapService.Owner {
       changed(maps);
       tickAtNanos = nowNanos;
     }
-    saveLineage();
+    saveIdentity();
     if (nowNanos >= tickAtNanos) {
       Timing timing = kernel.config().timing();
       tickAtNanos =
@@ -149,13 +151,19 @@ final class Membership implements MapService.Owner {
     }
   }
 
-  /** With unsafe durability, a map that is not on disk may still be lost, and another one drawn. */
-  private void saveLineage() {
-    long lineage = map.identity().lineage();
-    if (lineage != 0
-        && lineage != wal.notes().lineage()
+  /**
+   * With unsafe durability, a map that is not on disk may still be lost, and another one drawn. And
+   * a node that reads the log of group 0 meets earlier identities than the one that it has saved.
+   */
+  private void saveIdentity() {
+    Identity identity = map.identity();
+    Identity saved = wal.notes().identity();
+    boolean isNews =
+        identity.lineage() != saved.lineage() || identity.succeeds(saved, kernel.config().node());
+    if (identity.lineage() != 0
+        && isNews
         && kernel.view(ClusterMap.GROUP).durableIndex() >= version) {
-      wal.notes().belongsTo(lineage);
+      wal.notes().belongsTo(identity);
     }
   }
 
@@ -169,7 +177,7 @@ final class Membership implements MapService.Owner {
     version = maps.version();
     isSettled = map.isSettled();
     isAsFounded = map.isAsFounded();
-    if (map.level() >= 2) {
+    if (map.level() >= ClusterLevel.TWO) {
       wal.notes().atLevel2();
     }
     hosting.mapChanged();

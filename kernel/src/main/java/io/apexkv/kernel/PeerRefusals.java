@@ -52,7 +52,13 @@ final class PeerRefusals implements PeerReceiver {
     OwnRow own = wal.notes().own();
     long sinceBoot = BootId.counter(own.firstBootId());
     return new Claim(
-        node, kernel.bootId(), sinceBoot, wal.notes().lineage(), own.refusedBootId(), others);
+        node,
+        kernel.bootId(),
+        sinceBoot,
+        wal.notes().identity(),
+        own.refusedBootId(),
+        others,
+        wal.notes().boots());
   }
 
   /** A handshake has ended, with a connection or without. */
@@ -66,6 +72,7 @@ final class PeerRefusals implements PeerReceiver {
     if (objection.isEmpty()) {
       if (peer.bootId() == other.bootId()) {
         peer.isWitness = other.isWitnessOf(own);
+        guard.greeted(peer, other.boots());
       }
     } else if (other.knowsLostBoot(own) && other.isWitnessOf(own)) {
       endAsOlderCopy(objection, own.refusedBootId());
@@ -93,6 +100,7 @@ final class PeerRefusals implements PeerReceiver {
     if (isRemoved && (peer.isWitness || expectsRemoval())) {
       kernel.endAs(HaltReason.REMOVED, refusal.sentence());
     } else if (peer.isWitness) {
+      peer.disbelieve(); // if it is a copy, a readmitted directory must still know the original
       endAsOlderCopy(refusal.sentence(), kernel.bootId());
     } else {
       peer.disbelieve();
@@ -131,7 +139,7 @@ final class PeerRefusals implements PeerReceiver {
       HeardPeer known = guard.find(server.node());
       accusers += known != null && known.accuses ? 1 : 0;
     }
-    if (accusers > 1 && 2 * accusers > servers.size() && wal.notes().lineage() == 0) {
+    if (accusers > 1 && 2 * accusers > servers.size() && wal.notes().identity().lineage() == 0) {
       String doubt =
           ". Most servers refuse this node. If they may be of another cluster, correct --peers and"
               + " start it again: its directory is not marked.";

@@ -79,6 +79,13 @@ final class RollbackGuard implements PeerGate {
     voter(peer).connected(bootId);
   }
 
+  /** A peer that has just connected has told its last boots. */
+  void greeted(HeardPeer peer, RecentBoots boots) {
+    if (peer.isAnotherCopy(boots)) {
+      kernel.traces().add(Trace.PEER_OUTDATED, 0, peer.node(), peer.bootCounter());
+    }
+  }
+
   /** Whether a peer is known to have left. After a boot, the disk knows that before the map. */
   boolean isGone(int peer) {
     HeardPeer known = find(peer);
@@ -151,8 +158,9 @@ final class RollbackGuard implements PeerGate {
     }
   }
 
-  /** Writes what was heard into the superblock. */
+  /** Writes what was heard into the superblock, and with it how far the log is committed. */
   void save() {
+    wal.notes().committed(kernel.service()::durableVersion);
     List<Superblock.Voter> rows = new ArrayList<>(voters.length);
     for (HeardPeer voter : voters) {
       rows.add(voter.row());

@@ -3,6 +3,8 @@ package io.apexkv.kernel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.map.Identity;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,12 +23,13 @@ final class ClaimTest {
         node,
         bootOf(node),
         1,
-        lineage,
+        new Identity(lineage, lineage, List.of()),
         0,
         IntStream.rangeClosed(1, 5)
             .filter(other -> other != node)
             .mapToObj(other -> new Claim.Heard(other, heard.contains(other) ? bootOf(other) : 0))
-            .toList());
+            .toList(),
+        RecentBoots.NONE);
   }
 
   @Test
@@ -41,11 +44,12 @@ final class ClaimTest {
             1,
             bootOf(1),
             1,
-            0,
+            Identity.NONE,
             0,
             IntStream.rangeClosed(2, 5)
                 .mapToObj(other -> new Claim.Heard(other, other % 2 == 0 ? bootOf(other + 10) : 0))
-                .toList());
+                .toList(),
+            RecentBoots.NONE);
     assertTrue(FOUNDER.objection(ofOthers).contains("has run with other servers"));
   }
 }

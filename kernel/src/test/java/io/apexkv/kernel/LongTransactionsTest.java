@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.LongTxn;
 import io.apexkv.kernel.wire.Placement;
@@ -44,11 +45,11 @@ final class LongTransactionsTest {
 
   private static MiniCluster atLevel2(MiniCluster cluster) {
     for (MiniServer server : cluster.servers) {
-      server.level = HiddenKeys.LEVEL;
+      server.level = ClusterLevel.TWO;
       cluster.restart(server);
     }
     for (MiniServer server : cluster.servers) {
-      cluster.await(() -> server.kernel.map().level() == HiddenKeys.LEVEL, "the level rises");
+      cluster.await(() -> server.kernel.map().level() == ClusterLevel.TWO, "the level rises");
     }
     return cluster;
   }

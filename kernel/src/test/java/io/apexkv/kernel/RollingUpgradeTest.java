@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.MiniClient.Payload;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,51 @@ final class RollingUpgradeTest {
     start(3, 2);
     start(1, 2);
     assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
+  }
+
+  @Test
+  void aFollowerRaisesItsDiskFormatBeforeItLogsAnEntryOfLevelTwo() {
+    cluster = new MiniCluster(3, 1);
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          int kind = PeerFrame.kind(frame, 0);
+          boolean isMap = kind == PeerFrame.APPEND && PeerFrame.group(frame, 0) == 0;
+          return (isMap && receiver == 3) || (kind == PeerFrame.PRE_VOTE && sender == 3) ? 0 : 1;
+        };
+    for (int node = 3; node >= 1; node--) {
+      start(node, 2);
+    }
+    MiniServer leader = cluster.elect(1);
+    assertEquals(2, leader.kernel.map().level());
+    assertTrue(diskFormat(3) < Superblock.VERSION_AT_LEVEL_2);
+    long index = leader.kernel.view(1).lastIndex() + 1;
+    MiniTransaction.send(new MiniClient(cluster, leader, 1), "GRANT lease - #9000");
+    int formatBefore = 0;
+    for (int i = 0; i < 100 && cluster.server(3).kernel.view(1).durableIndex() < index; i++) {
+      formatBefore = diskFormat(3);
+      cluster.step();
+    }
+    assertEquals(index, cluster.server(3).kernel.view(1).durableIndex());
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, formatBefore);
+  }
+
+  @Test
+  void nobodyHoldsARestoredClusterBelowTheLevelOfItsData() {
+    for (MiniServer server : cluster.servers) {
+      cluster.kill(server);
+      Superblock restored =
+          Superblock.formatted(server.config.cluster(), server.node, 2).with(Superblock.AT_LEVEL_2);
+      ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
+      restored.encode(file, Superblock.SLOT_BYTES);
+      restored.withSequence(2).encode(file, 0);
+      server.files.clear();
+      server.files.put(Superblock.FILE, file.array());
+      server.compatibility = new Compatibility(0, false);
+    }
+    start(1, 2);
+    start(2, 2);
+    assertEquals(2, cluster.server(1).kernel.map().level());
+    assertTrue(cluster.server(1).kernel.claim().lineage() != 0, "so it refuses every release");
   }
 
   private int diskFormat(int node) {

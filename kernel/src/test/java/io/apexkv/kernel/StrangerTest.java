@@ -197,25 +197,55 @@ class StrangerTest {
     }
   }
 
-  @Test
-  void goodDirectoriesThatACopyOfTheClusterHasRefusedComeBack() {
-    MiniCluster cluster = founded(1, RISEN, 3);
+  /** Copies all directories, and starts the copies elsewhere a few times. */
+  private static MiniCluster twinOf(MiniCluster cluster) {
     MiniCluster twin = formatted(2, RISEN, 0);
     for (int boot = 0; boot < 3; boot++) {
       for (int node = 1; node <= 3; node++) {
         start(twin, node, copy((boot == 0 ? cluster : twin).server(node)));
       }
     }
-    cluster.kill(cluster.server(2));
-    start(cluster, 3, copy(twin.server(3)));
-    assertTrue(superblock(cluster.server(1)).has(Superblock.REFUSED));
+    return twin;
+  }
 
+  private static void write(MiniCluster cluster, int count) {
+    MiniClient client = new MiniClient(cluster, cluster.elect(1), 99);
+    for (int i = 0; i < count; i++) {
+      client.put("k", "v");
+      assertEquals("OK", client.text());
+    }
+    cluster.run(1_100);
+  }
+
+  @Test
+  void aCopyOfTheClusterHaltsNobodyWhoHasWrittenSinceHoweverFarItHasCome() {
+    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster twin = twinOf(cluster);
+    write(cluster, 1);
+    write(twin, 30);
+    Map<FileId, byte[]> real = copy(cluster.server(3));
+    start(cluster, 3, copy(twin.server(3)));
+    assertServes(cluster);
+    start(cluster, 3, real);
+    cluster.assertEqualReplicas(1);
+  }
+
+  /** Without a write since, they are exactly what older copies of the twin's directories are. */
+  @Test
+  void goodDirectoriesThatACopyOfTheClusterHasRefusedComeBack() {
+    MiniCluster cluster = founded(1, RISEN, 3);
+    Map<FileId, byte[]> real = copy(cluster.server(3));
+    start(cluster, 3, copy(twinOf(cluster).server(3)));
     cluster.kill(cluster.server(3));
-    cluster.restart(cluster.server(2));
+    for (int node = 1; node <= 2; node++) {
+      assertTrue(superblock(cluster.server(node)).has(Superblock.REFUSED));
+      cluster.kill(cluster.server(node));
+    }
     readmit(cluster, cluster.server(1));
-    cluster.run(500);
-    assertEquals("", cluster.server(1).halted);
-    assertTrue(cluster.connected(1, 2));
+    readmit(cluster, cluster.server(2));
     assertTrue(superblock(cluster.server(1)).has(Superblock.IN_DOUBT));
+    start(cluster, 3, real);
+    assertServes(cluster);
+    cluster.assertEqualReplicas(1);
   }
 }

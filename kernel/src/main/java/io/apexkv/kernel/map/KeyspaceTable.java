@@ -18,9 +18,6 @@ import java.util.List;
 public record KeyspaceTable(
     int highest, List<Keyspace> rows, List<String> droppedNames, long clocksMeetMillis) {
 
-  /** The level of the cluster from which a table has dropped names, and a time when clocks meet. */
-  public static final int EXTENDED_LEVEL = 2;
-
   /** Of a cluster that never had one. */
   public static final KeyspaceTable NONE = new KeyspaceTable(0, List.of());
 

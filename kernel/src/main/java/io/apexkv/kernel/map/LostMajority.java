@@ -15,9 +15,6 @@ import java.util.List;
  */
 public final class LostMajority {
 
-  /** From this level on, a refounded partition skips the versions of its lost writes. */
-  public static final int JUMP_LEVEL = 2;
-
   /** Lost servers may have used ids from maps that no survivor has; so many are skipped. */
   private static final long SKIPPED_REPLICAS = 1 << 16;
 

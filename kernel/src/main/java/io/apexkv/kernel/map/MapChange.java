@@ -42,11 +42,7 @@ public sealed interface MapChange {
   record Relabel(int server, String zone, int virtualNodes) implements MapChange {}
 
   /** Gives a server another address. It asks for that itself. */
-  record Move(int server, String address) implements MapChange {
-
-    /** The least level of the cluster. */
-    public static final int LEVEL = 2;
-  }
+  record Move(int server, String address) implements MapChange {}
 
   /** Sets what the cluster does by itself. */
   record SetPolicy(ClusterMap.Policy policy) implements MapChange {}

@@ -150,9 +150,7 @@ public final class MapCodec {
     Identity identity = map.identity();
     boolean isExtended = KeyspaceCodec.isExtended(map.keyspaces());
     if (identity.lineage() != 0 || isExtended) {
-      out.number(map.level())
-          .row(KeyspaceCodec.fieldsOf(map.keyspaces()))
-          .row(new FieldWriter().number(identity.lineage()).number(identity.incarnation()));
+      out.number(map.level()).row(KeyspaceCodec.fieldsOf(map.keyspaces())).row(fieldsOf(identity));
       return isExtended ? out.row(KeyspaceCodec.extensionOf(map.keyspaces())) : out;
     }
     return map.keyspaces().highest() == 0
@@ -269,8 +267,26 @@ public final class MapCodec {
         highestServer, highestReplica, policy, level, servers, assignments, keyspaces, identity);
   }
 
+  private static FieldWriter fieldsOf(Identity identity) {
+    FieldWriter formers = new FieldWriter();
+    for (Identity.Former former : identity.formers()) {
+      formers.number(former.incarnation()).number(former.highestServer());
+    }
+    FieldWriter out = new FieldWriter().number(identity.lineage()).number(identity.incarnation());
+    return identity.formers().isEmpty() ? out : out.row(formers);
+  }
+
   private static Identity identity(FieldReader in) {
-    return new Identity(in.longUpTo(Long.MAX_VALUE), in.longUpTo(Long.MAX_VALUE));
+    long lineage = in.longUpTo(Long.MAX_VALUE);
+    long incarnation = in.longUpTo(Long.MAX_VALUE);
+    List<Identity.Former> formers = new ArrayList<>();
+    if (in.hasMore()) {
+      for (FieldReader row = in.row(); row.hasMore(); ) {
+        formers.add(
+            new Identity.Former(row.longUpTo(Long.MAX_VALUE), row.intUpTo(Character.MAX_VALUE)));
+      }
+    }
+    return new Identity(lineage, incarnation, formers);
   }
 
   private static Policy policy(FieldReader in) {

@@ -2,6 +2,7 @@ package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.ServerRow.State;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public final class MapRules {
       return noSuchServer(map, move.server());
     }
     String problem = problemOfAddress(move.address());
-    if (map.level() < MapChange.Move.LEVEL) {
+    if (map.level() < ClusterLevel.TWO) {
       problem = "addresses can change from level 2 on; upgrade all servers";
     } else if (server.state() == State.LOST) {
       problem = "server " + server.id() + " was declared lost; let it join as a new server";

@@ -8,9 +8,6 @@ import io.apexkv.kernel.base.LongLongMap;
  */
 final class FrameNumbers {
 
-  /** Frames have numbers from this level of the cluster on. Before, they have 0. */
-  static final int LEVEL = 2;
-
   /** By peer: the last number that it was sent. */
   private final LongLongMap sent = new LongLongMap(0);
 

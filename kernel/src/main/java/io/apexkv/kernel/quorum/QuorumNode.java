@@ -17,6 +17,7 @@ import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.ring.CopyMoves;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Operation;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
@@ -294,7 +295,7 @@ public final class QuorumNode {
 
   private void follow(ClusterMap map) {
     context.map = map;
-    context.out.isNumbering = map.level() >= FrameNumbers.LEVEL;
+    context.out.isNumbering = map.level() >= ClusterLevel.TWO;
     droppedNames.follow(map.keyspaces(), mapVersion);
     for (long id : context.keyspaces.keysAscending()) {
       if (map.keyspaces().find((int) id) == null) {
@@ -322,7 +323,7 @@ public final class QuorumNode {
     context.see(inventory.newestTime()); // it may have been too far ahead when it was stored
     if (context.nowNanos >= reportAtNanos && !isIdle) {
       reportAtNanos = context.nowNanos + context.timeoutNanos / REPORTS_IN_TIMEOUT;
-      boolean withLead = context.map.level() >= KeyspaceTable.EXTENDED_LEVEL;
+      boolean withLead = context.map.level() >= ClusterLevel.TWO;
       neighbours.tell(report(inventory.holdings(false), List.of(), withLead));
     }
     findReachable();

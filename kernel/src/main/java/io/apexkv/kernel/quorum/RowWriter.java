@@ -19,7 +19,7 @@ final class RowWriter {
 
   final FrameNumbers numbers = new FrameNumbers();
 
-  /** See {@link FrameNumbers#LEVEL}. */
+  /** Frames have numbers from level 2 of the cluster on. Before, they have 0. */
   boolean isNumbering;
 
   private int peer;

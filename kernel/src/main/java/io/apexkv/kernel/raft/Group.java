@@ -170,6 +170,15 @@ public final class Group {
     return log.lastIndex();
   }
 
+  /** The index that this leader's next proposal gets, if it is made and taken at this moment. */
+  public long nextIndex(long nowNanos, long wallMillis) {
+    if (leadership.appendOwed(nowNanos, wallMillis)) {
+      leadership.appended();
+      stepped();
+    }
+    return log.lastIndex() + 1;
+  }
+
   /** Whether {@link #propose} has room for an entry of so many bytes. */
   public boolean hasRoom(int bytes) {
     return log.uncommittedBytes() < uncommittedLimitBytes && log.hasRoom(bytes);

@@ -51,9 +51,11 @@ public final class GroupRescue {
    *
    * @param term above that of every survivor, so that none has another entry of it
    * @param jumps whether versions shall first skip all that the lost entries may have given
+   * @param sureVersion up to which this log is known to be committed
    * @return null, or why it is refused
    */
-  public @Nullable String refound(long nowNanos, long wallMillis, long term, boolean jumps) {
+  public @Nullable String refound(
+      long nowNanos, long wallMillis, long term, boolean jumps, long sureVersion) {
     GroupView view = group.view();
     if (view.replica() == Replicas.NONE) {
       return "this server has no replica of group " + view.group();
@@ -69,9 +71,9 @@ public final class GroupRescue {
     Proposal alone =
         Proposal.of(List.of(Row.voter(group.replicas().self().node(), view.replica())));
     RaftLog log = group.log();
+    Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
     boolean fits =
-        (!(jumps || log.owesJump())
-                || log.append(term, log.lastLogTimeMillis(), Proposal.jump(wallMillis)))
+        (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))
             && log.append(term, log.lastLogTimeMillis(), alone);
     return fits ? null : "this server has no memory for a log entry now";
   }

@@ -66,15 +66,27 @@ final class Leadership {
   /** Appends an entry with the log time of now; false if memory has no room. */
   boolean append(long nowNanos, long wallMillis, Proposal proposal) {
     long nowMillis = time.lead(nowNanos, wallMillis, hardState.term());
+    if (!appendOwed(nowMillis)) {
+      return false;
+    }
+    boolean keepsLeaseTime = time.isOn() && proposal.kind() == EntryCodec.COMMAND;
+    int flags = keepsLeaseTime ? EntryCodec.KEEPS_LEASE_TIME : 0;
+    return log.append(hardState.term(), nowMillis, proposal, flags);
+  }
+
+  /** Appends what must stand before any other entry of this moment; false if memory has no room. */
+  boolean appendOwed(long nowNanos, long wallMillis) {
+    return appendOwed(time.lead(nowNanos, wallMillis, hardState.term()));
+  }
+
+  private boolean appendOwed(long nowMillis) {
     if (outage.owesFreshTime(nowMillis)) {
       if (!log.append(hardState.term(), nowMillis, new Proposal(), EntryCodec.ENDS_OUTAGE)) {
         return false;
       }
       outage.gaveFreshTime(nowMillis);
     }
-    boolean keepsLeaseTime = time.isOn() && proposal.kind() == EntryCodec.COMMAND;
-    int flags = keepsLeaseTime ? EntryCodec.KEEPS_LEASE_TIME : 0;
-    return log.append(hardState.term(), nowMillis, proposal, flags);
+    return true;
   }
 
   /** When this replica was elected. */

@@ -41,9 +41,10 @@ public final class Proposal {
   }
 
   /** A {@link EntryCodec#JUMP}. */
-  static Proposal jump(long wallMillis) {
-    ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, wallMillis);
-    return new Proposal().set(EntryCodec.JUMP, payload, 0, Long.BYTES);
+  static Proposal jump(long wallMillis, long sureVersion) {
+    ByteBuffer payload = ByteBuffer.allocate(EntryCodec.JUMP_BYTES);
+    payload.putLong(0, wallMillis).putLong(Long.BYTES, sureVersion);
+    return new Proposal().set(EntryCodec.JUMP, payload, 0, EntryCodec.JUMP_BYTES);
   }
 
   /** The payload is a range, which is copied when the entry is appended. */

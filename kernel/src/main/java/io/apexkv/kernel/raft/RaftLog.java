@@ -199,8 +199,8 @@ final class RaftLog {
    * it is a jump, so every log that goes on from there has one before all that clients can see.
    */
   boolean beginTerm(long term, long logTimeMillis, long wallMillis, int flags) {
-    return append(
-        term, logTimeMillis, owesJump() ? Proposal.jump(wallMillis) : new Proposal(), flags);
+    Proposal first = owesJump() ? Proposal.jump(wallMillis, Long.MAX_VALUE) : new Proposal();
+    return append(term, logTimeMillis, first, flags);
   }
 
   /** Whether it ends with a restored snapshot. */

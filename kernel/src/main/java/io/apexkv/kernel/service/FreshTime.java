@@ -89,9 +89,7 @@ final class FreshTime {
 
   private void renewLock(LockQueue queue, long version, long beforeMillis, long nowMillis) {
     boolean isLock =
-        queue.read(item.buffer(), item.offset(), item.length(), 0)
-            && queue.bytes() == item.length()
-            && queue.expiresAtMillis() == item.expiresAtMillis(); // else a client has written it
+        queue.readStored(item.buffer(), item.offset(), item.length(), item.expiresAtMillis());
     if (!isLock || !queue.renewAll(beforeMillis, nowMillis)) {
       return;
     }

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.service;
 
 import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,7 +18,7 @@ import java.nio.ByteBuffer;
  * A COMMAND is the client's own COMMAND frame from its session on, copied as it is. That of a
  * transaction has more behind it: see {@link TransactionEntry}.
  */
-final class LogEntry {
+public final class LogEntry {
 
   /** Where a command's operation begins. */
   static final int OPERATION = 24;
@@ -78,6 +80,20 @@ final class LogEntry {
     z = (z ^ (z >>> 31) ^ (z >>> 62)) * 0x319642B2D24D8EC3L;
     z = (z ^ (z >>> 27) ^ (z >>> 54)) * 0x96DE1B173F119089L;
     return z ^ (z >>> 30) ^ (z >>> 60) ^ index;
+  }
+
+  /** Whether any of some whole entries is one that programs below level 2 would misread. */
+  public static boolean needLevel2(ByteBuffer entries, int offset, int count) {
+    for (int at = offset, left = count; left > 0; at += EntryCodec.bytes(entries, at), left--) {
+      int kind = EntryCodec.kind(entries, at);
+      if (kind == EntryCodec.JUMP
+          || EntryCodec.flags(entries, at) != 0
+          || (kind == EntryCodec.COMMAND
+              && operation(entries, at + EntryCodec.HEADER_BYTES) == ClientCommand.LONG_TXN)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Writes the head of a command that belongs to no session. */

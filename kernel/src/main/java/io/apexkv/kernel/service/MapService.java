@@ -5,7 +5,6 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
@@ -19,6 +18,7 @@ import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -283,9 +283,9 @@ public final class MapService {
 
   /** A map with a new incarnation, if its level has them. */
   public ClusterMap renewed(ClusterMap next) {
-    return next.level() < Identity.LEVEL
+    return next.level() < ClusterLevel.TWO
         ? next
-        : next.with(next.identity().renewed(owner.randomBits()));
+        : next.with(next.identity().renewed(owner.randomBits(), next.highestServer()));
   }
 
   /** Writes a map for the cluster's own reasons, if there is room; {@link #isIdleLeader} holds. */

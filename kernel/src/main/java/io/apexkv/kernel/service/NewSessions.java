@@ -130,6 +130,11 @@ final class NewSessions {
         cluster.high(), PURPOSE_SALT, cluster.low(), raft.view().group(), context.wallMillis);
   }
 
+  /** The salt with which the next proposal opens the session of a chosen id. */
+  long saltOf(long session) {
+    return LogEntry.saltOf(session, raft.nextIndex(context.nowNanos, context.wallMillis));
+  }
+
   /** Counts a request for a scarce session; returns the error if it had its share, else null. */
   @Nullable
   String countShare(Connection connection) {

@@ -7,7 +7,6 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.raft.Proposal;
-import io.apexkv.kernel.raft.RealTime;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.transfer.Transfers;
@@ -312,19 +311,11 @@ final class Requests {
     if (group != null && group.newSessions().hasPlace(request, atMost)) {
       Limits limits = context.config.limits();
       int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
-      long salt = id == 0 ? group.newSessions().salt() : LogEntry.saltOf(id, nextIndex(group));
+      long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
       proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
       group.write(request, proposal, group.newSessions().room(atMost));
     }
-  }
-
-  /** Where the next proposal will stand. A leader may put an entry for fresh time before it. */
-  private long nextIndex(GroupService group) {
-    RealTime time = group.raft().time();
-    boolean isSecond =
-        time.outage().owesFreshTime(time.stamp(context.nowNanos, context.wallMillis));
-    return group.raft().view().lastIndex() + (isSecond ? 2 : 1);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.GroupReport;
 import java.nio.ByteBuffer;
@@ -74,9 +75,11 @@ final class RescueRequests {
     String refusal = id == ClusterMap.GROUP ? problemOfMapGroup(lost) : problemOfPartition(id);
     if (refusal == null) {
       maps.beginGroup(ClusterMap.GROUP);
-      boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= LostMajority.JUMP_LEVEL;
+      boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.TWO;
+      GroupService group = groups.get(id);
+      long sure = Math.max(group.version(), context.log.committedVersion(id));
       refusal =
-          groups.get(id).raft().rescue().refound(context.nowNanos, context.wallMillis, term, jumps);
+          group.raft().rescue().refound(context.nowNanos, context.wallMillis, term, jumps, sure);
     }
     if (refusal == null) {
       context.traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());

@@ -66,6 +66,10 @@ public final class Service implements PeerReceiver {
 
   /** Reads of log entries that are not in memory. */
   public interface LogView {
+
+    /** The version up to which the disk notes that a group's log is committed; 0 if it does not. */
+    long committedVersion(long group);
+
     /** Reads entries of a group from this index on, for {@link Service#onReadBack}. */
     void readForApply(long group, long index);
 
@@ -307,6 +311,12 @@ public final class Service implements PeerReceiver {
   /** A group's sessions. */
   public SessionTable sessions(long group) {
     return groups.get(group).sessions();
+  }
+
+  /** The version of a group's last applied entry, if the log has that on disk; else 0. */
+  public long durableVersion(long group) {
+    GroupService service = groups.get(group);
+    return service.applied() <= service.raft().view().durableIndex() ? service.version() : 0;
   }
 
   /**

@@ -75,6 +75,9 @@ final class StateMachine {
 
   /** Whether an entry must wait until a snapshot has room for the keys that it lets expire. */
   boolean waitsForSnapshot(int kind, int flags, long logTimeMillis, Applier.Results snapshot) {
+    if (kind == EntryCodec.JUMP) {
+      return engine.isSweeping(); // it may change any key
+    }
     if (flags == EntryCodec.ENDS_OUTAGE) {
       return !freshTime.giveToSnapshot(snapshot);
     }
@@ -151,7 +154,7 @@ final class StateMachine {
     long beforeMillis = sessions.logTimeMillis();
     sessions.expire(logTimeMillis);
     if (kind == EntryCodec.JUMP) {
-      versions.jump(index, payload.getLong(offset));
+      jump(index, payload, offset);
     }
     workBytes = freshTime.give(index, versions.at(index), beforeMillis, logTimeMillis);
     return kind == EntryCodec.JUMP ? Outcome.JUMPED : Outcome.NONE;
@@ -167,7 +170,7 @@ final class StateMachine {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.COMMAND -> applyCommand(versions.at(index), payload, offset, length);
       case EntryCodec.JUMP -> {
-        versions.jump(index, payload.getLong(offset));
+        jump(index, payload, offset);
         yield Outcome.JUMPED;
       }
       case EntryCodec.OPEN_SESSION ->
@@ -182,6 +185,16 @@ final class StateMachine {
           sessions.close(LogEntry.session(payload, offset)) ? Outcome.OK : Outcome.SESSION_EXPIRED;
       default -> throw new IllegalStateException("entry " + index + " has unknown kind " + kind);
     };
+  }
+
+  private void jump(long index, ByteBuffer payload, int offset) {
+    long sureVersion = payload.getLong(offset + Long.BYTES);
+    boolean hasDoubtful = sureVersion < versions.at(index - 1);
+    versions.jump(index, payload.getLong(offset));
+    if (hasDoubtful) {
+      new DoubtfulNumbers(engine, sureVersion, versions.at(index)).takeBack();
+      sessions.clear(); // they keep answers with such numbers
+    }
   }
 
   private Outcome applyCommand(long version, ByteBuffer payload, int offset, int length) {

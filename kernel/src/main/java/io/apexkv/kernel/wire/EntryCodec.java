@@ -33,8 +33,14 @@ public final class EntryCodec {
   /** A change of what a server has of the quorum keyspaces. It never travels in an append. */
   public static final int REGISTER_OP = 5;
 
-  /** Versions skip all that a lost history may have given. It has its leader's wall clock. */
+  /**
+   * Versions skip all that a lost history may have given. It has its leader's wall clock, and the
+   * version up to which the entries before it were known to be committed.
+   */
   public static final int JUMP = 7;
+
+  /** The length of its payload. */
+  public static final int JUMP_BYTES = 2 * Long.BYTES;
 
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
@@ -119,7 +125,7 @@ public final class EntryCodec {
           || (flags(buffer, at) & ~allowedFlags(kind(buffer, at))) != 0
           || kindAndZeros < 0
           || (kind(buffer, at) == JUMP
-              ? payloadBytes != Long.BYTES
+              ? payloadBytes != JUMP_BYTES
               : kindAndZeros >> 24 > CONFIGURATION)
           || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {

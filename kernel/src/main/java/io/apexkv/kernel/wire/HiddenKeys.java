@@ -8,16 +8,14 @@ import java.util.HexFormat;
 /**
  * Names the keys in which a group keeps what a node's Redis port needs for a while. They are
  * ordinary keys with a time to live, but no scan and no watch shows them. One instance is used
- * again and again, for one group.
+ * again and again, for one group. Below level 2, replicas may run a program that shows such keys
+ * and removes no mark.
  *
  * <pre>
  *   FF FF "apexkv" FF 00 FF 00 · a hash tag of the group, such as {00a7} · kind u8 · id u64
  * </pre>
  */
 public final class HiddenKeys {
-
-  /** Below this level, replicas may run a program that shows such keys and removes no mark. */
-  public static final int LEVEL = 2;
 
   /** Kind: a piece of a {@link LongTxn}, or of its results. */
   public static final int PART = 1;

@@ -59,6 +59,17 @@ public final class LockQueue {
     return true;
   }
 
+  /**
+   * Takes up all tickets of a stored value, also expired ones, so that it keeps its length.
+   *
+   * @return false if it is no queue, or if a client has written it
+   */
+  public boolean readStored(ByteBuffer buffer, int offset, int length, long keyExpiresAtMillis) {
+    return read(buffer, offset, length, 0)
+        && bytes() == length
+        && expiresAtMillis() == keyExpiresAtMillis;
+  }
+
   /** Whether a value has the length and the beginning of a queue. */
   public static boolean hasForm(ByteBuffer buffer, int offset, int length) {
     return length % TICKET_BYTES == MAGIC_BYTES
@@ -82,6 +93,13 @@ public final class LockQueue {
       }
     }
     return isChanged;
+  }
+
+  /** Gives all tickets with a token above some number another one. */
+  public void replaceTokensAbove(long highestKept, long token) {
+    for (int place = 0; place < count; place++) {
+      tokens[place] = tokens[place] > highestKept ? token : tokens[place];
+    }
   }
 
   /** The token of the holder; 0 if there is none. */

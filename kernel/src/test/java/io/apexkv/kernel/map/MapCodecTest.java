@@ -73,7 +73,7 @@ class MapCodecTest {
       ByteBuffer bytes = MapCodec.encode(change);
       assertEquals(change, MapCodec.decodeChange(bytes, 0, bytes.capacity()));
     }
-    ClusterMap risen = moving().withLevel(2).with(Identity.NONE.renewed(-1).renewed(12));
+    ClusterMap risen = moving().withLevel(2).with(Identity.NONE.renewed(-1, 3).renewed(12, 300));
     MapReport report = new MapReport(77, 300, List.of(1, 301), risen, OPINIONS, 3);
     ByteBuffer bytes = MapCodec.encode(report);
     assertEquals(report, MapCodec.decodeReport(bytes, 0, bytes.capacity()));
@@ -102,7 +102,7 @@ class MapCodecTest {
         ClusterMap.ofFounders(List.of(new Member(1, "a:1")), 0),
         mapOf(
             "01 01 ffff03 0503e0a71277 0d 0c0103613a3100960100000077 0a 09000205010002050177 00"
-                + " 0100 03000077 03000077 0177"));
+                + " 0100 0400000077 03000077 0177"));
     assertNull(MapCodec.decodeChange(ByteBuffer.wrap(new byte[] {2, 4, 0}), 0, 3));
   }
 

@@ -17,6 +17,11 @@ class EntryRunTest {
 
   private final class Reads implements Service.LogView {
     @Override
+    public long committedVersion(long group) {
+      return 0;
+    }
+
+    @Override
     public void readForApply(long group, long index) {}
 
     @Override

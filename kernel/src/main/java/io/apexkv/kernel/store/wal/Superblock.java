@@ -7,6 +7,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Identity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.List;
  * @param voters the servers that this one began with, ascending, and behind them those that came
  *     later; empty before the first boot
  * @param hardStates ascending by group; a group without a row has term 0 and no vote
- * @param lineage of the cluster; 0 if this directory knows none yet
  */
 public record Superblock(
     long sequence,
@@ -41,7 +41,7 @@ public record Superblock(
     long mapCommitIndex,
     List<Voter> voters,
     List<HardState> hardStates,
-    long lineage) {
+    Descent descent) {
 
   /**
    * A member of the cluster.
@@ -135,7 +135,7 @@ public record Superblock(
   private static final int ROW_BYTES = 32;
   private static final int GROUP_BITS = 16;
   private static final int FILE_ID_BYTES = 4;
-  private static final int HAS_LINEAGE = 1;
+  private static final int HAS_DESCENT = 1;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
 
@@ -150,7 +150,19 @@ public record Superblock(
    */
   public static Superblock formatted(ClusterId cluster, int node, int groups) {
     return new Superblock(
-        1, cluster, node, 0, 0, groups, groups, LogFiles.NONE, 0, 0, List.of(), List.of(), 0);
+        1,
+        cluster,
+        node,
+        0,
+        0,
+        groups,
+        groups,
+        LogFiles.NONE,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        Descent.NONE);
   }
 
   /** The same for a server that joins a cluster. */
@@ -191,7 +203,7 @@ public record Superblock(
         mapCommitIndex,
         voters,
         hardStates,
-        lineage);
+        descent);
   }
 
   /** The same with other hard states. */
@@ -209,7 +221,7 @@ public record Superblock(
         mapCommitIndex,
         voters,
         otherHardStates,
-        lineage);
+        descent);
   }
 
   /** The same with other segments. */
@@ -227,7 +239,7 @@ public record Superblock(
         mapCommitIndex,
         voters,
         hardStates,
-        lineage);
+        descent);
   }
 
   /** The same, knowing that the log is durable up to a batch. */
@@ -245,7 +257,7 @@ public record Superblock(
         mapCommitIndex,
         voters,
         hardStates,
-        lineage);
+        descent);
   }
 
   /** The same, knowing that the log of group 0 is committed up to an entry. */
@@ -263,7 +275,7 @@ public record Superblock(
         index,
         voters,
         hardStates,
-        lineage);
+        descent);
   }
 
   /** The same, with what is known of the members. */
@@ -281,12 +293,22 @@ public record Superblock(
         mapCommitIndex,
         otherVoters,
         hardStates,
-        lineage);
+        descent);
   }
 
-  /** The same in a cluster with a lineage, which only level 2 has; 0 changes nothing. */
-  public Superblock withLineage(long otherLineage) {
-    return otherLineage == 0
+  /** The lineage of the cluster; 0 if this directory knows none yet. */
+  public long lineage() {
+    return descent.identity().lineage();
+  }
+
+  /** The same in a cluster with an identity. {@link Identity#NONE} changes nothing. */
+  public Superblock with(Identity identity) {
+    return with(descent.with(identity));
+  }
+
+  /** The same with another descent, which only level 2 has. An unknown one changes nothing. */
+  Superblock with(Descent otherDescent) {
+    return !otherDescent.isKnown()
         ? this
         : new Superblock(
             sequence,
@@ -301,7 +323,7 @@ public record Superblock(
             mapCommitIndex,
             voters,
             hardStates,
-            otherLineage);
+            otherDescent);
   }
 
   /** The same, booted once more. */
@@ -340,7 +362,7 @@ public record Superblock(
         mapCommitIndex,
         voters,
         hardStates,
-        lineage);
+        descent);
   }
 
   /** Where in the file the copy with this sequence stands. */
@@ -354,8 +376,11 @@ public record Superblock(
    * @return how many bytes to write at {@link #slotOffset}, a multiple of 4,096
    */
   public int encode(ByteBuffer buffer, int offset) {
-    int contentBytes =
-        contentBytes(voters.size(), hardStates.size(), log.files().size(), lineage != 0);
+    int rowsEnd = rowsEnd(voters.size(), hardStates.size(), log.files().size());
+    // Only very many groups and files leave no room for the versions, and no boot needs them.
+    boolean fits = Sectors.sectoredBytes(rowsEnd + descent.bytes()) <= SLOT_BYTES;
+    Descent stored = fits ? descent : descent.withCommittedVersions(List.of());
+    int contentBytes = rowsEnd + stored.bytes();
     int bytes = Sectors.sectoredBytes(contentBytes);
     if (bytes > SLOT_BYTES) {
       throw new IllegalArgumentException("a superblock is at most a slot, but got " + bytes);
@@ -367,7 +392,7 @@ public record Superblock(
     payload.putInt(partitions).putInt(groups);
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
     payload.putLong(durableSequence).putInt(voters.size());
-    payload.putInt(lineage == 0 ? 0 : HAS_LINEAGE).putLong(mapCommitIndex);
+    payload.putInt(stored.isKnown() ? HAS_DESCENT : 0).putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
           voter.node() | (voter.cameLater() ? CAME_LATER : 0) | (voter.isGone() ? GONE : 0));
@@ -380,9 +405,7 @@ public record Superblock(
     for (FileId file : log.files()) {
       payload.putInt((int) file.id());
     }
-    if (lineage != 0) {
-      payload.putLong(lineage);
-    }
+    stored.encode(payload);
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
     Sectors.pad(buffer, offset, bytes, contentBytes);
     Sectors.ofSuperblock().stamp(FILE, slotOffset(sequence), buffer, offset, bytes, sequence);
@@ -397,13 +420,13 @@ public record Superblock(
     int segments = buffer.getInt(offset + 72);
     int fileCount = buffer.getInt(offset + 76);
     int voterCount = buffer.getInt(offset + 88);
-    boolean hasLineage = (buffer.getInt(offset + 92) & HAS_LINEAGE) != 0;
+    boolean hasDescent = (buffer.getInt(offset + 92) & HAS_DESCENT) != 0;
     ClusterId cluster = cluster(buffer.getLong(offset + 24), buffer.getLong(offset + 32));
     boolean adds =
         Math.min(Math.min(rows, segments), Math.min(fileCount, voterCount)) >= 0
             && Math.max(rows, Math.max(fileCount, voterCount)) <= SLOT_BYTES
             && segments <= fileCount
-            && contentBytes == contentBytes(voterCount, rows, fileCount, hasLineage);
+            && contentBytes >= rowsEnd(voterCount, rows, fileCount);
     if (!adds || cluster == null) {
       return null;
     }
@@ -439,6 +462,11 @@ public record Superblock(
       files.add(new FileId(FileId.Kind.WAL, buffer.getInt(at)));
       at += FILE_ID_BYTES;
     }
+    ByteBuffer rest = buffer.slice(at, offset + contentBytes - at);
+    Descent descent = hasDescent ? Descent.decode(rest) : Descent.NONE;
+    if (descent == null || rest.hasRemaining()) {
+      return null;
+    }
     return new Superblock(
         buffer.getLong(offset + 16),
         cluster,
@@ -452,18 +480,14 @@ public record Superblock(
         buffer.getLong(offset + 96),
         voters,
         hardStates,
-        hasLineage ? buffer.getLong(at) : 0);
+        descent);
   }
 
   private static @Nullable ClusterId cluster(long high, long low) {
     return high == 0 && low == 0 ? null : new ClusterId(high, low);
   }
 
-  private static int contentBytes(int voters, int rows, int files, boolean hasLineage) {
-    return HEADER_BYTES
-        + VOTER_BYTES * voters
-        + ROW_BYTES * rows
-        + FILE_ID_BYTES * files
-        + (hasLineage ? Long.BYTES : 0);
+  private static int rowsEnd(int voters, int rows, int files) {
+    return HEADER_BYTES + VOTER_BYTES * voters + ROW_BYTES * rows + FILE_ID_BYTES * files;
   }
 }

@@ -1,6 +1,10 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.RecentBoots;
+import io.apexkv.kernel.map.Identity;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /** What a running node notes in its superblock, so that a later boot can tell what was lost. */
 public final class SuperblockNotes {
@@ -16,6 +20,9 @@ public final class SuperblockNotes {
 
   /** The version of the superblock that a batch of the log waits for. */
   private long awaitedVersion;
+
+  /** The version of the first superblock at level 2; 0 if this boot has not written it. */
+  private long level2Version;
 
   SuperblockNotes(SuperblockStore store) {
     this.store = store;
@@ -52,14 +59,44 @@ public final class SuperblockNotes {
     return OwnRow.of(store.current());
   }
 
-  /** The lineage of the cluster; 0 if this directory knows none yet. */
-  public long lineage() {
-    return store.current().lineage();
+  /** The identity of the cluster, as far as this directory knows it. */
+  public Identity identity() {
+    return descent().identity();
   }
 
-  /** Saves the lineage, so that this node knows its cluster before it has read the map. */
-  public void belongsTo(long lineage) {
-    store.write(store.current().withLineage(lineage));
+  /** Saves the identity, so that this node knows its cluster before it has read the map. */
+  public void belongsTo(Identity identity) {
+    atLevel2();
+    store.write(store.current().with(identity));
+  }
+
+  /** The last starts of this directory since it has known the identity. */
+  public RecentBoots boots() {
+    return descent().boots();
+  }
+
+  /** Adds this start to them. It is saved with the next change. */
+  public void booted(long bootId) {
+    store.amend(store.current().with(descent().with(boots().with(bootId, logPosition))));
+  }
+
+  /** The version up to which a partition's log is noted to be committed; 0 if none is. */
+  public long committedVersion(long group) {
+    List<Long> versions = descent().committedVersions();
+    return group < 1 || group > versions.size() ? 0 : versions.get((int) group - 1);
+  }
+
+  /** Raises these versions to what is known of each partition. They are saved likewise. */
+  public void committed(LongUnaryOperator versionOfGroup) {
+    List<Long> versions = new ArrayList<>();
+    for (int group = 1; group <= store.current().groups(); group++) {
+      versions.add(Math.max(committedVersion(group), versionOfGroup.applyAsLong(group)));
+    }
+    store.amend(store.current().with(descent().withCommittedVersions(versions)));
+  }
+
+  private Descent descent() {
+    return store.current().descent();
   }
 
   /** The log of group 0 was known to be committed up to this entry. */
@@ -81,13 +118,18 @@ public final class SuperblockNotes {
 
   /** The cluster has reached level 2: older programs must not read this directory any more. */
   public void atLevel2() {
-    if (!store.current().has(Superblock.AT_LEVEL_2)) {
-      store.write(store.current().with(Superblock.AT_LEVEL_2));
+    if (!isAtLevel2()) {
+      level2Version = store.write(store.current().with(Superblock.AT_LEVEL_2));
     }
   }
 
   public boolean isAtLevel2() {
     return store.current().has(Superblock.AT_LEVEL_2);
+  }
+
+  /** Whether the disk says so too. */
+  public boolean isDurablyAtLevel2() {
+    return isAtLevel2() && store.durableVersion() >= level2Version;
   }
 
   /** The rows of the groups, for their clocks. */
@@ -102,7 +144,7 @@ public final class SuperblockNotes {
    */
   public void clocks(List<Superblock.HardState> rows, boolean holdsLog) {
     if (!isClosing()) {
-      long version = store.write(store.current().withHardStates(rows).with(Superblock.AT_LEVEL_2));
+      long version = store.write(store.current().withHardStates(rows));
       awaitedVersion = holdsLog ? version : awaitedVersion;
     }
   }

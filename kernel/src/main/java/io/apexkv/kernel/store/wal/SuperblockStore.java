@@ -87,6 +87,11 @@ final class SuperblockStore {
     return requested;
   }
 
+  /** Changes the content without a write: the next copy that is written anyway will have it. */
+  void amend(Superblock content) {
+    current = content.withSequence(current.sequence());
+  }
+
   /** The log is durable up to this batch; the next copy that is written anyway will say so. */
   void logDurable(long batchSequence) {
     logSequence = batchSequence;

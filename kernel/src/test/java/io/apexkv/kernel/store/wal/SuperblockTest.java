@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.store.wal.Superblock.HardState;
 import io.apexkv.kernel.store.wal.Superblock.Voter;
 import java.nio.ByteBuffer;
@@ -33,7 +35,7 @@ class SuperblockTest {
           0,
           List.of(new Voter(1, 6L << 40 | 5, 900), new Voter(2, 0, 0), new Voter(3, 1L << 40, 7)),
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
-          0);
+          Descent.NONE);
 
   @Test
   void aCopyOfAChangedClusterHasAHigherVersionAndComesBack() {
@@ -46,6 +48,28 @@ class SuperblockTest {
     assertEquals(changed, decode(encode(changed, new byte[0])).copy());
     assertEquals(3, changed.version());
     assertEquals(2, BLOCK.version(), "older programs still read a cluster that never changed");
+  }
+
+  @Test
+  void theDescentComesBackAndItsVersionsGiveWayInAFullSlot() {
+    Identity identity = Identity.NONE;
+    RecentBoots boots = RecentBoots.NONE;
+    for (int i = 1; i < 100; i++) {
+      identity = identity.renewed(2L * i, i);
+      boots = boots.with(i, i);
+    }
+    List<Long> versions = LongStream.range(0, Config.MAX_GROUPS).boxed().toList();
+    Descent descent = new Descent(identity, boots, versions);
+    assertEquals(BLOCK.with(descent), decode(encode(BLOCK.with(descent), new byte[0])).copy());
+
+    Superblock full =
+        many(8, Config.MAX_GROUPS)
+            .withLog(
+                new LogFiles(1, 1, files(LongStream.rangeClosed(1, LogFiles.MAX_FILES).toArray())))
+            .withVoters(LongStream.rangeClosed(1, 50).mapToObj(n -> new Voter(n, n, n)).toList());
+    assertEquals(
+        full.with(descent.withCommittedVersions(List.of())),
+        decode(encode(full.with(descent), new byte[0])).copy());
   }
 
   @Test
@@ -207,7 +231,7 @@ class SuperblockTest {
         0,
         List.of(),
         states,
-        0);
+        Descent.NONE);
   }
 
   private static List<FileId> files(long... ids) {

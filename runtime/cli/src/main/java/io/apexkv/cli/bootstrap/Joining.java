@@ -50,7 +50,7 @@ public final class Joining {
                   new ClusterId(told.clusterHigh(), told.clusterLow()),
                   row.id(),
                   map.partitions().size())
-              .withLineage(map.identity().lineage());
+              .with(map.identity());
       files.finish(
           first,
           map.servers().stream()

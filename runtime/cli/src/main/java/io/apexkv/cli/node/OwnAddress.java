@@ -12,6 +12,7 @@ import io.apexkv.kernel.map.MapCodec;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +108,7 @@ final class OwnAddress {
       ClusterMap map = node.map().map();
       ServerRow row = map.server(settings.node());
       if (row == null
-          || map.level() < MapChange.Move.LEVEL
+          || map.level() < ClusterLevel.TWO
           || self.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
         return false;
       }

@@ -11,6 +11,7 @@ import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.io.IOException;
 import java.time.Duration;
@@ -219,9 +220,9 @@ public final class RefoundCommand extends MapCommand {
 
   /** Whether the cluster is, or will be without the lost servers, at the level that has jumps. */
   private static boolean canJump(Census census) {
-    return census.map().level() >= LostMajority.JUMP_LEVEL
+    return census.map().level() >= ClusterLevel.TWO
         || census.voices().stream()
-            .allMatch(voice -> voice.report().programLevel() >= LostMajority.JUMP_LEVEL);
+            .allMatch(voice -> voice.report().programLevel() >= ClusterLevel.TWO);
   }
 
   private boolean mapGroupLeads(Census census) {
@@ -265,7 +266,7 @@ public final class RefoundCommand extends MapCommand {
     }
     if (said.group() != ClusterMap.GROUP
         && canJump(census)
-        && voice.report().map().level() < LostMajority.JUMP_LEVEL) {
+        && voice.report().map().level() < ClusterLevel.TWO) {
       return; // the level rises in a moment
     }
     long[] fields =

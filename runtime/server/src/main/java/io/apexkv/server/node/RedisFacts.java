@@ -5,7 +5,7 @@ import io.apexkv.kernel.Kernel;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.service.NodeState;
-import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.net.NetBounds;
@@ -40,7 +40,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
   public NodeFacts get() {
     ClusterMap map = kernel.map();
     long upSeconds = TimeUnit.NANOSECONDS.toSeconds(clock.nowNanos() - startedNanos);
-    boolean mayRise = settings.compatibility().heldLevel() >= HiddenKeys.LEVEL;
+    boolean mayRise = settings.compatibility().heldLevel() >= ClusterLevel.TWO;
     return new NodeFacts(
         settings.node(),
         settings.port(),

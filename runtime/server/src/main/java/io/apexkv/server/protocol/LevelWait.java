@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.HiddenKeys;
 
 /**
@@ -24,7 +25,7 @@ final class LevelWait {
   boolean goesOn() {
     if (!isOver) {
       NodeFacts facts = talk.port.facts();
-      hasHiddenKeys = facts.level() >= HiddenKeys.LEVEL;
+      hasHiddenKeys = facts.level() >= ClusterLevel.TWO;
       isOver = hasHiddenKeys || !facts.awaitsLevel() || ++naps > MOST_NAPS || !talk.sink().nap();
     }
     return !isOver;

@@ -1,5 +1,6 @@
 package io.apexkv.server.protocol;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
 import java.security.SecureRandom;
@@ -52,7 +53,7 @@ final class RedisPort {
 
   /** Whether the cluster's level allows them. */
   boolean hasHiddenKeys() {
-    return facts().level() >= HiddenKeys.LEVEL;
+    return facts().level() >= ClusterLevel.TWO;
   }
 
   /** The names of a group's hidden keys. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.RecentBoots;
+import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.wire.Layout;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,7 +24,14 @@ class GreetingTest {
   private static final String NONE = "00".repeat(32) + "\n";
 
   private static Claim claim(int node) {
-    return new Claim(node, BOOT, 2, 7, 1L << 40, List.of(new Claim.Heard(3 - node, BOOT)));
+    return new Claim(
+        node,
+        BOOT,
+        2,
+        Identity.NONE.renewed(14, 2).renewed(16, 2),
+        1L << 40,
+        List.of(new Claim.Heard(3 - node, BOOT)),
+        RecentBoots.NONE.with(BOOT, 5));
   }
 
   private static Greeting side(int node, String keys) {

@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
@@ -76,7 +77,8 @@ public final class CoreDriver implements ClientPort, Transport {
     this.client = client;
     this.core = new ClientCore(settings, this);
     this.watches = new WatchCore(settings, core);
-    if (world.plan().level() < 2) { // no stranger comes, and there is no incarnation to compare
+    if (world.plan().level()
+        < ClusterLevel.TWO) { // no stranger comes, and there is no incarnation to compare
       expectOwnCluster();
     }
   }

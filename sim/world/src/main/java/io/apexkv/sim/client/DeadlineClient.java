@@ -7,6 +7,7 @@ import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.oracle.TimeToLive;
 import io.apexkv.sim.oracle.TimeToLive.Look;
@@ -163,7 +164,8 @@ final class DeadlineClient implements SimClient {
 
   private boolean isPrepared(SimNode node) {
     Subject subject = node.subject();
-    boolean isPrepared = subject != null && subject.bootId() != 0 && subject.map().level() >= 2;
+    boolean isPrepared =
+        subject != null && subject.bootId() != 0 && subject.map().level() >= ClusterLevel.TWO;
     for (int group = 1; subject != null && group <= world.plan().cluster().groups(); group++) {
       isPrepared = isPrepared && subject.replica(group).appliedIndex() > 0;
     }

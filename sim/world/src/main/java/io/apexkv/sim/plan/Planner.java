@@ -5,7 +5,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.map.Identity;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.DelayShape;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
@@ -122,12 +122,14 @@ public final class Planner {
     List<Fault> faults = new ArrayList<>();
     for (FaultKind kind : FaultKind.values()) {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
-      isOn &= kind != FaultKind.RESTORE || (cluster.level() >= 2 && !cluster.hasFewChunks());
-      isOn &= kind != FaultKind.STRANGER || (cluster.level() >= Identity.LEVEL && !changes);
+      isOn &=
+          kind != FaultKind.RESTORE
+              || (cluster.level() >= ClusterLevel.TWO && !cluster.hasFewChunks());
+      isOn &= kind != FaultKind.STRANGER || (cluster.level() >= ClusterLevel.TWO && !changes);
       if (kind == FaultKind.DOWNTIME) {
         // Its client needs memory. And only from level 2 on does a downtime count.
         isOn =
-            cluster.level() >= 2
+            cluster.level() >= ClusterLevel.TWO
                 && !isUneven
                 && !cluster.hasFewChunks()
                 && section(luck, 41).chance(1, 3);

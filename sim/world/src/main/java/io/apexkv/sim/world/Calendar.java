@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
@@ -56,7 +57,7 @@ public final class Calendar {
   /** Whether most voters of a group may have started with wrong wall clocks. */
   public boolean mayTrustWrongClocks() {
     Plan plan = world.plan();
-    return plan.level() >= 2
+    return plan.level() >= ClusterLevel.TWO
         && Integer.bitCount(doubtful) >= (plan.changesCluster() ? 1 : plan.cluster().quorum());
   }
 
@@ -93,7 +94,10 @@ public final class Calendar {
       doubtful |= stepped & 1 << (node.id() - 1);
     } else if (event == Trace.LEADER && mayTrustWrongClocks()) {
       excusedNanos += WRONG_CLOCKS_NANOS;
-    } else if (event == Trace.LEADER && drifts && hasRestarted && world.plan().level() >= 2) {
+    } else if (event == Trace.LEADER
+        && drifts
+        && hasRestarted
+        && world.plan().level() >= ClusterLevel.TWO) {
       excusedNanos += DRIFT_NANOS;
     }
   }

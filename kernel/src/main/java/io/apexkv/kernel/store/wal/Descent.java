@@ -1,0 +1,68 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.RecentBoots;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Identity;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which history a directory belongs to. It ends the superblock, once the cluster has an identity.
+ *
+ * @param committedVersions by partition, from group 1 on: up to this version, its entries in this
+ *     log are committed. It may be empty
+ */
+public record Descent(Identity identity, RecentBoots boots, List<Long> committedVersions) {
+
+  public static final Descent NONE = new Descent(Identity.NONE, RecentBoots.NONE, List.of());
+
+  public Descent {
+    committedVersions = List.copyOf(committedVersions);
+  }
+
+  /** Whether the directory knows its cluster's identity. If not, nothing of this is stored. */
+  boolean isKnown() {
+    return identity.lineage() != 0;
+  }
+
+  Descent with(Identity other) {
+    return new Descent(other, boots, committedVersions);
+  }
+
+  Descent with(RecentBoots others) {
+    return new Descent(identity, others, committedVersions);
+  }
+
+  Descent withCommittedVersions(List<Long> others) {
+    return new Descent(identity, boots, others);
+  }
+
+  int bytes() {
+    return isKnown() ? identity.bytes() + boots.bytes() + committedVersions.size() * Long.BYTES : 0;
+  }
+
+  void encode(ByteBuffer out) {
+    if (isKnown()) {
+      identity.encode(out);
+      boots.encode(out);
+      committedVersions.forEach(out::putLong);
+    }
+  }
+
+  /** Reads all that remains of a buffer; null if it is malformed. */
+  static @Nullable Descent decode(ByteBuffer in) {
+    try {
+      Identity identity = Identity.decode(in);
+      RecentBoots boots = RecentBoots.decode(in);
+      List<Long> versions = new ArrayList<>();
+      while (in.hasRemaining()) {
+        versions.add(in.getLong());
+      }
+      return new Descent(identity, boots, versions);
+    } catch (BufferUnderflowException cut) {
+      return null;
+    }
+  }
+}
