@@ -167,6 +167,10 @@ final class QuorumMutants {
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.EQUAL_COPIES);
 
+  /**
+   * Three guards go: each server must report, each copy must compare, and no copy takes a forgotten
+   * repair.
+   */
   private static final Mutant FORGETS_BY_AGE =
       new Mutant(
           164,

@@ -13,6 +13,7 @@ final class SnapshotMutants {
   private static final Set<FaultFamily> WHAT_ENDS_PROCESSES =
       Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS, FaultFamily.MEMORY);
 
+  /** Two assertions go too, because they would stop the node before it writes a header. */
   private static final Mutant CHANGE_BEFORE_COPY =
       new Mutant(
           60,

@@ -62,6 +62,10 @@ final class TransferMutants {
           Set.of(),
           Checker.DURABILITY);
 
+  /**
+   * Three guards go: a needless fetch is dropped, an older snapshot is not loaded, and the applied
+   * index only grows.
+   */
   private static final Mutant OLDER_OVER_NEWER =
       new Mutant(
               70,

@@ -50,7 +50,7 @@ class GoldenScenariosTest {
     try (Stream<Path> files = Files.list(FOLDER)) {
       files
           .map(file -> file.getFileName().toString())
-          .filter(file -> !file.equals("index"))
+          .filter(file -> !file.equals("index") && !file.equals("README.md"))
           .map(file -> file.substring(0, file.lastIndexOf('.')))
           .forEach(inFolder::add);
     }

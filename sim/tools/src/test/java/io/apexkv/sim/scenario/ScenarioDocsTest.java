@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The page about scenarios names everything that there is, and its example is real. */
 class ScenarioDocsTest {
 
-  private static final String EXAMPLE = "partial-partition";
+  private static final String EXAMPLE = "one-node-loses-power";
 
   private String page = "";
 
@@ -40,17 +40,20 @@ class ScenarioDocsTest {
   }
 
   @Test
-  void everyGoldenScenarioIsThereWithItsStory() {
+  void everyGoldenScenarioIsThereWithItsStory() throws IOException {
+    String table = Files.readString(Path.of("..", "scenarios", "README.md"));
     for (String name : ScenarioFiles.names()) {
       Scenario scenario = ScenarioReader.read(name, ScenarioFiles.golden(name).orElseThrow());
-      says("| `" + name + "` | " + scenario.title() + " |");
+      String row = "| `" + name + "` | " + scenario.title() + " |";
+      assertTrue(table.contains(row), () -> "sim/scenarios/README.md lacks:\n" + row);
     }
   }
 
   @Test
   void theExampleIsTheRealOne() {
     says(indented(ScenarioFiles.golden(EXAMPLE).orElseThrow()));
-    says(indented(ScenarioFiles.goldenTrace(EXAMPLE).orElseThrow()));
+    String trace = ScenarioFiles.goldenTrace(EXAMPLE).orElseThrow();
+    says("\n\n" + indented(trace.substring(0, trace.indexOf("\n> put"))) + "\n\n");
   }
 
   private static String indented(String text) {

@@ -1,0 +1,150 @@
+package io.apexkv.cli;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.KeyspaceTable;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.KeyspaceFrames;
+import io.apexkv.kernel.wire.ScanRange;
+import io.apexkv.sim.mutants.Mutant;
+import io.apexkv.sim.mutants.Mutants;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * The tables of the reference say what the code says. With {@code -Dapex.updateManual=true} this
+ * test writes those of options, exit codes and mutants.
+ */
+class ReferenceTablesTest {
+
+  private static final Path REFERENCE = Path.of("..", "..", "docs", "reference");
+
+  @Test
+  void theOptionsOfANode() throws IOException {
+    CommandLine node = Objects.requireNonNull(Main.commandLine().getSubcommands().get("node"));
+    List<String> rows = new ArrayList<>();
+    for (OptionSpec option : node.getCommandSpec().options()) {
+      if (!option.hidden() && !option.usageHelp() && !option.versionHelp()) {
+        String value = option.arity().min() == 0 ? "" : " " + option.paramLabel();
+        String name = "`" + option.longestName() + value + "`";
+        rows.add(row(name, String.join(" ", option.description())));
+      }
+    }
+    assertTable("configuration.md", "options", List.of("option", "meaning"), rows);
+  }
+
+  @Test
+  void theExitCodes() throws IOException {
+    CommandLine apex = Main.commandLine();
+    List<String> rows = new ArrayList<>();
+    exitCodes(apex).forEach((code, meaning) -> rows.add(row("all", code, meaning)));
+    Map<String, Set<String>> commandsByCode = new LinkedHashMap<>();
+    for (CommandLine command : apex.getSubcommands().values()) {
+      for (Map.Entry<String, String> exit : exitCodes(command).entrySet()) {
+        if (!exitCodes(apex).containsKey(exit.getKey())) {
+          commandsByCode
+              .computeIfAbsent(exit.getKey() + " | " + exit.getValue(), cells -> new TreeSet<>())
+              .add("`" + command.getCommandName() + "`");
+        }
+      }
+    }
+    commandsByCode.forEach((cells, commands) -> rows.add(row(String.join(", ", commands), cells)));
+    assertTable("commands.md", "exit codes", List.of("command", "code", "meaning"), rows);
+  }
+
+  private static Map<String, String> exitCodes(CommandLine command) {
+    return command.getCommandSpec().usageMessage().exitCodeList();
+  }
+
+  @Test
+  void theMutants() throws IOException {
+    Map<String, String> byCheck =
+        Mutants.ALL.stream()
+            .sorted(Comparator.comparingInt(Mutant::number))
+            .collect(
+                groupingBy(
+                    mutant -> mutant.checker().check(),
+                    TreeMap::new,
+                    mapping(ReferenceTablesTest::label, joining(", "))));
+    List<String> rows = new ArrayList<>();
+    byCheck.forEach((check, mutants) -> rows.add(row("`" + check + "`", mutants)));
+    assertTable("mutants.md", "mutants", List.of("check", "must kill"), rows);
+  }
+
+  private static String label(Mutant mutant) {
+    return mutant.number() + " " + mutant.name() + (mutant.rare().isPresent() ? "\\*" : "");
+  }
+
+  @Test
+  void theLimits() throws IOException {
+    assertLimit("servers", ClusterMap.MAX_SERVERS);
+    assertLimit("connected servers", ClusterMap.MAX_PEERS);
+    assertLimit("founders", Config.MAX_FOUNDERS);
+    assertLimit("copies of a partition", ClusterMap.Policy.MAX_COPIES);
+    assertLimit("partitions, fixed when the cluster is made", Config.MAX_GROUPS);
+    assertLimit("bytes of a key, which cannot be empty", Limits.MAX_KEY_BYTES);
+    assertLimit("comparisons and operations", Clauses.MOST);
+    assertLimit("sessions of a group", Limits.DEFAULT.sessions());
+    assertLimit("unanswered commands of a session", Limits.DEFAULT.sessionWindow());
+    assertLimit("keys that a node looks at for one page", ScanRange.MOST_KEYS);
+    assertLimit("keyspaces, each with 64 partitions", KeyspaceTable.MAX_ROWS);
+    assertLimit("characters of a name", KeyspaceSettings.MAX_NAME_LENGTH);
+    assertLimit("bytes of a key in a keyspace", KeyspaceFrames.MAX_KEY_BYTES);
+  }
+
+  private static void assertLimit(String what, int most) throws IOException {
+    String row = row(what, String.format(Locale.ROOT, "%,d", most));
+    assertTrue(
+        Files.readString(REFERENCE.resolve("limits.md")).contains(row), "limits.md lacks " + row);
+  }
+
+  private static String row(String... cells) {
+    return "| " + String.join(" | ", cells) + " |";
+  }
+
+  /** The table stands between two comments with its name. */
+  private static void assertTable(String page, String name, List<String> head, List<String> rows)
+      throws IOException {
+    String table =
+        row(head.toArray(String[]::new))
+            + ("\n" + "|---".repeat(head.size()) + "|\n")
+            + String.join("\n", rows);
+    Path file = REFERENCE.resolve(page);
+    String text = Files.readString(file);
+    String begin = "<!-- " + name + ": begin -->";
+    int from = text.indexOf(begin) + begin.length();
+    int to = text.indexOf("<!-- " + name + ": end -->");
+    assertTrue(text.contains(begin) && from <= to, page + " has no table of " + name);
+    String wanted = "\n\n" + table + "\n\n";
+    if (Boolean.getBoolean("apex.updateManual")) {
+      Files.writeString(file, text.substring(0, from) + wanted + text.substring(to));
+    } else {
+      assertEquals(
+          wanted,
+          text.substring(from, to),
+          page + " is out of date. Run this test with -Dapex.updateManual=true.");
+    }
+  }
+}
