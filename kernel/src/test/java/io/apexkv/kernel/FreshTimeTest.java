@@ -69,6 +69,29 @@ final class FreshTimeTest {
   }
 
   @Test
+  void aLongStallOfAllServersIsAnOutageThoughTheTermStays() {
+    cluster.run("GRANT l - #2000");
+    cluster.run("PUT plain 1 #9000");
+    long term = cluster.leader().kernel.view(1).term();
+    standStill(500);
+    cluster.assertLeft(1_500, "l");
+    standStill(5_000);
+    cluster.assertLeft(2_000, "l");
+    cluster.assertLeft(3_500, "plain");
+    assertEquals(term, cluster.leader().kernel.view(1).term());
+    cluster.mini.run(2_000);
+    assertEquals("THEN absent", cluster.run("GET l"));
+    cluster.mini.assertEqualReplicas(1);
+  }
+
+  private void standStill(long millis) {
+    cluster.mini.now += millis * MiniCluster.MILLI;
+    for (MiniServer server : cluster.mini.servers) {
+      server.kernel.missed(cluster.mini.now, millis * MiniCluster.MILLI);
+    }
+  }
+
+  @Test
   void theTimeBeginsWhenTheLeaderServes() {
     cluster = new DowntimeCluster(1);
     cluster.run("GRANT l - #1000");

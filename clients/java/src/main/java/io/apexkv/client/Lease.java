@@ -70,8 +70,9 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Completes when the lease has ended without {@link #close}, or may have because no renewal was
-   * confirmed in time. It is then not renewed any more. Callbacks may run on the client's own
-   * thread.
+   * confirmed in time. It is then not renewed any more. That includes a long outage of the cluster,
+   * although no lease ends in one: without an answer, the client can't tell it from being cut off
+   * alone. Callbacks may run on the client's own thread.
    */
   public CompletableFuture<Void> lost() {
     return renewals.lost();

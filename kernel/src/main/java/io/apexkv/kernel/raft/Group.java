@@ -338,6 +338,9 @@ public final class Group {
     standing.missed(nowNanos, missedNanos);
     replication.missed(nowNanos, missedNanos);
     transfer.missed(missedNanos);
+    if (standing.isLeader() && time.isOn()) {
+      time.outage().missed(missedNanos);
+    }
   }
 
   /** When {@link #onTime} next has something to do. */

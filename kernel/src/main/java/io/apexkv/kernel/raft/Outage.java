@@ -6,11 +6,17 @@ import io.apexkv.kernel.wire.EntryCodec;
  * The time in which nobody could renew a lease or a lock, as a new leader sees it. Its first entry
  * gives them fresh time. But it serves only when it has applied its log, which can take long after
  * a restart. Until then it repeats such an entry before log time moves on.
+ *
+ * <p>A leader that stood still may keep its term: if it is alone, or if the others stood still too.
+ * That is an outage as well.
  */
 public final class Outage {
 
   /** A leader that serves writes an entry more often than this, if a short lease exists. */
   private static final long LONGEST_HAND_OVER_MILLIS = 3_000;
+
+  /** Shorter stalls are common on a busy machine, where they would keep dead owners' leases. */
+  private static final long LEAST_STALL_MILLIS = 1_000;
 
   private static final long NONE = Long.MAX_VALUE;
 
@@ -27,6 +33,13 @@ public final class Outage {
   int begin(long nowMillis, long gapMillis, boolean isHandOver) {
     freshMillis = isHandOver && gapMillis <= LONGEST_HAND_OVER_MILLIS ? NONE : nowMillis;
     return lasts() ? EntryCodec.ENDS_OUTAGE : 0;
+  }
+
+  /** This leader did not run for so long. */
+  void missed(long missedNanos) {
+    if (missedNanos / 1_000_000 >= Math.max(repeatMillis, LEAST_STALL_MILLIS)) {
+      freshMillis = 0;
+    }
   }
 
   /** Whether this replica, if it leads, has not begun to serve. */
