@@ -27,6 +27,7 @@ final class Conversation {
   ScanCursors.@Nullable Cursor lastCursor;
 
   final HeldMemory.Account account;
+  final HeavyQueue.Place place;
   private final Consumer<String> drop;
   private Codec.@Nullable RequestSink sink;
   private int requests;
@@ -43,6 +44,7 @@ final class Conversation {
     account =
         port.memory.open(
             () -> drop("others need the memory that its commands hold, and it held most"));
+    place = port.heavy.placeOf(account);
     failedWatch = new FailedWatch(port.wallMillis);
     multi = new MultiQueue(account, failedWatch);
   }
@@ -159,5 +161,6 @@ final class Conversation {
   void releaseAll() {
     multi.discard();
     account.giveAll();
+    place.leaveIfLight();
   }
 }

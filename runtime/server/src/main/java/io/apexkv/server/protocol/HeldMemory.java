@@ -6,7 +6,8 @@ import java.util.Set;
 /**
  * Bounds the heap that connections hold between two calls: commands that are long or wait for EXEC
  * or for the kernel, the values of an MGET, and keys that wait for the end of KEYS. If it is used
- * up, the connection that holds most gives way. So a client that needs little is always served.
+ * up, the connection that holds most gives way. So a client that needs little is always served. The
+ * {@link HeavyQueue} makes that rare.
  */
 final class HeldMemory {
 
@@ -46,6 +47,17 @@ final class HeldMemory {
       holders.add(this);
       bytes += wanted;
       heldBytes += wanted;
+    }
+
+    /** Whether so many more bytes would leave others all that they may need. */
+    boolean hasSpare(long wanted) {
+      return bytes + wanted <= HeavyQueue.LIGHT_BYTES
+          || heldBytes == bytes
+          || heldBytes + wanted <= nodeBytes / 4;
+    }
+
+    long bytes() {
+      return bytes;
     }
 
     /** Counts bytes of {@link #take} out. After {@link #giveAll}, this does nothing. */

@@ -114,7 +114,7 @@ final class KeyByKey implements Errand {
   private boolean keep(AnswerReader answer) {
     int bytes = VALUE_OBJECT_BYTES + (answer.isFound() ? answer.valueLength() : 0);
     keptBytes += bytes;
-    if (keptBytes > KEPT_BYTES) {
+    if (keptBytes > KEPT_BYTES || !talk.account.hasSpare(bytes)) {
       return false;
     }
     try {

@@ -66,7 +66,12 @@ final class RedisCodec implements Codec {
     try {
       commandBytes = framer.length(longCommand == null ? in : longCommand);
       boolean isWhole = commandBytes != CommandFramer.INCOMPLETE;
-      if (longCommand == null && (isWhole ? commandBytes : in.size()) > LongCommand.LEAST_BYTES) {
+      int newBytes = isWhole ? commandBytes : in.size();
+      boolean isLong = longCommand != null || newBytes > LongCommand.LEAST_BYTES;
+      if ((isWhole || isLong) && !talk.place.mayTake(newBytes) && to.nap()) {
+        return true;
+      }
+      if (isLong && longCommand == null) {
         longCommand = new LongCommand(in, talk.account);
       }
       if (!isWhole) {
@@ -198,6 +203,9 @@ final class RedisCodec implements Codec {
   }
 
   private void afterCommand(Received in, RequestSink to) {
+    if (errand == null) {
+      talk.place.leaveIfLight();
+    }
     if (errand == null && !talk.multi.isOpen()) {
       talk.failedWatch.after(in, to);
     }

@@ -30,6 +30,7 @@ final class RedisPort {
   final ScanCursors cursors = new ScanCursors(random, ScanCursors.BYTES);
   final SharedCursors sharedCursors = new SharedCursors(this);
   final HeldMemory memory = new HeldMemory(HeldMemory.NODE_BYTES, HeldMemory.CONNECTION_BYTES);
+  final HeavyQueue heavy;
   private final Supplier<NodeFacts> facts;
   private final Map<Long, HiddenKeys> hiddenKeys = new HashMap<>();
   private long lastId;
@@ -43,6 +44,7 @@ final class RedisPort {
     this.atomicity = atomicity;
     this.facts = facts;
     this.placement = placement;
+    heavy = new HeavyQueue(wallMillis);
     plan = new ClausePlan(placement);
     keyCommands = new KeyCommands(plan, wallMillis);
   }

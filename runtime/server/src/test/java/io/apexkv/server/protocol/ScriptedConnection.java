@@ -20,6 +20,10 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
   /** Why the connection ends; empty if it does not. */
   String ending = "";
 
+  /** Whether the codec can nap, until {@link #wake}. */
+  boolean canNap;
+
+  private boolean naps;
   private final StringBuilder replies = new StringBuilder();
   private ByteBuffer input = ByteBuffer.allocate(0);
 
@@ -40,11 +44,23 @@ final class ScriptedConnection implements Codec.Received, Codec.RequestSink {
 
   private void deliver() {
     while (ending.isEmpty()
+        && !naps
         && !codec.isWaiting()
         && (size() > 0 || codec.isInCommand())
         && codec.next(this, this)) {
       // As the transport does.
     }
+  }
+
+  void wake() {
+    naps = false;
+    deliver();
+  }
+
+  @Override
+  public boolean nap() {
+    naps = canNap;
+    return naps;
   }
 
   /** The kernel answers the oldest request. */

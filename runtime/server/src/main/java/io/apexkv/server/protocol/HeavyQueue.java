@@ -1,0 +1,91 @@
+package io.apexkv.server.protocol;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets connections with large commands or transactions take turns, so that they do not push each
+ * other out of the {@link HeldMemory}. They run side by side while they hold little together.
+ * Beyond that only the first one goes on, and the rest of the memory is for it.
+ */
+final class HeavyQueue {
+
+  /** A connection that needs no more than this never waits. */
+  static final int LIGHT_BYTES = 64 << 10;
+
+  /** This may double while they run, and the first one needs twice the largest command. */
+  static final int SHARED_BYTES = HeldMemory.NODE_BYTES / 8;
+
+  /** If nobody has finished for so long, those whose turn it is lose their places. */
+  static final long PATIENCE_MILLIS = 3_000;
+
+  /** Of one connection. */
+  final class Place {
+
+    private final HeldMemory.Account account;
+    private boolean isInQueue;
+    private boolean waits;
+
+    private Place(HeldMemory.Account account) {
+      this.account = account;
+    }
+
+    /** Whether the connection may take a command of this size now. If not, it must ask again. */
+    boolean mayTake(int commandBytes) {
+      if (account.bytes() + commandBytes <= LIGHT_BYTES) {
+        return true;
+      }
+      if (places.isEmpty()) {
+        movedMillis = wallMillis.getAsLong();
+      }
+      isInQueue = true;
+      places.add(this);
+      waits = places.getFirst() != this && isCrowded();
+      if (waits && Math.abs(wallMillis.getAsLong() - movedMillis) > PATIENCE_MILLIS) {
+        passSlowOnes();
+      }
+      return !waits;
+    }
+
+    /** A command or the connection has ended. */
+    void leaveIfLight() {
+      if (isInQueue && account.bytes() <= LIGHT_BYTES) {
+        isInQueue = false;
+        if (places.remove(this)) {
+          movedMillis = wallMillis.getAsLong();
+        }
+      }
+    }
+  }
+
+  private final SequencedSet<Place> places = new LinkedHashSet<>();
+  private final LongSupplier wallMillis;
+  private long movedMillis;
+
+  HeavyQueue(LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
+  }
+
+  Place placeOf(HeldMemory.Account account) {
+    return new Place(account);
+  }
+
+  private boolean isCrowded() {
+    long bytes = 0;
+    for (Place place : places) {
+      bytes += place.account.bytes();
+      if (bytes > SHARED_BYTES) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** They keep what they hold until others need it, and queue again for more. */
+  private void passSlowOnes() {
+    places.removeFirst();
+    places.removeIf(place -> !place.waits);
+    movedMillis = wallMillis.getAsLong();
+  }
+}

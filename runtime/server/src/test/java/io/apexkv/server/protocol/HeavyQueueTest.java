@@ -1,0 +1,54 @@
+package io.apexkv.server.protocol;
+
+import static io.apexkv.server.protocol.RedisSocket.array;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.wire.Placement;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Connections that want more memory together than a node has for them. */
+class HeavyQueueTest {
+
+  private static final String QUEUED = "+OK\r\n" + "+QUEUED\r\n".repeat(9);
+  private static final String MULTI =
+      "MULTI\r\n" + array("SET", "a", "v".repeat(1 << 20)).repeat(9);
+
+  private long millis;
+  private final RedisPort port =
+      new RedisPort(
+          Placement.dealt(1), () -> millis, RedisAtomicity.WHOLE, () -> NodeFacts.atLevel(2));
+
+  private ScriptedConnection sending(String bytes) {
+    ScriptedConnection connection = new ScriptedConnection(port);
+    connection.canNap = true;
+    connection.receive(bytes);
+    return connection;
+  }
+
+  @Test
+  void theyTakeTurnsAndASmallOneDoesNotWait() {
+    List<ScriptedConnection> all = Stream.generate(() -> sending(MULTI)).limit(8).toList();
+    assertEquals("+OK\r\n+QUEUED\r\n", sending("MULTI\r\nSET a 1\r\n").replies());
+    for (ScriptedConnection each : all) {
+      each.wake();
+      assertEquals("", each.ending);
+      assertEquals(QUEUED, each.replies());
+      each.receive("DISCARD\r\n");
+    }
+  }
+
+  @Test
+  void oneThatDoesNotFinishLosesItsTurn() {
+    sending(MULTI);
+    ScriptedConnection next = sending(MULTI);
+    String before = next.replies();
+    assertTrue(before.length() < QUEUED.length());
+    millis += HeavyQueue.PATIENCE_MILLIS + 1;
+    next.wake();
+    next.wake();
+    assertEquals(QUEUED, before + next.replies());
+  }
+}
