@@ -199,6 +199,13 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   }
 
   @Override
+  public void readAhead() {
+    link.in.readAhead(clients.hasSpareBuffers() ? bounds.readAheadBytes() : 0);
+    readMore();
+    link.in.readAhead(0); // a backlogged client's codec is not called
+  }
+
+  @Override
   public boolean nap() {
     wakeAtNanos = clients.nowNanos() + NAP_NANOS;
     clients.naps(this);

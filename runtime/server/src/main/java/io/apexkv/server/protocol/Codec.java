@@ -99,6 +99,9 @@ public interface Codec {
     /** Reads what the client has sent by now, also if it had to wait. Received bytes may move. */
     default void readMore() {}
 
+    /** The same, but beyond the largest frame, as long as the node has buffers to spare. */
+    default void readAhead() {}
+
     /** Lets about 5 ms pass before the next call of {@link Codec#next}; false if it can't. */
     default boolean nap() {
       return false;

@@ -27,11 +27,15 @@ final class PipeOfLines {
   static final int ECHO_BYTES = ECHO.length() + 22;
 
   private static final int QUIET_NAPS = 6;
-  private static final int MOST_NAPS = 60;
+
+  /** Naps in which a file does not pour in. */
+  private static final int MOST_SLOW_NAPS = 60;
+
+  private static final int POURING_BYTES = 32 << 10;
 
   private int seenBytes;
   private int quietNaps;
-  private int naps;
+  private int slowNaps;
 
   /**
    * Looks at the input, which begins with a line of text. It may move the input's bytes.
@@ -39,13 +43,14 @@ final class PipeOfLines {
    * @param isDoubtful whether more follows the line, or Redis would read it in another way
    */
   Finding look(Codec.Received in, Codec.RequestSink to, boolean isDoubtful) {
-    to.readMore();
+    to.readAhead();
     if (endsWithEcho(in)) {
       return Finding.PIPE;
     }
     quietNaps = in.size() == seenBytes ? quietNaps + 1 : 0;
+    slowNaps += in.size() - seenBytes < POURING_BYTES ? 1 : 0;
     seenBytes = in.size();
-    boolean waits = isDoubtful && quietNaps < QUIET_NAPS && naps++ < MOST_NAPS;
+    boolean waits = isDoubtful && quietNaps < QUIET_NAPS && slowNaps <= MOST_SLOW_NAPS;
     return waits && to.napForBytes() ? Finding.WAIT : Finding.TEXT;
   }
 

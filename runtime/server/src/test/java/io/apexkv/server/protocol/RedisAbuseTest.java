@@ -120,6 +120,20 @@ class RedisAbuseTest {
     assertEquals("\"hello world\"", good.call("GET a"));
   }
 
+  /** On a slow machine the file may pause for so long that it counts as text. */
+  @Test
+  void aLargeFileOfRedisCliIsNotTakenForText() throws IOException {
+    String file = ("GET " + "k".repeat(4000) + "\n").repeat(1500);
+    String reply = "";
+    for (int i = 0; i < 20 && !reply.startsWith("-"); i++) {
+      try (RedisSocket pipe = nodes.connect(1)) {
+        pipe.send(file + "\r\n" + RedisSocket.array("ECHO", "m".repeat(20)));
+        reply = pipe.line().strip();
+      }
+    }
+    assertEquals("-ERR " + PipeOfLines.SENTENCE, reply);
+  }
+
   @Test
   void aHugePipelineOfTextIsAnsweredInOrder() throws Exception {
     int rounds = 10_000;
