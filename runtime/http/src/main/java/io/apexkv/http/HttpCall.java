@@ -62,6 +62,11 @@ final class HttpCall {
     return staysOpen;
   }
 
+  /** Makes this the connection's last request. It must come before the answer. */
+  void endConnection() {
+    staysOpen = false;
+  }
+
   /** The name of a constant in JSON and in metrics. */
   static String label(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);

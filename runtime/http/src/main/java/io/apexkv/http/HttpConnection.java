@@ -1,6 +1,7 @@
 package io.apexkv.http;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
@@ -81,6 +82,34 @@ final class HttpConnection {
   void keep() throws IOException {
     if (!listener.keep(this)) {
       throw new SocketException("closed to make room");
+    }
+  }
+
+  /** Runs an action when the client has closed its side. No further request can be read. */
+  void whenClientEnds(Runnable action) {
+    Thread.ofVirtual()
+        .name("http-end")
+        .start(
+            () -> {
+              try {
+                socket.setSoTimeout(0);
+                while (socket.getInputStream().read() >= 0) {
+                  // Requests behind the last one get no answer.
+                }
+              } catch (IOException gone) {
+                // That is an end too.
+              }
+              action.run();
+            });
+  }
+
+  /** Closes the connection, and waits a moment until its request has given back what it holds. */
+  void abortAndWait() throws InterruptedIOException {
+    abort();
+    try {
+      var _ = thread.join(Duration.ofSeconds(1));
+    } catch (InterruptedException stopped) {
+      throw new InterruptedIOException("closed while it waited for another connection");
     }
   }
 

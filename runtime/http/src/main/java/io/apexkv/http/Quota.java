@@ -35,6 +35,10 @@ final class Quota {
       this.places = places;
     }
 
+    boolean isHeld() {
+      return held;
+    }
+
     boolean tryTake() {
       held = held || free.tryAcquire(places);
       return held;

@@ -10,7 +10,10 @@ import io.apexkv.client.core.WatchRequest;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
@@ -44,6 +47,9 @@ final class WatchEndpoint {
   private final Quota wide;
   private final Quota narrow;
 
+  /** The connections of all watches, and whether their readers have closed their side. */
+  private final Map<HttpConnection, Boolean> hasEnded = new ConcurrentHashMap<>();
+
   WatchEndpoint(Supplier<ApexClient> client, int mostWatches) {
     this.client = client;
     wide = new Quota(Math.min(MOST_WIDE, mostWatches), "watches");
@@ -75,27 +81,48 @@ final class WatchEndpoint {
     int places = Math.ceilDiv(groups, GROUPS_A_NARROW_PLACE);
     try (Quota.Claim widePlace = wide.claim();
         Quota.Claim narrowPlaces = narrow.claim(places)) {
-      if (!widePlace.tryTake() && narrowPlaces.tryTake()) {
+      while (!widePlace.tryTake() && !narrowPlaces.tryTake()) {
+        endDesertedWatch();
+      }
+      if (!widePlace.isHeld()) {
         request =
             request
                 .withWindow(places * NARROW_WINDOW_BYTES / groups)
                 .withLongChangesInSharedTurns();
-      } else if (widePlace.tryTake()) {
-        request = request.withWindow(WINDOW_BYTES / groups).withLongChangesInTurn();
       } else {
-        throw new HttpRefusal(
-            503, "BUSY", "This node has no room for more watches. Try again, or ask another node.");
+        request = request.withWindow(WINDOW_BYTES / groups).withLongChangesInTurn();
       }
       call.connection().keep();
       try (Watch watch = open(request)) {
         call.setHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
+        call.endConnection();
         StreamedAnswer answer = call.stream(TYPE);
         if (!call.isHead()) {
+          noticeEnd(call.connection());
           follow(watch, call, answer);
         }
         answer.end();
+      } finally {
+        hasEnded.remove(call.connection());
       }
     }
+  }
+
+  private void noticeEnd(HttpConnection connection) {
+    hasEnded.put(connection, false);
+    connection.whenClientEnds(() -> hasEnded.replace(connection, true));
+  }
+
+  /** Most readers that have closed their side have left. But netcat does so too, and reads on. */
+  private void endDesertedWatch() throws IOException, HttpRefusal {
+    for (HttpConnection connection : List.copyOf(hasEnded.keySet())) {
+      if (hasEnded.remove(connection, true)) {
+        connection.abortAndWait();
+        return;
+      }
+    }
+    throw new HttpRefusal(
+        503, "BUSY", "This node has no room for more watches. Try again, or ask another node.");
   }
 
   private Watch open(WatchRequest request) throws HttpRefusal {

@@ -77,6 +77,24 @@ class HttpAbuseTest {
     }
   }
 
+  @Test
+  void aWatchWhoseReaderSendsNoMoreLastsUntilItsPlaceIsNeeded() throws IOException {
+    String watch = NodeWithHttp.head("GET /v1/watch/deserted") + "\r\n";
+    try (HttpFront front = frontFor(4);
+        Crowd crowd = new Crowd(front)) {
+      Socket first = crowd.add(watch);
+      first.shutdownOutput();
+      Crowd.readUntil(first, "watching");
+      node.put("deserted", "heard");
+      assertTrue(Crowd.readUntil(first, "heard").contains("heard"));
+      String status = "";
+      for (int i = 0; i < 200 && !status.startsWith("HTTP/1.1 200"); i++) {
+        status = Crowd.readUntil(crowd.add(watch), "\r\n");
+      }
+      assertTrue(status.startsWith("HTTP/1.1 200"), status);
+    }
+  }
+
   /** Each crowd has more connections than there are places. */
   @Test
   void noCrowdKeepsHealthAndMetricsOutOrEndsAWatch() throws IOException {
