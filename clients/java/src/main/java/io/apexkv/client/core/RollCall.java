@@ -25,9 +25,6 @@ final class RollCall {
   /** How long a new client waits for the other seeds when most of them agree. */
   static final long GRACE_NANOS = 250 * MILLI;
 
-  /** How long nodes may take to learn the incarnation that their cluster has just got. */
-  static final long SETTLING_NANOS = 2_000 * MILLI;
-
   // How long an address rests after a node there was turned away.
   private static final long UNCLEAR_REST_NANOS = 100 * MILLI;
   private static final long SEED_REST_NANOS = 1_000 * MILLI;
@@ -61,7 +58,7 @@ final class RollCall {
   private @Nullable ToldIdentity known;
   private Era era = new Era();
   private long graceEndsNanos = TimerQueue.NONE;
-  private long settledAtNanos = TimerQueue.NONE;
+  private long firstDisagreedNanos = TimerQueue.NONE;
 
   RollCall(NodeLinks links, Topology topology, Core core) {
     this.links = links;
@@ -165,7 +162,7 @@ final class RollCall {
       votes++;
       if (best == null || (!best.identity.isSure() && best.identity.admits(vote.identity))) {
         best = vote;
-      } else if (!best.identity.admits(vote.identity) && !vote.identity.admits(best.identity)) {
+      } else if (!best.identity.agreesWith(vote.identity)) {
         disagree(best, vote, nowNanos);
         return;
       }
@@ -183,8 +180,8 @@ final class RollCall {
 
   private void disagree(Held one, Held other, long nowNanos) {
     if (known == null) {
-      settledAtNanos = Math.min(settledAtNanos, nowNanos + SETTLING_NANOS);
-      if (one.identity.excludes(other.identity) || nowNanos >= settledAtNanos) {
+      firstDisagreedNanos = Math.min(firstDisagreedNanos, nowNanos);
+      if (one.identity.staysApartFrom(other.identity, nowNanos - firstDisagreedNanos)) {
         core.refuseAll(
             "WRONG_CLUSTER: "
                 + one.link.address

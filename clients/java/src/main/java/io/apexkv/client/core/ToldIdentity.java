@@ -9,6 +9,9 @@ package io.apexkv.client.core;
  */
 public record ToldIdentity(long high, long low, long incarnation, boolean isSure) {
 
+  /** How long nodes may take to learn the incarnation that their cluster has just got. */
+  private static final long SETTLING_NANOS = 2_000_000_000L;
+
   /** What a node has told of itself. */
   public static ToldIdentity of(ClusterDescription told) {
     if (told.incarnation() == ClusterDescription.NOT_KNOWN_YET) {
@@ -29,6 +32,16 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
   /** Whether the two can't be of one cluster, now or later. */
   public boolean excludes(ToldIdentity other) {
     return !mayBecome(other) && !other.mayBecome(this) && !admits(other);
+  }
+
+  /** Whether a client may use both nodes together. */
+  public boolean agreesWith(ToldIdentity other) {
+    return admits(other) || other.admits(this);
+  }
+
+  /** Whether two nodes that have not agreed for so long are of different clusters. */
+  public boolean staysApartFrom(ToldIdentity other, long disagreedNanos) {
+    return excludes(other) || disagreedNanos >= SETTLING_NANOS;
   }
 
   /** Whether this may be the same cluster, before it got the other one's incarnation. */

@@ -18,9 +18,6 @@ import java.util.function.LongSupplier;
  */
 public final class NodeOrigin {
 
-  /** How long nodes may take to learn the incarnation that their cluster has just got. */
-  private static final Duration SETTLING_TIME = Duration.ofSeconds(2);
-
   private final String address;
   private final ClusterDescription told;
   private final ToldIdentity identity;
@@ -58,7 +55,7 @@ public final class NodeOrigin {
 
   /** Whether the two nodes say that they are of different clusters. */
   public boolean differsFrom(NodeOrigin other) {
-    if (identity.admits(other.identity) || other.identity.admits(identity)) {
+    if (identity.agreesWith(other.identity)) {
       return false;
     }
     long own = hasIdOf(other) ? lineage.getAsLong() : 0;
@@ -81,15 +78,15 @@ public final class NodeOrigin {
         throw new UserMistake(problem + ".", "Give the address of a node's client port.");
       }
     }
-    long settledNanos = System.nanoTime() + SETTLING_TIME.toNanos();
+    long beganNanos = System.nanoTime();
     while (true) {
       List<NodeProbe.Answer> answers = NodeProbe.askAll(addresses, patience);
       List<NodeOrigin> pair = twoThatDiffer(addresses, answers);
       if (pair.isEmpty()) {
         return answers;
       }
-      if (pair.getFirst().identity.excludes(pair.getLast().identity)
-          || System.nanoTime() - settledNanos > 0) {
+      long waitedNanos = System.nanoTime() - beganNanos;
+      if (pair.getFirst().identity.staysApartFrom(pair.getLast().identity, waitedNanos)) {
         throw pair.getFirst().disagreementWith(pair.getLast());
       }
       LockSupport.parkNanos(Reachable.RETRY_TIME.toNanos());
