@@ -18,7 +18,6 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.StartRefused;
-import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,19 +117,9 @@ public final class FormatCommand extends ApexCommand {
         .map(type -> "warning: " + directory + " is on " + type + ": " + MemoryFileSystem.WARNING)
         .ifPresent(spec.commandLine().getErr()::println);
     if (!join.isEmpty()) {
-      startLines(directory).forEach(spec.commandLine().getOut()::println);
+      StartLines.of(directory, join).forEach(spec.commandLine().getOut()::println);
     }
     return ExitCodes.OK;
-  }
-
-  /** No node tells whether it has a key, or where. */
-  static List<String> startLines(Path directory) {
-    return List.of(
-        "to start it: "
-            + ShellLine.apex(
-                "node", "--data-dir", ShellLine.file(directory), "--cluster-key", "KEY_FILE"),
-        "KEY_FILE is a copy of the other servers' key, such as .apex/cluster-key.",
-        "If they have none, leave the option out.");
   }
 
   private Superblock found() {

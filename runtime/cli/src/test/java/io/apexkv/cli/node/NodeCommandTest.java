@@ -192,8 +192,12 @@ class NodeCommandTest {
   }
 
   @Test
-  void theLineToStartAJoinedServerNamesTheKey() {
-    String line = FormatCommand.startLines(Path.of("data")).getFirst();
-    assertTrue(line.endsWith("node --data-dir data --cluster-key KEY_FILE"), line);
+  void theLineToStartAJoinedServerNamesAKeyUnlessTheClusterHasNone() {
+    for (String info : new String[] {"apexkv_cluster_key:yes", "that of a release"}) {
+      String line = StartLines.of(Path.of("data"), info).getFirst();
+      assertTrue(line.endsWith("node --data-dir data --cluster-key KEY_FILE"), line);
+    }
+    String line = StartLines.of(Path.of("data"), "apexkv_cluster_key:no").getLast();
+    assertTrue(line.endsWith("node --data-dir data"), line);
   }
 }

@@ -57,7 +57,7 @@ public final class ClusterKeys {
   }
 
   /** Whether these are real keys, and not {@link #NONE}. */
-  boolean isSecret() {
+  public boolean isSecret() {
     return !keys.equals(NONE.keys);
   }
 

@@ -48,6 +48,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
         mayRise && kernel.mapVersion() == 0 && upSeconds < YOUNG_SECONDS,
         kernel.state() == NodeState.RECOVERING,
         settings.durability() != DurabilityMode.UNSAFE,
+        settings.keys().isSecret(),
         upSeconds,
         meters.clients(),
         bounds.connections(),

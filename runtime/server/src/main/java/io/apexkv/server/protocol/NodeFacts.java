@@ -9,6 +9,7 @@ import java.util.List;
  * @param awaitsLevel whether the node has just started, and expects a map with a higher level
  * @param isLoading whether it still reads its log
  * @param syncs whether a write is on disks when it is answered
+ * @param hasClusterKey whether it was started with one
  * @param keyspaces the names of the quorum keyspaces
  */
 public record NodeFacts(
@@ -18,6 +19,7 @@ public record NodeFacts(
     boolean awaitsLevel,
     boolean isLoading,
     boolean syncs,
+    boolean hasClusterKey,
     long upSeconds,
     long clients,
     int mostClients,
@@ -27,6 +29,6 @@ public record NodeFacts(
 
   /** Of a port without a node behind it, at this level. */
   static NodeFacts atLevel(int level) {
-    return new NodeFacts(0, 0, level, false, false, true, 0, 0, 0, 0, 0, List.of());
+    return new NodeFacts(0, 0, level, false, false, true, false, 0, 0, 0, 0, 0, List.of());
   }
 }

@@ -51,6 +51,7 @@ final class ServerFacts {
                 fact("uptime_in_days", Duration.ofSeconds(node.upSeconds()).toDays()),
                 fact("apexkv_node", node.node()),
                 fact("apexkv_level", node.level()),
+                fact("apexkv_cluster_key", node.hasClusterKey() ? "yes" : "no"),
                 fact("apexkv_partitions", port.placement.partitions()),
                 fact("apexkv_redis_atomic", port.atomicity.name().toLowerCase(Locale.ROOT)))),
         new Section(

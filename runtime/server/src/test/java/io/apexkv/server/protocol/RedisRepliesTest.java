@@ -201,6 +201,7 @@ class RedisRepliesTest {
   void theNodeSaysWhatIsTrueOfIt() throws IOException {
     String info = client.call("INFO");
     assertTrue(info.contains("\r\ntcp_port:" + nodes.port(1) + "\r\n"), info);
+    assertTrue(info.contains("\r\napexkv_cluster_key:no\r\n"), info);
     assertTrue(info.contains("\r\napexkv_partitions:1\r\n"), info);
     assertEquals("*[\"appendfsync\", \"always\"]", client.call("CONFIG GET APPENDFSYNC"));
     for (RedisCommand command : RedisCommand.ALL) {
