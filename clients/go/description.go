@@ -1,7 +1,6 @@
 package apexkv
 
 import (
-	"encoding/binary"
 	"sort"
 	"strings"
 	"time"
@@ -112,16 +111,6 @@ func (d *Description) readGroup(row *reader) {
 type clusterID struct {
 	bytes [16]byte
 	era   *era
-}
-
-// digest is how a WatchPosition names the cluster, the same in all clients. It is never 0.
-func (id clusterID) digest() uint32 {
-	mix := func(z uint64) uint64 {
-		z = (z ^ z>>30) * 0xBF58476D1CE4E5B9
-		z = (z ^ z>>27) * 0x94D049BB133111EB
-		return z ^ z>>31
-	}
-	return uint32(mix(mix(binary.BigEndian.Uint64(id.bytes[:]))^binary.BigEndian.Uint64(id.bytes[8:]))) | 1
 }
 
 // A placement has the group of each partition.

@@ -1,6 +1,7 @@
 package apexkv
 
 import (
+	"encoding/binary"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -11,7 +12,7 @@ import (
 // process, also with a client in another language.
 //
 // "1:57,2:13+2" means: in group 1 all up to version 57; in group 2 all up to version 13, and the first two changes of
-// version 14. A suffix such as "@9f3c2a1b" names the cluster, because a restored one gives the same versions again.
+// version 14. A suffix such as "@9f3c2a1b" names the cluster, because another one gives the same versions.
 //
 // The zero value means "no position yet". Its text is empty, and a watch cannot begin there.
 type WatchPosition struct {
@@ -86,4 +87,23 @@ func (p WatchPosition) MarshalText() ([]byte, error) { return []byte(p.String())
 func (p *WatchPosition) UnmarshalText(text []byte) (err error) {
 	*p, err = ParseWatchPosition(string(text))
 	return err
+}
+
+// digest is how a WatchPosition names the cluster, the same in all clients. It is never 0.
+func (i identity) digest() uint32 {
+	mix := func(z uint64) uint64 {
+		z = (z ^ z>>30) * 0xBF58476D1CE4E5B9
+		z = (z ^ z>>27) * 0x94D049BB133111EB
+		return z ^ z>>31
+	}
+	mixed := mix(mix(binary.BigEndian.Uint64(i.cluster[:])) ^ binary.BigEndian.Uint64(i.cluster[8:]))
+	if i.incarnation != 0 {
+		mixed = mix(mixed ^ i.incarnation)
+	}
+	return uint32(mixed) | 1
+}
+
+// fits says whether a position may be of this cluster. One that an older client has made names only the id.
+func (p *WatchPosition) fits(i identity) bool {
+	return p == nil || p.cluster == 0 || p.cluster == i.digest() || p.cluster == identity{cluster: i.cluster}.digest()
 }

@@ -13,6 +13,8 @@ const (
 	deadlineSlack = 10 * time.Millisecond // a context's time begins a moment before the call
 )
 
+const identityPause = 50 * time.Millisecond
+
 // A Watch has the changes of a key or prefix. Each comes once, and those of one group come in the order of their versions.
 // After a lost connection the watch goes on at another node. While no node can serve it, no events come.
 //
@@ -20,6 +22,7 @@ const (
 type Watch struct {
 	cluster *cluster
 	id      clusterID
+	digest  uint32 // for its positions
 	request WatchRequest
 	life    context.Context // of its streams
 	end     context.CancelFunc
@@ -57,11 +60,15 @@ func (c *Client) Watch(ctx context.Context, request WatchRequest) (*Watch, error
 	if err != nil {
 		return nil, err
 	}
-	starts, err := request.starts(placement, id)
+	known, err := c.cluster.identityFor(ctx, request.position)
 	if err != nil {
 		return nil, err
 	}
-	w := &Watch{cluster: c.cluster, id: id, request: request, news: newSignal(), unbegun: len(starts)}
+	starts, err := request.starts(placement, known)
+	if err != nil {
+		return nil, err
+	}
+	w := &Watch{cluster: c.cluster, id: id, digest: known.digest(), request: request, news: newSignal(), unbegun: len(starts)}
 	w.trouble = "no node has answered"
 	w.life, w.end = context.WithCancel(c.cluster.life)
 	for group, start := range starts {
@@ -74,6 +81,24 @@ func (c *Client) Watch(ctx context.Context, request WatchRequest) (*Watch, error
 		return nil, err
 	}
 	return w, nil
+}
+
+// identityFor waits until it is known whether a position is of this cluster. A node that starts does not know that.
+func (c *cluster) identityFor(ctx context.Context, position *WatchPosition) (identity, error) {
+	for {
+		c.mu.Lock()
+		known := c.known
+		c.mu.Unlock()
+		if known.isSure || position.fits(known) {
+			return known, nil
+		}
+		select {
+		case <-ctx.Done():
+			return known, interrupted(ctx, "no node knows yet which cluster it belongs to")
+		case <-time.After(identityPause):
+			c.refresh(ctx)
+		}
+	}
 }
 
 func (w *Watch) awaitBeginning(ctx context.Context) error {
@@ -171,7 +196,7 @@ func (w *Watch) Position() WatchPosition {
 	for i := len(w.waiting) - 1; i >= 0; i-- {
 		places[w.waiting[i].Group] = w.waiting[i].before
 	}
-	return WatchPosition{places, w.id.digest()}
+	return WatchPosition{places, w.digest}
 }
 
 // Close ends the watch without waiting, and frees it on its nodes. The error is always nil.

@@ -77,12 +77,12 @@ func (r WatchRequest) check() error {
 }
 
 // starts tells where the watch begins in each of its groups. From now, the places are still zero.
-func (r WatchRequest) starts(p placement, id clusterID) (map[uint64]place, error) {
+func (r WatchRequest) starts(p placement, known identity) (map[uint64]place, error) {
 	groups := []uint64{p.groupOf(r.key)}
 	if r.isPrefix() {
 		groups = p.groupsOfPrefix(r.key)
 	}
-	if r.position != nil && r.position.cluster != 0 && r.position.cluster != id.digest() {
+	if !r.position.fits(known) {
 		return nil, historyGone(groups[0], 0, "the position is of another cluster, or from before a restore")
 	}
 	starts := map[uint64]place{}

@@ -197,5 +197,6 @@ describe('without a cluster', { skip: process.env.APEX_SERVERS !== undefined && 
 
   it('names a cluster in a position as the Java client does', () => {
     assert.equal(clusterDigest('ebf2590718be0a3c7de1ad55415e0d2b'), 'da8f260d');
+    assert.equal(clusterDigest('ebf2590718be0a3c7de1ad55415e0d2b', '7'), '4aa32225');
   });
 });

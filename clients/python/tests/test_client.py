@@ -225,10 +225,18 @@ class NativeTest(unittest.TestCase):
             with self.subTest(reason), self.assertRaisesRegex(error, reason):
                 self.client.watch("k", prefix=True, after=after)
 
+    def test_a_position_is_not_called_foreign_by_a_node_that_does_not_know_its_cluster_yet(self):
+        with self.client.watch("k") as watch:
+            position = watch.position()
+        self.cluster.unsure = {1, 2, 3}
+        self.client._timeout = 0.1
+        with self.assertRaisesRegex(FailedError, "no node knows yet"):
+            self.client.watch("k", after=position)
+
     def test_a_position_names_its_cluster_as_in_the_other_clients(self):
         self.cluster.id = 0xEBF2590718BE0A3C7DE1AD55415E0D2B
-        with self.client.watch("", prefix=True, after="7:0,10:0+2") as watch:
-            self.assertEqual("7:0,10:0+2@da8f260d", watch.position())
+        with self.client.watch("", prefix=True, after="7:0,10:0+2@da8f260d") as watch:  # of an older client
+            self.assertEqual("7:0,10:0+2@4aa32225", watch.position())
 
     def test_to_close_a_fenced_client_does_nothing(self):
         with self.client.lock("{a}lock") as lock, lock.fenced() as fenced:

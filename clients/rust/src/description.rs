@@ -6,6 +6,9 @@ use std::time::Duration;
 
 const VERSION: u16 = 2;
 
+/// In the place of an incarnation.
+pub(crate) const NOT_KNOWN_YET: u64 = u64::MAX;
+
 /// What one node counted since it was started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NodeMetrics {

@@ -11,6 +11,7 @@ pub use position::{Place, WatchPosition};
 pub use request::WatchRequest;
 
 use crate::core::Event;
+use crate::description::NOT_KNOWN_YET;
 use crate::error::CLOSED;
 use crate::monitor::{after, until};
 use crate::request::{index_in, Request};
@@ -19,6 +20,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
+
+const IDENTITY_PAUSE: Duration = Duration::from_millis(50);
 
 const CUT_OFF: &str =
     "NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on";
@@ -33,13 +36,24 @@ impl ApexClient {
         let request = request.into();
         request.check()?;
         let deadline = after(self.timeout);
-        let description = self.describe()?;
+        let (description, cluster) = loop {
+            let description = self.describe()?;
+            let is_known = description.incarnation != NOT_KNOWN_YET; // a node that starts does not know it
+            let cluster = (description.cluster, if is_known { description.incarnation } else { 0 });
+            if is_known || request.fits(cluster) {
+                break (description, cluster);
+            }
+            if until(deadline).is_zero() {
+                return Err(Error::Failed("TIMEOUT: no node knows yet which cluster it belongs to".into()));
+            }
+            std::thread::sleep(IDENTITY_PAUSE);
+        };
         let groups = request.groups(&description.placement);
-        let places = match request.places(&groups, description.cluster)? {
+        let places = match request.places(&groups, cluster)? {
             Some(places) => places,
             None => self.with_timeout(until(deadline)).present_places(&groups)?,
         };
-        let inbox = Arc::new(Inbox::new(request, description.cluster, self.timeout, places));
+        let inbox = Arc::new(Inbox::new(request, cluster, self.timeout, places));
         let watch = Watch { client: self.clone(), inbox };
         if !self.core.send(Event::Watch(Arc::clone(&watch.inbox))) {
             return Err(Error::Failed(CLOSED.into()));

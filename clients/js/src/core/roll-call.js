@@ -61,6 +61,11 @@ class RollCall {
     this.#topology = core.topology;
   }
 
+  /** The client's cluster; null until a node has described it. */
+  get known() {
+    return this.#known;
+  }
+
   /** A node has described itself on an open connection. If its cluster was refounded, all of these are closed. */
   described(description) {
     const identity = new Identity(description);

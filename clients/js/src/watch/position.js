@@ -30,10 +30,12 @@ function formatPosition(places, digest) {
   return `${parts.join(',')}@${digest}`;
 }
 
-/** 8 hex digits of the 32 that are a cluster's id. */
-function clusterDigest(cluster) {
+/** 8 hex digits that name a cluster, from those of its id and of its incarnation, which may be empty. */
+function clusterDigest(cluster, incarnation) {
   const [high, low] = [cluster.slice(0, 16), cluster.slice(16)].map((half) => BigInt(`0x${half}`));
-  return (BigInt.asUintN(32, mix64(mix64(high) ^ low)) | 1n).toString(16).padStart(8, '0');
+  const id = mix64(mix64(high) ^ low);
+  const mixed = incarnation ? mix64(id ^ BigInt(`0x${incarnation}`)) : id;
+  return (BigInt.asUintN(32, mixed) | 1n).toString(16).padStart(8, '0');
 }
 
 /** The finaliser of SplitMix64. */

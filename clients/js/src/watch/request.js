@@ -4,7 +4,7 @@ const check = require('../checks');
 const { hashTag, groupOf, groupsOfPrefix } = require('../core/placement');
 const { u8, u32, u64, string } = require('../core/wire');
 const { FailedError, HistoryGoneError } = require('../errors');
-const { parsePosition } = require('./position');
+const { clusterDigest, parsePosition } = require('./position');
 
 const Option = { PREFIX: 1, PREVIOUS: 2, FROM_NOW: 4 };
 
@@ -50,11 +50,16 @@ class WatchRequest {
     return this.#isPrefix ? groupsOfPrefix(placement, this.#key) : [groupOf(placement, this.#key)];
   }
 
-  /** The place where it begins in a group of the cluster with this digest; null if it is from now. */
-  start(group, digest) {
+  /** False if its position is of another cluster. One that an older client has made names only the id. */
+  fits({ cluster, incarnation }) {
+    return [undefined, clusterDigest(cluster, incarnation), clusterDigest(cluster, '')].includes(this.#position?.digest);
+  }
+
+  /** The place where it begins in a group of the cluster with this identity; null if it is from now. */
+  start(group, identity) {
     if (this.isFromNow) return null;
     if (this.#position === undefined) return { version: this.#version, seen: 0 };
-    if ((this.#position.digest ?? digest) !== digest) {
+    if (!this.fits(identity)) {
       throw new HistoryGoneError('the position is of another cluster, or from before a restore', group, 0);
     }
     if (!this.#position.places.has(group)) {

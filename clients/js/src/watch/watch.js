@@ -10,6 +10,8 @@ const { FailedError, HistoryGoneError, CLOSED, ABORTED } = require('../errors');
 const { clusterDigest, formatPosition } = require('./position');
 const { Stream } = require('./stream');
 
+const IDENTITY_PAUSE_MILLIS = 50;
+
 const CUT_OFF =
   'NO_LEADER: the leader of a watched group does not answer, so changes may be missing; the watch goes on';
 
@@ -56,13 +58,14 @@ class Watch {
     this.#clientTimeoutMillis = core.settings.timeoutMillis;
     const groups = request.groups(core.topology.placement ?? (await core.submit(requests.describe(), ended)).placement);
     ended.throwIfAborted();
-    this.#digest = clusterDigest(core.topology.cluster);
+    const identity = await identityFor(request, core, ended);
+    this.#digest = clusterDigest(identity.cluster, identity.incarnation);
     const replaced = () => this.#end(new HistoryGoneError('the cluster was created anew', groups[0], 0));
     this.#cleanUps.push(onAbort(core.replaced, replaced));
     const places = await Promise.all(
       groups.map(
         async (group) =>
-          request.start(group, this.#digest) ?? {
+          request.start(group, identity) ?? {
             version: await core.submit(requests.readIndex(group), ended),
             seen: 0,
           },
@@ -172,5 +175,16 @@ class Watch {
 }
 
 closeOnDispose(Watch);
+
+/** Waits until it is known whether a request's position is of this cluster. A node that starts does not know that. */
+async function identityFor(request, core, signal) {
+  const deadline = performance.now() + core.settings.timeoutMillis;
+  while (!core.rollCall.known.isSure && !request.fits(core.rollCall.known)) {
+    if (performance.now() > deadline) throw new FailedError('TIMEOUT: no node knows yet which cluster it belongs to');
+    await new Promise((resolve) => setTimeout(resolve, IDENTITY_PAUSE_MILLIS));
+    await core.submit(requests.describe(), signal);
+  }
+  return core.rollCall.known;
+}
 
 module.exports = { Watch };

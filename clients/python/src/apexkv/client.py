@@ -6,15 +6,18 @@ import copy
 import enum
 import math
 import struct
+import time
 from concurrent.futures import Future
-from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Optional, TypeVar, Union
+from typing import Any, AnyStr, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, TypeVar, Union
 
 from . import arguments, lock, scan, transaction, watch, wire
 from .arguments import Text
 from .era import Era
 from .keyspace import QuorumKeyspace
+from .errors import FailedError
 from .lease import Lease
 from .lock import Lock
+from .roll_call import Identity
 from .runner import Runner
 from .scan import KeyValue, Page, Scan
 from .state import Call, Settings
@@ -84,6 +87,7 @@ class ApexClient:
             if not seconds > 0:
                 raise ValueError("a timeout is a positive number of seconds, not %r" % seconds)
         seeds = [arguments.address(each, port) for each in addresses.split(",")]
+        self._timeout = timeout
         self._runner = Runner(seeds, Settings(timeout=timeout, attempt_timeout=min(attempt_timeout, timeout)))
         self._read_from = ReadFrom.LEADER
         self._fences: List[Transaction] = []
@@ -311,7 +315,7 @@ class ApexClient:
         """
         data = arguments.bound(key) if prefix else arguments.key(key)
         arguments.number(window_bytes, "window", 64, 16 << 20)
-        cluster, _, placement, _, _ = self.describe()
+        cluster, placement = self._cluster_for(after)
         groups = wire.groups_of_prefix(data, placement) if prefix else [wire.group_of(data, placement)]
         options = (watch.PREFIX if prefix else 0) | (watch.PREVIOUS if with_previous else 0)
         inbox = watch.Inbox(data, options, window_bytes, cluster, groups)
@@ -357,6 +361,19 @@ class ApexClient:
     def describe(self, address: Optional[str] = None) -> wire.ClusterDescription:
         """What the node knows of the cluster's servers, groups and leaders."""
         return self._ask_node(wire.DESCRIBE, address, wire.description)
+
+    def _cluster_for(self, after: Union[int, str, None]) -> tuple[Identity, Sequence[int]]:
+        """Waits until it is known whether a position is of this cluster. A node that starts does not know that."""
+        deadline = time.monotonic() + self._timeout
+        while True:
+            row = self._ask_node(wire.DESCRIBE, None, bytes)
+            told = wire.description(row)
+            cluster = Identity.of(told, wire.incarnation(row))
+            if cluster.is_sure or watch.fits(after, cluster):
+                return cluster, told.placement
+            if time.monotonic() >= deadline:
+                raise FailedError("TIMEOUT: no node knows yet which cluster it belongs to")
+            time.sleep(0.05)
 
     # How requests are made.
 

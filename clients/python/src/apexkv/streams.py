@@ -41,7 +41,7 @@ class Streams:
     def open(self, inbox: Inbox, starts: Dict[int, Place]) -> None:
         if self._core.is_closed:
             inbox.finish(FailedError("CLOSED: this client was closed"))
-        elif inbox.cluster != self._core.cluster:
+        elif inbox.cluster.cluster != self._core.cluster:
             inbox.finish(history_gone(ANEW, inbox.groups[0], 0))
         else:
             self._by_inbox[inbox] = [Stream(self._core, inbox, group, starts.get(group)) for group in inbox.groups]

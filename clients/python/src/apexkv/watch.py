@@ -12,6 +12,7 @@ from . import arguments, wire
 from .errors import ApexError, FailedError, HistoryGoneError
 
 if TYPE_CHECKING:
+    from .roll_call import Identity
     from .runner import Runner
 
 # Options of WATCH.
@@ -72,7 +73,7 @@ class Inbox:
     It holds at most a window and one event for each group.
     """
 
-    def __init__(self, key: bytes, options: int, window: int, cluster: bytes, groups: List[int]) -> None:
+    def __init__(self, key: bytes, options: int, window: int, cluster: Identity, groups: List[int]) -> None:
         self.key, self.options, self.window, self.cluster, self.groups = key, options, window, cluster, groups
         self.news = threading.Condition()  # guards all of the following
         self.unbegun = len(groups)
@@ -229,10 +230,9 @@ def _starts(inbox: Inbox, after: Union[int, str, None]) -> Dict[int, Place]:
     place = r"(\d{1,18}):(\d{1,18})(?:\+(\d{1,9}))?"
     if not re.fullmatch("%s(,%s)*(@[0-9a-fA-F]{8})?" % (place, place), after):
         raise ValueError("a position has a version for each group, such as 1:57,2:13, but got %r" % after)
-    places, _, cluster = after.partition("@")
-    if int(cluster or "0", 16) not in (0, _digest(inbox.cluster)):
+    if not fits(after, inbox.cluster):
         raise history_gone("the position is of another cluster, or from before a restore", inbox.groups[0], 0)
-    starts = {int(group): Place(int(version), int(seen or 0)) for group, version, seen in re.findall(place, places)}
+    starts = {int(group): Place(int(version), int(seen or 0)) for group, version, seen in re.findall(place, after)}
     for group in inbox.groups:
         if group not in starts:
             raise FailedError("MALFORMED: the position lacks group %d; it is of another watch" % group)
@@ -243,11 +243,18 @@ def history_gone(why: str, group: int, floor: int) -> HistoryGoneError:
     return HistoryGoneError("HISTORY_GONE: %s; begin a new watch, and then read the keys again" % why, group, floor)
 
 
-def _digest(cluster: bytes) -> int:
-    """32 bits of a cluster's id, never 0; the same in all clients."""
+def fits(after: Union[int, str, None], cluster: Identity) -> bool:
+    """False for a position of another cluster. One that an older client has made names only the id."""
+    named = re.search(r"@([0-9a-fA-F]{8})$", after) if isinstance(after, str) else None
+    return not named or int(named[1], 16) in (0, _digest(cluster), _digest(cluster._replace(incarnation=0)))
+
+
+def _digest(cluster: Identity) -> int:
+    """32 bits of a cluster's id and incarnation, never 0; the same in all clients."""
     mixed = 0
-    for half in cluster[:8], cluster[8:]:
-        mixed ^= int.from_bytes(half, "big")
+    halves = [int.from_bytes(half, "big") for half in (cluster.cluster[:8], cluster.cluster[8:])]
+    for part in [*halves, cluster.incarnation] if cluster.incarnation else halves:
+        mixed ^= part
         mixed = (mixed ^ mixed >> 30) * 0xBF58476D1CE4E5B9 % 2**64
         mixed = (mixed ^ mixed >> 27) * 0x94D049BB133111EB % 2**64
         mixed ^= mixed >> 31

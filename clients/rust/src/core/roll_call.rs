@@ -7,6 +7,7 @@
 use super::calls::Owner;
 use super::timers::Timer;
 use super::Core;
+use crate::description::NOT_KNOWN_YET;
 use crate::ClusterDescription;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -20,9 +21,6 @@ const SETTLING_TIME: Duration = Duration::from_secs(2);
 const UNCLEAR_REST: Duration = Duration::from_millis(100);
 const SEED_REST: Duration = Duration::from_secs(1);
 const STRANGER_REST: Duration = Duration::from_secs(60);
-
-/// In the place of an incarnation.
-const NOT_KNOWN_YET: u64 = u64::MAX;
 
 /// Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts too.
 #[derive(Clone, Copy)]

@@ -160,7 +160,7 @@ mod tests {
     fn watching(window_bytes: usize) -> Stream {
         let start = Place { version: 4, seen: 0 };
         let request = WatchRequest::prefix("").with_window(window_bytes);
-        let inbox = Inbox::new(request, 0, std::time::Duration::from_secs(5), [(1, start)].into());
+        let inbox = Inbox::new(request, (0, 0), std::time::Duration::from_secs(5), [(1, start)].into());
         let mut stream = Stream::new(Arc::new(inbox), 1, start);
         move_on(&mut stream);
         stream

@@ -11,6 +11,7 @@ pub struct Inbox {
     pub request: WatchRequest,
     /// The cluster whose versions its places have.
     pub cluster: u128,
+    incarnation: u64,
     /// Of the client that began it.
     pub timeout: Duration,
     state: Monitor<State>,
@@ -58,7 +59,12 @@ impl State {
 }
 
 impl Inbox {
-    pub fn new(request: WatchRequest, cluster: u128, timeout: Duration, places: BTreeMap<u64, Place>) -> Inbox {
+    pub fn new(
+        request: WatchRequest,
+        (cluster, incarnation): (u128, u64),
+        timeout: Duration,
+        places: BTreeMap<u64, Place>,
+    ) -> Inbox {
         static NEXT_ID: AtomicU64 = AtomicU64::new(0);
         let start =
             |(&group, &place)| (group, Progress { received: place, taken: place, waiting_bytes: 0, is_cut_off: false });
@@ -71,7 +77,14 @@ impl Inbox {
             end: None,
             is_closed: false,
         };
-        Inbox { id: NEXT_ID.fetch_add(1, Ordering::Relaxed), request, cluster, timeout, state: Monitor::new(state) }
+        Inbox {
+            id: NEXT_ID.fetch_add(1, Ordering::Relaxed),
+            request,
+            cluster,
+            incarnation,
+            timeout,
+            state: Monitor::new(state),
+        }
     }
 
     // For the reader.
@@ -113,7 +126,7 @@ impl Inbox {
 
     pub fn position(&self) -> WatchPosition {
         let places = self.state.lock().progress.iter().map(|(&group, each)| (group, each.of_reader())).collect();
-        WatchPosition { places, digest: digest(self.cluster) }
+        WatchPosition { places, digest: digest(self.cluster, self.incarnation) }
     }
 
     pub fn close(&self) {

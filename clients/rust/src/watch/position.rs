@@ -7,7 +7,7 @@ use std::str::FromStr;
 /// of another language.
 ///
 /// `1:57,2:13+2` means: in group 1 all up to version 57; in group 2 all up to version 13, and the first two changes of
-/// version 14. A suffix such as `@9f3c2a1b` names the cluster, because a restored one gives the same versions again.
+/// version 14. A suffix such as `@9f3c2a1b` names the cluster, because another one gives the same versions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WatchPosition {
     /// By group.
@@ -32,9 +32,10 @@ impl Place {
     }
 }
 
-/// 32 bits of a cluster's id, the same in all clients; never 0.
-pub fn digest(cluster: u128) -> u32 {
-    mix(mix((cluster >> 64) as u64) ^ cluster as u64) as u32 | 1
+/// 32 bits of a cluster's id and incarnation, the same in all clients; never 0.
+pub(crate) fn digest(cluster: u128, incarnation: u64) -> u32 {
+    let id = mix(mix((cluster >> 64) as u64) ^ cluster as u64);
+    (if incarnation == 0 { id } else { mix(id ^ incarnation) }) as u32 | 1
 }
 
 /// The finalizer of SplitMix64.
@@ -85,6 +86,7 @@ mod tests {
     /// `./apex cli --json WATCH` printed this digest for this cluster.
     #[test]
     fn the_digest_is_that_of_the_java_client() {
-        assert_eq!(super::digest(0x4256_edd7_c090_d6d4_3a81_af79_a699_eca1), 0x2a10_abb9);
+        assert_eq!(super::digest(0x4256_edd7_c090_d6d4_3a81_af79_a699_eca1, 0), 0x2a10_abb9);
+        assert_eq!(super::digest(0xebf2_5907_18be_0a3c_7de1_ad55_415e_0d2b, 7), 0x4aa3_2225);
     }
 }

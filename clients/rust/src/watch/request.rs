@@ -91,12 +91,22 @@ impl WatchRequest {
         }
     }
 
+    /// False if its position is of another cluster. One that an older client has made names only the id.
+    pub(super) fn fits(&self, (cluster, incarnation): (u128, u64)) -> bool {
+        match &self.start {
+            Start::Position(position) => {
+                [0, digest(cluster, incarnation), digest(cluster, 0)].contains(&position.digest)
+            }
+            _ => true,
+        }
+    }
+
     /// Where it begins in each of its groups; None if it is from now.
-    pub(super) fn places(&self, groups: &[u64], cluster: u128) -> Result<Option<BTreeMap<u64, Place>>> {
+    pub(super) fn places(&self, groups: &[u64], cluster: (u128, u64)) -> Result<Option<BTreeMap<u64, Place>>> {
         let place = |group: u64| match &self.start {
             Start::Now => Ok(None),
             Start::Version(version) => Ok(Some((group, Place { version: *version, seen: 0 }))),
-            Start::Position(position) if position.digest != 0 && position.digest != digest(cluster) => {
+            Start::Position(_) if !self.fits(cluster) => {
                 Err(Error::history_gone("the position is of another cluster, or from before a restore", group, 0))
             }
             Start::Position(position) => match position.places.get(&group) {

@@ -32,7 +32,7 @@ public final class ClientCore {
   private final Writes writes;
   private final Refusals refusals;
   private final Coordinators coordinators;
-  private final RollCall rollCall;
+  final RollCall rollCall;
 
   /** Operations whose group is not known: they wait for a node to describe the cluster. */
   final CallQueue unrouted = new CallQueue();

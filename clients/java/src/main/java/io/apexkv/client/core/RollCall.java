@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Decides which cluster the client belongs to, and so which new connections may carry requests. See
@@ -64,6 +65,11 @@ final class RollCall {
     this.links = links;
     this.topology = topology;
     this.core = core;
+  }
+
+  /** The client's cluster, once a node has described it. */
+  ToldIdentity known() {
+    return Objects.requireNonNull(known);
   }
 
   synchronized Era era() {

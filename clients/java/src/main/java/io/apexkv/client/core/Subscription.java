@@ -38,7 +38,12 @@ final class Subscription extends WatchCore.Sleeper {
     }
     wakeAt(deadlineNanos);
     Placement placement = watches.core.topology.placement();
-    if (placement != null && !inbox.request.fits(watches.core.topology.clusterDigest())) {
+    boolean isForeign = placement != null && !inbox.request.fits(watches.core.rollCall.known());
+    if (isForeign && !watches.core.rollCall.known().isSure()) {
+      trouble = "no node knows yet which cluster it belongs to";
+      watches.refresh();
+      wakeAt(Math.min(deadlineNanos, watches.nowNanos() + watches.settings.lastBackoffNanos()));
+    } else if (placement != null && isForeign) {
       String message =
           "HISTORY_GONE: the position is of another cluster, or from before a restore; begin a new"
               + " watch, and then read the keys again";
@@ -78,7 +83,7 @@ final class Subscription extends WatchCore.Sleeper {
   void streamBegan() {
     if (--unbegun == 0) {
       sleep();
-      inbox.begin(watches.core.topology.clusterDigest());
+      inbox.begin(watches.core.rollCall.known().digest());
     }
   }
 

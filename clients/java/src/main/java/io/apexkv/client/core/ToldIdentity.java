@@ -1,5 +1,7 @@
 package io.apexkv.client.core;
 
+import io.apexkv.kernel.base.Mix;
+
 /**
  * Which cluster a node belongs to. People may give two clusters one id, so the incarnation counts
  * too. See "The right cluster" in {@code docs/reference/wire-protocol.md}.
@@ -52,6 +54,20 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
   /** What is known after a node of this cluster has told the other identity. */
   ToldIdentity with(ToldIdentity other) {
     return mayBecome(other) && other.isSure ? other : this;
+  }
+
+  /** How a {@link WatchPosition} names this cluster, the same in all clients; never 0. */
+  int digest() {
+    return incarnation == 0 ? digestOfId() : (int) Mix.mix64(mixedId() ^ incarnation) | 1;
+  }
+
+  /** How a position names it that was made without an incarnation, or by an older client. */
+  int digestOfId() {
+    return (int) mixedId() | 1;
+  }
+
+  private long mixedId() {
+    return Mix.mix64(Mix.mix64(high) ^ low);
   }
 
   boolean hasIdOf(ToldIdentity other) {

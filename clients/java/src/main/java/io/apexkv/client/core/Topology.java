@@ -1,7 +1,6 @@
 package io.apexkv.client.core;
 
 import io.apexkv.kernel.base.LongMap;
-import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayList;
@@ -30,8 +29,6 @@ final class Topology {
 
   private final NodeLinks links;
   private @Nullable Placement placement;
-  private long clusterHigh;
-  private long clusterLow;
 
   /** Whether the node that described the cluster calls itself by the address that was used. */
   private boolean tellsAddresses;
@@ -92,8 +89,6 @@ final class Topology {
 
   /** Takes over what a node described; leaders only where none is known. */
   void learn(ClusterDescription description, NodeLink from) {
-    clusterHigh = description.clusterHigh();
-    clusterLow = description.clusterLow();
     tellsAddresses = from.address.equals(description.addressOf(description.node()));
     List<NodeLink> named = new ArrayList<>();
     for (ClusterDescription.Member member : description.members()) {
@@ -147,11 +142,6 @@ final class Topology {
   @Nullable
   NodeLink toldOf(String address) {
     return links.to(address, tellsAddresses);
-  }
-
-  /** 32 bits of the known cluster's id; never 0. */
-  int clusterDigest() {
-    return (int) Mix.mix64(Mix.mix64(clusterHigh) ^ clusterLow) | 1;
   }
 
   boolean isMember(NodeLink link) {

@@ -11,10 +11,10 @@ import java.util.TreeMap;
  * How far a watch is in each of its groups. You can save its text, and go on from there in another
  * process. {@code 1:57,2:13+2} means: in group 1 all up to version 57; in group 2 all up to version
  * 13, and the first two changes of version 14. A suffix such as {@code @9f3c2a1b} names the
- * cluster, because a restored one gives the same versions again.
+ * cluster, because another one gives the same versions.
  *
  * @param places by group
- * @param cluster a digest of the cluster's id; 0 if any cluster will do
+ * @param cluster a digest of the cluster's id and incarnation; 0 if any cluster will do
  */
 public record WatchPosition(SortedMap<Long, Place> places, int cluster) {
   /**

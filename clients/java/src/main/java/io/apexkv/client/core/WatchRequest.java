@@ -149,8 +149,9 @@ public final class WatchRequest {
   }
 
   /** False if its position is of another cluster. */
-  boolean fits(int clusterDigest) {
-    return position == null || position.cluster() == 0 || position.cluster() == clusterDigest;
+  boolean fits(ToldIdentity cluster) {
+    int named = position == null ? 0 : position.cluster();
+    return named == 0 || named == cluster.digest() || named == cluster.digestOfId();
   }
 
   boolean isFromNow() {

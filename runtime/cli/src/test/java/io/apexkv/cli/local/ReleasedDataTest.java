@@ -3,6 +3,7 @@ package io.apexkv.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
@@ -26,9 +27,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +66,20 @@ class ReleasedDataTest {
   @AfterEach
   void stop() {
     ApexRun.on(local(), "down", "--timeout", "0");
+  }
+
+  /** A release restores to other log indexes, so a cluster of both kinds of nodes loses writes. */
+  @Test
+  void aRestoredNodeHasAnotherClusterIdThanOneThatAReleaseRestores() throws Exception {
+    ReleasedArchive.unpack("255c56e3/backup", directory);
+    String backup = directory.resolve("backup").toString();
+    String data = directory.resolve("data").toString();
+    ApexRun run = ApexRun.of(List.of("restore", backup, "--cluster", "5eed", "--id", "1", data));
+    done(run);
+    String said = run.out();
+    Matcher ids = Pattern.compile("(?s)checksum (\\w{8}).*cluster (\\w{32})").matcher(said);
+    assertTrue(ids.find(), said);
+    assertNotEquals(ids.group(1) + "0".repeat(20) + "5eed", ids.group(2));
   }
 
   @ParameterizedTest
