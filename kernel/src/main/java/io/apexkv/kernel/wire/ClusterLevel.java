@@ -2,7 +2,7 @@ package io.apexkv.kernel.wire;
 
 /**
  * The levels of a cluster. No server writes or sends what a level adds before the cluster has it:
- * see {@code docs/upgrading.md}.
+ * see {@code docs/guides/upgrading.md}.
  */
 public final class ClusterLevel {
 
