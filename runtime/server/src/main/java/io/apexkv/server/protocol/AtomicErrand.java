@@ -127,6 +127,10 @@ final class AtomicErrand implements Errand {
   }
 
   private boolean planOn() {
+    if (parts.isEmpty() && watched.stream().anyMatch(KeyWatches.Watched::lacksRoom)) {
+      replyTouched();
+      return false;
+    }
     int end = Math.min(commands.size(), parts.size() + COMMANDS_OF_STEP);
     while (parts.size() < end) {
       parts.add(add(commands.get(parts.size())));
@@ -230,6 +234,9 @@ final class AtomicErrand implements Errand {
   private void watch(KeyWatches watches, AnswerReader answer) {
     watches.answered(answer);
     if (watches.isDone()) {
+      if (watches.watched().stream().anyMatch(KeyWatches.Watched::lacksRoom)) {
+        throw RedisError.failed("BUSY: memory or disk is full; delete some keys, and try again");
+      }
       watches.watched().forEach(guesses::watched);
       watching = null;
       beginPlan();
@@ -252,9 +259,13 @@ final class AtomicErrand implements Errand {
     } else if (guesses.learn(request.clauses(), reader)) {
       beginPlan();
     } else {
-      talk.port.out.nilArray(); // all guesses were right, so a watched key was touched
-      hasReplied = true;
+      replyTouched(); // all guesses were right, so it was a watched key
     }
+  }
+
+  private void replyTouched() {
+    talk.port.out.nilArray();
+    hasReplied = true;
   }
 
   private static RedisError aborted(RedisError cause) {

@@ -13,7 +13,8 @@ import java.util.List;
  * nobody has touched them. That is the version of each key, and that of its {@linkplain
  * HiddenKeys#MARK mark}, which it sets. Connections that watch the same key share the mark.
  *
- * <p>Below level 2, or if memory or disk has no room for it, a key gets no mark.
+ * <p>Below level 2, or if memory or disk has no room for it, a key gets no mark. In the second case
+ * it counts as touched, since its version alone would not tell.
  */
 final class KeyWatches implements Errand {
 
@@ -28,9 +29,15 @@ final class KeyWatches implements Errand {
    * @param version 0 if the key was absent
    * @param millis its time to live; below 1 if it had none
    * @param mark has the mark's key as its only word; null if there is no mark
+   * @param lacksRoom whether there was no room for its mark
    */
   record Watched(
-      RedisWords key, long version, long millis, @Nullable RedisWords mark, long markVersion) {}
+      RedisWords key,
+      long version,
+      long millis,
+      @Nullable RedisWords mark,
+      long markVersion,
+      boolean lacksRoom) {}
 
   private final Conversation talk;
   private final LevelWait levelWait;
@@ -113,8 +120,8 @@ final class KeyWatches implements Errand {
     long version = answer.isFound() ? answer.version() : 0;
     long millis = answer.isFound() ? answer.number() : 0;
     return answer.next()
-        ? new Watched(key, version, millis, markOf(key), answer.version())
-        : new Watched(key, version, millis, null, 0);
+        ? new Watched(key, version, millis, markOf(key), answer.version(), /* lacksRoom= */ false)
+        : new Watched(key, version, millis, null, 0, /* lacksRoom= */ levelWait.hasHiddenKeys());
   }
 
   boolean isDone() {

@@ -125,7 +125,7 @@ class RedisCodecTest {
   }
 
   @Test
-  void aWatchThatFindsNoRoomForItsMarkStillComparesTheVersion() {
+  void execAnswersNilAfterAWatchThatFoundNoRoomForItsMark() {
     level = 2;
     client.receive("WATCH a\r\n");
     while (client.requests.getFirst().capacity() > 64) {
@@ -133,7 +133,7 @@ class RedisCodecTest {
     }
     client.answer(ClientAnswer.RESULTS, (byte) 1, (byte) 0);
     client.receive("MULTI\r\nDEL a\r\nEXEC\r\n");
-    client.answer(ClientAnswer.RESULTS, (byte) 0);
+    assertEquals(List.of(), pending(), "no version tells whether the key came and went");
     assertEquals("+OK\r\n+OK\r\n+QUEUED\r\n*-1\r\n", client.replies());
   }
 
