@@ -35,6 +35,9 @@ final class DiskWatch implements DiskRoom {
   private boolean hangs;
 
   /** Whether the log has used up its budget. */
+  private boolean wasUsedUp;
+
+  /** The same, and no snapshot advances that will free it. */
   private boolean isOverBudget;
 
   /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
@@ -131,11 +134,12 @@ final class DiskWatch implements DiskRoom {
   private void watchBudget(long nowNanos) {
     long budgetBytes = kernel.config().limits().logBudgetBytes();
     boolean isUsedUp = wal.usedBytes() >= budgetBytes + 8 * eighth; // deletions get a segment more
-    if (isUsedUp && !isOverBudget) {
+    if (isUsedUp && !wasUsedUp) {
       trace(Trace.LOG_FULL, budgetBytes);
     }
-    isOverBudget = isUsedUp;
-    if ((isUsedUp && kernel.groups().isAny(GroupView::isStalled)) != staysOverBudget) {
+    wasUsedUp = isUsedUp;
+    isOverBudget = isUsedUp && !kernel.snapshots().willFreeLog(nowNanos);
+    if ((isOverBudget && kernel.groups().isAny(GroupView::isStalled)) != staysOverBudget) {
       staysOverBudget = !staysOverBudget;
       tellGroups(nowNanos);
     }

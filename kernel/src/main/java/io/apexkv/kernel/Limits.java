@@ -7,8 +7,8 @@ import io.apexkv.kernel.wire.Operation;
  *
  * @param maxValueBytes longest value, 0 to 1 MiB; keys are 1 to 4,096 bytes
  * @param walSegmentBytes size of a log segment, a positive multiple of 4,096
- * @param logBudgetBytes log that no snapshot covers, and what is kept besides; beyond it writes are
- *     refused
+ * @param logBudgetBytes log that no snapshot covers, and what is kept besides; beyond it, unless a
+ *     snapshot advances, writes are refused
  * @param keptLogBytes log that a group needs before its next snapshot is written: at least this,
  *     and twice the data, but at most half of the log budget. So much is kept, too, though
  *     snapshots cover it

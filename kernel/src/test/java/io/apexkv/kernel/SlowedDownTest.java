@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.kit.Configs;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,16 +56,16 @@ final class SlowedDownTest {
     return written;
   }
 
-  /** Writes until the log is full, while no snapshot ends. The last write has no answer yet. */
-  private void fillLog(MiniClient client) {
+  /** Writes until the log is full, while a snapshot hangs. Returns the refusal. */
+  private String fillLog(MiniClient client) {
     leader.snapshotsHeld = true;
     for (int i = 0; i < 1000; i++) {
       client.put("k", VALUE);
       cluster.run(1_100);
-      if (leader.traced("LOG_FULL") > 0) {
-        return;
+      String answer = client.text();
+      if (!answer.equals("OK")) {
+        return answer;
       }
-      assertEquals("OK", client.text());
     }
     throw new AssertionError("the log is never full");
   }
@@ -97,6 +99,45 @@ final class SlowedDownTest {
     leader = cluster.elect(1);
     flood(leader, 10, 8_000, milli -> leader.snapshotsHeld = milli >= 0);
     assertEquals(0, leader.traced("LOG_FULL"));
+  }
+
+  /** The disks end one operation of a snapshot every two seconds, until the flood is over. */
+  private void crawl(int milli) {
+    for (MiniServer server : cluster.servers) {
+      server.snapshotsHeld = milli >= 0 && milli % 2_000 != 1_999;
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void forwardedWritesGoOnBeyondTheBudgetWhileASnapshotAdvances() {
+    flood(follower, 20, 7_000, this::crawl);
+    assertTrue(leader.traced("LOG_FULL") > 0);
+    cluster.assertEqualReplicas(1);
+  }
+
+  @ParameterizedTest
+  @Tag("full")
+  @ValueSource(ints = {4, 16})
+  void aLibraryGetsEachAnswerBeforeItLeavesTheNodeWhileASnapshotAdvances(int mostUnderWay) {
+    MiniClient library = new MiniClient(cluster, leader, 1);
+    ArrayDeque<Integer> askedAt = new ArrayDeque<>();
+    int unread = 0;
+    for (int milli = 0; milli < 7_000; milli++) {
+      crawl(milli);
+      for (; askedAt.size() < mostUnderWay; unread++) {
+        askedAt.addLast(milli);
+      }
+      for (; unread > 0 && leader.kernel.takesRequest(1, unread * VALUE.length()); unread--) {
+        library.put("k", VALUE);
+      }
+      cluster.step();
+      assertTrue(milli - askedAt.getFirst() < 1_500, "no answer at " + milli + " ms");
+      for (; library.hasAnswer(); askedAt.removeFirst()) {
+        assertEquals("OK", library.text());
+      }
+    }
+    assertTrue(leader.traced("LOG_FULL") > 0);
   }
 
   @Test
@@ -136,8 +177,7 @@ final class SlowedDownTest {
   @Test
   void whenTheLogStaysFullWritesAreRefusedAtOnceUntilThereIsRoom() {
     MiniClient client = new MiniClient(cluster, leader, 1);
-    fillLog(client);
-    assertTrue(client.text().startsWith("BUSY: the log reached its budget of 524288 bytes"));
+    assertTrue(fillLog(client).startsWith("BUSY: the log reached its budget of 524288 bytes"));
     cluster.run(1_000);
     client.put("k", VALUE);
     cluster.step();

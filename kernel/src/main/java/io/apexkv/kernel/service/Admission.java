@@ -100,6 +100,12 @@ final class Admission {
         || pendingRequests >= MOST_REQUESTS / 2;
   }
 
+  /** Whether so much waits that a client is not read from. */
+  boolean isCrowded(long origin) {
+    Connection connection = connections.get(origin);
+    return connection != null && (connection.paused || keptBytes >= pools.keptShareBytes() / 2);
+  }
+
   long keptBytes() {
     return keptBytes;
   }

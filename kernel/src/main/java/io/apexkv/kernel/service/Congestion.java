@@ -32,8 +32,12 @@ final class Congestion {
     patienceNanos = context.config.timing().patienceNanos() / 4 * 3;
   }
 
-  /** Whether a write should wait whose request has so many bytes. */
-  boolean holds(int bytes) {
+  /**
+   * Whether a write should wait whose request has so many bytes.
+   *
+   * @param isPaced false if it waits only for room, and no longer for the {@link LogPace}
+   */
+  boolean holds(int bytes, boolean isPaced) {
     if (!raft.leadsUpToDate()
         || raft.view().group() == ClusterMap.GROUP
         || context.state != NodeState.SERVING) {
@@ -42,7 +46,7 @@ final class Congestion {
     }
     if (hasRoom(bytes)) {
       untilNanos = HAS_ROOM;
-      return context.pace.isAhead(context.nowNanos);
+      return isPaced && context.pace.isAhead(context.nowNanos);
     }
     untilNanos = Math.min(untilNanos, context.nowNanos + patienceNanos);
     return context.nowNanos < untilNanos

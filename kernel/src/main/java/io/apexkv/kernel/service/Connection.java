@@ -31,6 +31,9 @@ final class Connection {
   /** Whether its last request was a write, without flags, to a group that this node leads. */
   boolean writesHere;
 
+  /** Whether its last request asked for redirects, as those of the client libraries do. */
+  boolean isOfLibrary;
+
   /** Whether its last request was a write to a quorum keyspace. */
   boolean writesCopies;
 

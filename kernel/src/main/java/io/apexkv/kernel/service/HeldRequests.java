@@ -79,7 +79,7 @@ final class HeldRequests {
   boolean lacksRoom(GroupService group, int bytes) {
     return !releasing
         && ((!lines.isEmpty() && lines.get(group.number()) != null)
-            || group.congestion().holds(bytes));
+            || group.congestion().holds(bytes, /* isPaced= */ true));
   }
 
   /**
@@ -139,13 +139,18 @@ final class HeldRequests {
     if (isHandingOver(group)) {
       return false;
     }
-    if (first.read || !group.congestion().holds(first.request.bytes)) {
-      return true;
-    }
     long waitedNanos = context.nowNanos - first.request.startedNanos;
     boolean isOfLibrary = !first.request.ordered() && !first.request.forwarded();
-    return waitedNanos >= group.congestion().patienceNanos
-        || (isOfLibrary && waitedNanos >= LIBRARY_NANOS);
+    long mostNanos = group.congestion().patienceNanos;
+    mostNanos = isOfLibrary ? Math.min(mostNanos, LIBRARY_NANOS) : mostNanos;
+    // Writes that came together leave the pace together, and need some time to find room.
+    boolean isPaced = waitedNanos < Math.min(mostNanos, LIBRARY_NANOS) / 4 * 3;
+    if (!isPaced && isOfLibrary && context.admission.isCrowded(first.request.origin)) {
+      context.pace.giveWay(context.nowNanos); // the writes in its socket have waited as long
+    }
+    return first.read
+        || !group.congestion().holds(first.request.bytes, isPaced)
+        || waitedNanos >= mostNanos;
   }
 
   private void release(Line line, Requests here) {

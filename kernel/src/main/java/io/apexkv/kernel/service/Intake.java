@@ -33,12 +33,20 @@ final class Intake {
       return true; // such as a health check: one small request needs next to no room
     }
     return !connection.paused
-        && connection.heldRequests == 0
-        && connection.pendingRequests < connection.window
+        && (hasShortQueue(connection) || waitsTogether(connection))
         && !(connection.writesCopies && context.pace.isAhead(context.nowNanos))
         && !(connection.writesHere && wouldWaitLong())
         && !admission.isHalfFull()
         && hasRoomToWait(connection);
+  }
+
+  private static boolean hasShortQueue(Connection connection) {
+    return connection.heldRequests == 0 && connection.pendingRequests < connection.window;
+  }
+
+  /** A library also counts the time in its socket. So its writes wait for the pace all at once. */
+  private boolean waitsTogether(Connection connection) {
+    return connection.isOfLibrary && context.pace.isAhead(context.nowNanos);
   }
 
   /** A write that waits in the kernel runs out of time. One that waits in its socket does not. */

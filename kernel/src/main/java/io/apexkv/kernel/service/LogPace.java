@@ -7,7 +7,8 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
  * then see a lower rate, and no long stop.
  *
  * <p>It acts in the second half of the log's budget. If a part <i>p</i> of that half is left, the
- * log may grow by <i>p</i>² halves in a second. So the rest lasts for a long time.
+ * log may grow by <i>p</i>² halves in a second. So the rest lasts for a long time. But each write
+ * goes on before its client gives up, so a very slow snapshot lets the log exceed its budget.
  */
 final class LogPace {
 
@@ -24,6 +25,9 @@ final class LogPace {
   /** Clients whose writes can wait in their sockets pause longer. A snapshot may also hang. */
   private static final long LONGEST_DEBT_NANOS = 30 * SECOND_NANOS;
 
+  /** How long it gives way. */
+  private static final long WAY_NANOS = 250_000_000;
+
   /** The rate falls no further when one part in so many is left. */
   private static final long LEAST_PART = 1024;
 
@@ -31,6 +35,8 @@ final class LogPace {
   private final Snapshots snapshots;
   private final long halfBytes;
   private long nextWriteNanos = Long.MIN_VALUE;
+
+  private long givesWayUntilNanos = Long.MIN_VALUE;
 
   /** The same without the longest pause, for the writes of those clients alone. */
   private long paidAtNanos = Long.MIN_VALUE;
@@ -43,7 +49,14 @@ final class LogPace {
 
   /** Whether the next write should wait. */
   boolean isAhead(long nowNanos) {
-    return nowNanos < nextWriteNanos && snapshots.isSaving();
+    return nowNanos < nextWriteNanos && nowNanos >= givesWayUntilNanos && snapshots.isSaving();
+  }
+
+  /** Holds no write up for a moment, because a client could not wait any longer. */
+  void giveWay(long nowNanos) {
+    if (isAhead(nowNanos)) {
+      givesWayUntilNanos = nowNanos + WAY_NANOS;
+    }
   }
 
   /** When that ends by itself. */

@@ -78,6 +78,7 @@ final class Requests {
       return; // closed in this same batch: nobody is left to answer
     }
     boolean anyOrder = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0;
+    connection.isOfLibrary = anyOrder;
     begin(origin, anyOrder ? 0 : ++connection.orderedRequests, 0, frame, offset, length);
     handle(connection, frame, offset, length);
   }

@@ -91,9 +91,10 @@ final class ServiceContext {
   }
 
   /**
-   * Whether the log's budget is used up, so that no client may add to it. For entries without a
-   * value there is a segment more: with fewer keys, snapshots are smaller. The map has no bound,
-   * because a change of it may be the only way to free the log.
+   * Whether the log's budget is used up, and no snapshot {@linkplain Snapshots#willFreeLog will
+   * free it}, so that no client may add to it. For entries without a value there is a segment more:
+   * with fewer keys, snapshots are smaller. The map has no bound, because a change of it may be the
+   * only way to free the log.
    */
   boolean logFull(long group, boolean hasValue) {
     long usedBytes = log.usedBytes();
@@ -106,6 +107,6 @@ final class ServiceContext {
         traces.add(Trace.LOG_FULL, group, usedBytes, budgetBytes);
       }
     }
-    return full;
+    return full && !snapshots.willFreeLog(nowNanos);
   }
 }

@@ -41,6 +41,9 @@ final class SnapshotDemand {
   /** Before the log has grown to this length no group can be due. */
   private long nextAtBytes;
 
+  /** Whether the log's far end is needed by a group that has nothing new to save. */
+  private boolean isLogHeld;
+
   SnapshotDemand(Config config, Wal wal) {
     this.wal = wal;
     limits = config.limits();
@@ -68,6 +71,11 @@ final class SnapshotDemand {
     return nowNanos < keptUntilNanos.get(group);
   }
 
+  /** Whether no snapshot could shorten the log, when {@link #next} last looked. */
+  boolean isLogHeld() {
+    return isLogHeld;
+  }
+
   /**
    * The group to save now, or null.
    *
@@ -87,6 +95,7 @@ final class SnapshotDemand {
     long dataBytes = 0;
     long furthest = 0;
     long furthestOfAll = 0; // a group that has applied nothing yet may do so at any moment
+    long furthestOfNew = 0;
     GroupState next = null;
     GroupState damaged = null;
 
@@ -96,6 +105,9 @@ final class SnapshotDemand {
       long savedIndex = newest == null ? 0 : newest.index();
       long neededBytes = wal.bytesBehind(group.group(), savedIndex);
       furthestOfAll = Math.max(furthestOfAll, neededBytes);
+      if (group.appliedIndex() > savedIndex) {
+        furthestOfNew = Math.max(furthestOfNew, neededBytes);
+      }
       boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
       boolean isFree = !isKept && group.group() != reservedGroup;
       if (files.isDamaged(group.group()) && group.group() != reservedGroup) {
@@ -106,6 +118,7 @@ final class SnapshotDemand {
         next = group;
       }
     }
+    isLogHeld = furthestOfAll > furthestOfNew;
     long mostBytes = limits.logToKeep(dataBytes, mostLogBytes);
     mostBytes -= mostBytes / SPREAD_PARTS * place / members;
     if (furthest > mostBytes) {

@@ -36,6 +36,9 @@ public final class Snapshots {
   /** What found no room, on disk or in memory, is tried again after this time. */
   private static final long RETRY_NANOS = 1_000_000_000L;
 
+  /** A save hangs if one step takes so long. Its sync may have to flush the whole file. */
+  private static final long HANG_NANOS = 30_000_000_000L;
+
   /** In place of a group. */
   private static final long NONE = -1;
 
@@ -72,6 +75,9 @@ public final class Snapshots {
   private long savedOnRequest = NONE;
 
   private long retryAtNanos = TimerQueue.NONE;
+
+  /** When saving counts as hanging, unless it takes another step. */
+  private long hangsAtNanos = Long.MIN_VALUE;
 
   /**
    * Snapshots that are not found yet.
@@ -209,7 +215,7 @@ public final class Snapshots {
     if (load != null) {
       goOnLoading(load, nowNanos);
     } else if (save != null) {
-      goOnSaving(save);
+      goOnSaving(save, nowNanos);
     } else if (!waitsForRoom() && !isBusy()) {
       if (unloaded.isEmpty()) {
         beginSaving(nowNanos);
@@ -223,6 +229,14 @@ public final class Snapshots {
   /** Whether disk or memory had no room for the last job, so that no snapshot is on its way. */
   public boolean waitsForRoom() {
     return retryAtNanos != TimerQueue.NONE;
+  }
+
+  /**
+   * Whether saving advances, however slowly, and will shorten the log. So long the log may exceed
+   * its budget: clients give up after seconds, so they can be slowed down but not stopped.
+   */
+  public boolean willFreeLog(long nowNanos) {
+    return nowNanos < hangsAtNanos && !waitsForRoom() && !demand.isLogHeld();
   }
 
   /** Whether a snapshot is being written, or its file is being made. */
@@ -369,6 +383,7 @@ public final class Snapshots {
     if (state == null || state.isChanging()) {
       return;
     }
+    hangsAtNanos = nowNanos + HANG_NANOS;
     long group = state.group();
     long payloadBytes = SnapshotSave.itemBytes(state) + state.sessions().mostSavedBytes();
     if (!files.fits(group, payloadBytes)) {
@@ -388,14 +403,15 @@ public final class Snapshots {
     writer.begin(file, sequence);
 
     save = new SnapshotSave(state, writer, longestItemBytes, header -> saved(header, sequence));
-    goOnSaving(save);
+    goOnSaving(save, nowNanos);
   }
 
-  private void goOnSaving(SnapshotSave job) {
+  private void goOnSaving(SnapshotSave job, long nowNanos) {
     job.walk();
     boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {
       pace.used(writer.write());
+      hangsAtNanos = nowNanos + HANG_NANOS;
     }
     hasMore = job.hasMore();
   }

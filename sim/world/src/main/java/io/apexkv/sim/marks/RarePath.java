@@ -42,7 +42,7 @@ public enum RarePath implements Mark {
       "a command came twice, and the second got the answer of the first",
       Needs.SESSIONS.and(Needs.CHANGES)),
   LOG_FULL(
-      "a log has reached its budget: writes are refused until the next snapshot, reads served",
+      "a log has reached its budget: writes crawl or are refused until the next snapshot",
       Needs.SMALL_LOG,
       60),
   MEMORY_FULL(
