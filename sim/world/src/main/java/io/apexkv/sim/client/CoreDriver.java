@@ -7,6 +7,7 @@ import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Transport;
 import io.apexkv.client.core.WatchCore;
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
@@ -42,6 +43,8 @@ public final class CoreDriver implements ClientPort, Transport {
   private long wakeAtNanos = Long.MAX_VALUE;
   private boolean losesAnswer;
   private IntPredicate isLost = code -> false;
+
+  private byte @Nullable [] longPayload;
 
   /** Whether the core reads a CHANGES. Then it ends a watch only if the node lags. */
   private boolean readsChanges;
@@ -114,6 +117,11 @@ public final class CoreDriver implements ClientPort, Transport {
     isLost = rule;
   }
 
+  /** From now on, a LONG_TXN with this payload goes in the place of each TXN; null ends that. */
+  void sendAsLong(byte @Nullable [] payload) {
+    longPayload = payload;
+  }
+
   /** Ends what is pending and the connections. */
   public void close() {
     watches.close(world.nowNanos());
@@ -147,6 +155,9 @@ public final class CoreDriver implements ClientPort, Transport {
     if (to != null) {
       byte[] frame = new byte[length];
       buffer.get(offset, frame);
+      if (longPayload != null && ClientFrame.command(buffer, offset) == ClientCommand.TXN) {
+        frame = RawFrames.asLong(ByteBuffer.wrap(frame), longPayload);
+      }
       sessions.sent(buffer, offset, world.calendar().latestNanos());
       if (readsChanges && ClientFrame.command(buffer, offset) == ClientCommand.UNWATCH) {
         world.mark(RarePath.WATCH_LEFT_LAGGING_NODE);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.client;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.oracle.ScanPages;
 import io.apexkv.sim.oracle.SessionsInUse;
 import io.apexkv.sim.oracle.StrictlySerializable;
@@ -12,7 +13,8 @@ import java.util.Set;
 
 /**
  * A run's clients of transactions, locks and scans, and the checks of what they were told. A plan
- * has all of them or none. One with a downtime has a {@link DeadlineClient}.
+ * has all of them or none. One with a downtime has a {@link DeadlineClient}. At level 2 a {@link
+ * HiddenKeyClient} joins those of transactions.
  */
 public final class FeatureClients {
 
@@ -23,6 +25,7 @@ public final class FeatureClients {
   private final List<LockClient> lockClients = new ArrayList<>();
   private final List<ScanClient> scanClients = new ArrayList<>();
   private final List<DeadlineClient> deadlineClients = new ArrayList<>();
+  private final List<HiddenKeyClient> hiddenKeyClients = new ArrayList<>();
 
   /** Those of the world's plan. Each is cut off together with one of the other clients. */
   public FeatureClients(World world, SessionsInUse sessions) {
@@ -38,6 +41,9 @@ public final class FeatureClients {
     }
     if (!transactionClients.isEmpty()) {
       scanClients.add(new ScanClient(world, scanPages, transactions));
+      if (world.plan().level() >= ClusterLevel.TWO) {
+        hiddenKeyClients.add(new HiddenKeyClient(world, transactions));
+      }
     }
   }
 
@@ -47,6 +53,7 @@ public final class FeatureClients {
     all.addAll(lockClients);
     all.addAll(scanClients);
     all.addAll(deadlineClients);
+    all.addAll(hiddenKeyClients);
     return all;
   }
 

@@ -54,6 +54,15 @@ final class RawFrames {
     return frame.array();
   }
 
+  /** A LONG_TXN with the flags and the sequence of another request. */
+  static byte[] asLong(ByteBuffer other, byte[] payload) {
+    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.length);
+    int flags = ClientFrame.flags(other, 0);
+    int sequence = ClientFrame.sequence(other, 0);
+    ClientFrame.header(frame, 0, ClientCommand.LONG_TXN, flags, 0, payload.length, sequence);
+    return frame.put(ClientFrame.HEADER_BYTES, payload).array();
+  }
+
   /** The string that is the payload of an answer. */
   static byte[] string(ByteBuffer answer) {
     byte[] bytes = new byte[answer.getInt(ClientFrame.HEADER_BYTES)];

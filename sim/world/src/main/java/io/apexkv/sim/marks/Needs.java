@@ -1,5 +1,6 @@
 package io.apexkv.sim.marks;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
@@ -28,6 +29,12 @@ final class Needs {
 
   /** Clients of transactions. */
   static final Predicate<Plan> TRANSACTIONS = plan -> plan.workload().transactionClients() > 0;
+
+  /** A cluster that rises to level 2. */
+  static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
+
+  /** A client of long transactions and of marks. */
+  static final Predicate<Plan> HIDDEN_KEYS = TRANSACTIONS.and(LEVEL_2);
 
   /** Clients without sessions. */
   static final Predicate<Plan> PLAIN = plan -> plan.workload().rawClients() > 0;

@@ -330,7 +330,15 @@ public enum RarePath implements Mark {
       Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH)),
   LONG_OUTAGE(
       "a leader warned that keys with a time to live have lost ten minutes or more",
-      Needs.any(FaultKind.DOWNTIME));
+      Needs.any(FaultKind.DOWNTIME)),
+  LONG_TRANSACTION("a transaction ran from parts in hidden keys", Needs.HIDDEN_KEYS),
+  KEY_MARK_KEPT("a write ran, because the mark of its key was still there", Needs.HIDDEN_KEYS),
+  KEY_MARK_GONE("a write did not run, because the mark of its key was gone", Needs.HIDDEN_KEYS),
+  TIME_MISSED(
+      "a host told its kernel that it had not run for a while",
+      Needs.LEVEL_2.and(Needs.any(FaultKind.PAUSE))),
+  REQUEST_LEFT_UNREAD(
+      "a request waited in its socket, because the kernel did not want it yet", Needs.LEVEL_2);
 
   /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
   private static final int USUAL_SEEDS = 25;

@@ -40,7 +40,6 @@ public final class WatchObserver implements WorldObserver {
    */
   @Override
   public void flushed(SimNode node) {
-    truth.flushed();
     Subject subject = node.subject();
     if (subject == null || (histories[node.id()] != null && lives[node.id()] == node.lives())) {
       return;
@@ -54,7 +53,7 @@ public final class WatchObserver implements WorldObserver {
     histories[node.id()] = history;
     subject.observeChanges(
         change -> {
-          truth.applied(node.id(), change);
+          truth.applied(change);
           history.applied(change);
         });
   }

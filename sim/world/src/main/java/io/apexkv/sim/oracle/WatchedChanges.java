@@ -30,9 +30,6 @@ public final class WatchedChanges implements Oracle {
   /** By group, in the order in which they were applied. */
   private final List<List<Truth>> truths = new ArrayList<>();
 
-  /** By group: the node that was the first to apply its last change. */
-  private final int[] firstNodes;
-
   /** By key, if it is present. */
   private final TreeMap<String, AppliedChange> current = new TreeMap<>();
 
@@ -40,7 +37,6 @@ public final class WatchedChanges implements Oracle {
 
   /** Nothing has changed in the groups, 1 to {@code groups}. */
   public WatchedChanges(int groups) {
-    firstNodes = new int[groups + 1];
     for (int group = 0; group <= groups; group++) {
       truths.add(new ArrayList<>());
     }
@@ -56,21 +52,20 @@ public final class WatchedChanges implements Oracle {
     judges = false;
   }
 
-  /** A node applies a change. */
-  public void applied(int node, AppliedChange change) {
-    long last = lastVersion(change.group());
-    if (change.version() > last
-        || (change.version() == last && firstNodes[change.group()] == node)) {
-      firstNodes[change.group()] = node;
+  /** A node applies a change. It may die in a long transaction, which another one then ends. */
+  public void applied(AppliedChange change) {
+    if (change.version() >= lastVersion(change.group()) && !isKnown(change)) {
       AppliedChange previous =
           change.value() == null ? current.remove(change.key()) : current.put(change.key(), change);
       truths.get(change.group()).add(new Truth(change, previous));
     }
   }
 
-  /** A node's batch is over, and with it every entry that it has applied. */
-  public void flushed() {
-    Arrays.fill(firstNodes, 0);
+  private boolean isKnown(AppliedChange change) {
+    return truths.get(change.group()).reversed().stream()
+        .map(Truth::change)
+        .takeWhile(known -> known.version() == change.version())
+        .anyMatch(change::equals);
   }
 
   private long lastVersion(int group) {
@@ -79,7 +74,7 @@ public final class WatchedChanges implements Oracle {
 
   /** By group: the version of its last change so far. */
   public long[] lastVersions() {
-    long[] versions = new long[firstNodes.length];
+    long[] versions = new long[truths.size()];
     Arrays.setAll(versions, this::lastVersion);
     return versions;
   }
@@ -97,7 +92,7 @@ public final class WatchedChanges implements Oracle {
     private final long[] versionsAtCall = lastVersions();
 
     /** By group: the place of the first truth that it has not passed. */
-    private final int[] places = new int[firstNodes.length];
+    private final int[] places = new int[truths.size()];
 
     private Reading(String key, boolean isPrefix, boolean wantsPrevious) {
       this.key = key;

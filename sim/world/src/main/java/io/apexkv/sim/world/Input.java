@@ -42,5 +42,7 @@ record Input(
   /** A claim without a connection. With one, the claim is the bytes of PEER_UP. */
   static final int GREETED = 15;
 
+  static final int MISSED = 16;
+
   static final byte[] NO_BYTES = {};
 }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.disk.DiskListener;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
@@ -17,6 +18,8 @@ import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Shapes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The host of one kernel, from boot to death.
@@ -49,7 +52,14 @@ final class Process implements DiskListener, Lateness {
   private final ArrayDeque<Input> inbox = new ArrayDeque<>();
   private final LongMap<ServerConnection> connections = new LongMap<>();
 
+  /** At level 2 it does what a host may leave out: it tells missed time, and lets requests wait. */
+  private final boolean isFullHost;
+
+  /** Connections whose next request the kernel did not want, in the order of their turns. */
+  private final List<ServerConnection> waiting = new ArrayList<>();
+
   private long connectionsSoFar;
+  private long lastBatchNanos;
   private long busyUntilNanos;
   private long nextBatchNanos = Long.MAX_VALUE;
   private long lastNowNanos = Long.MIN_VALUE;
@@ -66,6 +76,7 @@ final class Process implements DiskListener, Lateness {
     long seed = world.luck().draw(Purpose.KERNEL_SEED, node.id(), life, 0);
     this.subject = world.factory().boot(world.config(node, memory), seed, effects, this);
     this.kernel = subject.inputs();
+    isFullHost = world.plan().level() >= ClusterLevel.TWO;
   }
 
   Subject subject() {
@@ -233,6 +244,7 @@ final class Process implements DiskListener, Lateness {
       return;
     }
 
+    callWaiting();
     long deadline = kernel.nextDeadlineNanos();
     if (deadline != Long.MAX_VALUE) {
       wake(node.clock().worldNanos(deadline));
@@ -248,7 +260,9 @@ final class Process implements DiskListener, Lateness {
     if (now < lastNowNanos) {
       throw new IllegalStateException("the clock went back");
     }
+    long missedNanos = isFullHost && booted ? missedNanos(now) : 0;
     lastNowNanos = now;
+    lastBatchNanos = worldNow;
     long wall = node.clock().wallMillis(worldNow);
     TraceHash hash = world.traceHash();
     if (!booted) {
@@ -258,6 +272,11 @@ final class Process implements DiskListener, Lateness {
     }
     hash.fold(Input.TIME, node.id(), now, wall);
     kernel.time(now, wall);
+    if (missedNanos > 0) {
+      world.mark(RarePath.TIME_MISSED);
+      hash.fold(Input.MISSED, node.id(), now, missedNanos);
+      kernel.missed(now, missedNanos);
+    }
     long size = batchInputs(worldNow);
     long left = size;
     for (; left > 0 && !inbox.isEmpty(); left--) {
@@ -280,6 +299,30 @@ final class Process implements DiskListener, Lateness {
     effects.beginFlush(busyUntilNanos);
     kernel.flush(now);
     effects.endFlush();
+  }
+
+  /** How long it was busy or paused since its last batch, beyond what a real host lets pass. */
+  private long missedNanos(long now) {
+    long stoodNanos = Math.max(busyUntilNanos, node.pausedUntilNanos) - lastBatchNanos;
+    long heartbeatNanos = world.plan().cluster().timing().heartbeatNanos();
+    return Math.min(stoodNanos, now - lastNowNanos) - heartbeatNanos * 3 / 2;
+  }
+
+  private boolean isWanted(ServerConnection connection) {
+    int unreadBytes = 0;
+    for (byte[] frame : connection.requests) {
+      unreadBytes += frame.length;
+    }
+    return kernel.takesRequest(connection.connection.id(), unreadBytes);
+  }
+
+  /** After a flush: the requests that the kernel wants now go on. */
+  private void callWaiting() {
+    for (int i = 0; i < waiting.size(); i++) {
+      if (isWanted(waiting.get(i))) {
+        resume(waiting.remove(i--));
+      }
+    }
   }
 
   /** How many inputs the batch that begins now takes at most. */
@@ -347,7 +390,7 @@ final class Process implements DiskListener, Lateness {
     }
   }
 
-  /** A token says that a request has come; a paused connection keeps both for later. */
+  /** A token says that a request has come; a connection that has to wait keeps both for later. */
   private void deliverRequest(long now, long id, TraceHash hash) {
     ServerConnection connection = connections.get(id);
     if (connection == null) {
@@ -355,6 +398,14 @@ final class Process implements DiskListener, Lateness {
     }
     if (connection.paused) {
       connection.heldTokens++;
+      return;
+    }
+    if (isFullHost && !isWanted(connection)) {
+      connection.heldTokens++;
+      if (!waiting.contains(connection)) {
+        waiting.add(connection);
+        world.mark(RarePath.REQUEST_LEFT_UNREAD);
+      }
       return;
     }
     byte[] bytes = connection.requests.removeFirst();

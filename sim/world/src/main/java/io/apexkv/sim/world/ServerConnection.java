@@ -14,7 +14,7 @@ final class ServerConnection {
   /** The kernel asked not to hear requests for now. */
   boolean paused;
 
-  /** Tokens taken from the inbox while paused. */
+  /** Tokens taken from the inbox while it is paused, or waits for its turn. */
   int heldTokens;
 
   ServerConnection(ClientConnection connection) {

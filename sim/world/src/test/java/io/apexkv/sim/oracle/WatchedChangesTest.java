@@ -30,11 +30,10 @@ class WatchedChangesTest {
   void applyOnTwoNodes() {
     reading.began(new TreeMap<>(Map.of(1L, 0L)));
     for (int node = 1; node <= 2; node++) {
-      oracle.applied(node, new AppliedChange(1, 5, "a", "x", false));
-      oracle.applied(node, new AppliedChange(1, 7, "b", "other", false));
-      oracle.applied(node, new AppliedChange(1, 7, "a", "y", false));
-      oracle.applied(node, new AppliedChange(1, 8, "a", null, false));
-      oracle.flushed();
+      oracle.applied(new AppliedChange(1, 5, "a", "x", false));
+      oracle.applied(new AppliedChange(1, 7, "b", "other", false));
+      oracle.applied(new AppliedChange(1, 7, "a", "y", false));
+      oracle.applied(new AppliedChange(1, 8, "a", null, false));
     }
   }
 
@@ -64,7 +63,7 @@ class WatchedChangesTest {
     WatchedChanges.Reading late = oracle.read("a", false, false);
     assertThrows(Violation.class, () -> late.began(new TreeMap<>(Map.of(1L, 7L))));
     late.began(new TreeMap<>(Map.of(1L, 9L)));
-    oracle.applied(1, new AppliedChange(1, 9, "a", "z", false));
+    oracle.applied(new AppliedChange(1, 9, "a", "z", false));
     assertNotNull(late.lack(oracle.lastVersions()));
   }
 

@@ -12,6 +12,7 @@ import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,17 @@ class RunTest {
     assertNull(one.failure());
     assertEquals(one, two);
     assertNotEquals(one.traceHash(), run(shortPlan(4)).traceHash());
+  }
+
+  @Test
+  @Tag("full")
+  void plainSeedsAtLevel2HaveHiddenKeysMissedTimeAndRequestsThatWait() {
+    List<RunResult> results = List.of(run(shortPlan(11)), run(shortPlan(59)));
+    results.forEach(result -> assertNull(result.failure()));
+    for (RarePath path : EnumSet.range(RarePath.LONG_TRANSACTION, RarePath.REQUEST_LEFT_UNREAD)) {
+      String label = path.label();
+      assertTrue(results.stream().anyMatch(run -> run.marks().getOrDefault(label, 0L) > 0), label);
+    }
   }
 
   @Test
