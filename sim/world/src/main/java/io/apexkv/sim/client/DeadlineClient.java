@@ -59,7 +59,7 @@ final class DeadlineClient implements SimClient {
     this.world = world;
     core = CoreDriver.withoutSessions(world, world.plan().workload().clients());
     sightings = new int[world.size()];
-    mayMissDowntime = world.plan().changesCluster() || swapsDisks(world);
+    mayMissDowntime = world.plan().changesCluster();
   }
 
   /** Whether the world's plan has a fault of a kind. */
@@ -68,8 +68,10 @@ final class DeadlineClient implements SimClient {
   }
 
   /** Then a node may run on another disk than the one that it was seen with. */
-  private static boolean swapsDisks(World world) {
-    return has(world, FaultKind.OLD_DISK) || has(world, FaultKind.STRANGER);
+  private boolean hasSwappedDisks() {
+    return world.plan().faults().stream()
+        .filter(fault -> fault.kind() == FaultKind.OLD_DISK || fault.kind() == FaultKind.STRANGER)
+        .anyMatch(fault -> fault.atNanos() <= world.nowNanos());
   }
 
   @Override
@@ -180,11 +182,11 @@ final class DeadlineClient implements SimClient {
 
   private Promise promise() {
     Calendar calendar = world.calendar();
-    boolean allKnowTheLevel = areAllPrepared && !swapsDisks(world);
+    boolean allKnowTheLevel = areAllPrepared && !hasSwappedDisks();
     int percent = !allKnowTheLevel ? LOW_LEVEL_PERCENT : calendar.drifts() ? DRIFT_PERCENT : 0;
     return new Promise(
         percent,
         !calendar.mayTrustWrongClocks(),
-        areAllPrepared && !mayMissDowntime && !calendar.wasSetBack());
+        allKnowTheLevel && !mayMissDowntime && !calendar.wasSetBack());
   }
 }

@@ -152,6 +152,10 @@ public final class Planner {
     if (section(luck, 8).chance(1, 3)) {
       faults = inTurn(faults, 2 * cluster.timing().electionTimeoutNanos());
     }
+    Prng downtime = section(luck, 42);
+    if (!changes && downtime.chance(3, 4)) {
+      ClearDowntime.arrange(downtime, cluster, enabled, faults);
+    }
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
     return new Plan(

@@ -44,6 +44,22 @@ class PlannerTest {
   }
 
   @Test
+  void manyDowntimesHaveOneWrongClockAndNoOtherDiskBeforeThem() {
+    int downtimes = 0;
+    int clear = 0;
+    for (long seed = 0; seed < 200; seed++) {
+      List<FaultKind> kinds = Planner.plan(seed, false).faults().stream().map(Fault::kind).toList();
+      int first = kinds.indexOf(FaultKind.DOWNTIME);
+      if (first >= 0) {
+        downtimes++;
+        boolean swaps = kinds.subList(0, first).contains(FaultKind.OLD_DISK);
+        clear += !swaps && kinds.indexOf(FaultKind.CLOCK_STEP) == first + 1 ? 1 : 0;
+      }
+    }
+    assertTrue(2 * clear > downtimes, clear + " of " + downtimes);
+  }
+
+  @Test
   void faultsAreOfEnabledKindsInOrderOfTimeAndWithinTheSafetyPhase() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Plan plan = Planner.plan(seed, false);
