@@ -24,7 +24,10 @@ final class ClearDowntime {
    */
   static void arrange(Prng prng, Cluster cluster, List<FaultKind> enabled, List<Fault> faults) {
     Fault first =
-        faults.stream().filter(fault -> fault.kind() == FaultKind.DOWNTIME).findFirst().orElse(null);
+        faults.stream()
+            .filter(fault -> fault.kind() == FaultKind.DOWNTIME)
+            .findFirst()
+            .orElse(null);
     if (first == null) {
       return;
     }

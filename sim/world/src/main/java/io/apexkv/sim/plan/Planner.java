@@ -32,6 +32,9 @@ public final class Planner {
   /** Log between the snapshots of a group: a dozen batches. */
   private static final long MANY_SNAPSHOTS_BYTES = 64 << 10;
 
+  /** Enough for the map of five founders. */
+  private static final int MAP_BYTES = 512;
+
   /** Enough for all clients that mean well. */
   private static final int SESSIONS = 64;
 
@@ -111,6 +114,11 @@ public final class Planner {
     cluster = withSnapshots(cluster, section(luck, 16));
     cluster = cluster.with(durability(section(luck, 17)));
     cluster = cluster.withLevel(rises(seed) ? Compatibility.PROGRAM_LEVEL : 0);
+    if (rises(seed)) {
+      // The level is in the map, and the map is a value.
+      int valueBytes = Math.max(MAP_BYTES, cluster.limits().maxValueBytes());
+      cluster = cluster.with(cluster.limits().but().maxValueBytes(valueBytes).build());
+    }
     Shapes shapes = shapes(section(luck, 3));
     long livenessNanos = 3 * SECOND + 15 * cluster.timing().electionTimeoutNanos();
     int core = changes ? cluster.everyNode() : core(phases, cluster);

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.EndlessRun;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.world.World;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -62,6 +64,14 @@ class RunTest {
       String label = path.label();
       assertTrue(results.stream().anyMatch(run -> run.marks().getOrDefault(label, 0L) > 0), label);
     }
+  }
+
+  @Test
+  void fiveNodesThatDrewShortValuesStillReachLevel2() {
+    Plan plan = Planner.plan(71).without(List.of(FaultKind.values()));
+    World world = new World(plan, KernelSubject.FACTORY);
+    world.runUntil(1_500_000_000L);
+    assertEquals(ClusterLevel.TWO, world.newestMap().level());
   }
 
   @Test
