@@ -236,6 +236,8 @@ final class HiddenKeyClient implements SimClient {
   }
 
   private static byte[] copyOf(ByteBuffer name) {
-    return name.array().clone();
+    byte[] key = new byte[HiddenKeys.BYTES];
+    name.get(0, key);
+    return key;
   }
 }
