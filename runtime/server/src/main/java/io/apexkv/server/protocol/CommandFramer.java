@@ -31,6 +31,7 @@ final class CommandFramer {
   private int at;
 
   private int wordsLeft = NO_HEAD_YET;
+  private int words;
 
   /** What {@link #readNumber} found, and where the bytes behind its line begin. */
   private long number;
@@ -47,9 +48,15 @@ final class CommandFramer {
     return in.byteAt(0) == '*' ? arrayLength(in) : lineLength(in);
   }
 
+  /** The strings that the first command has declared; 0 for a line. */
+  int words() {
+    return words;
+  }
+
   /** The command was taken from the input. */
   void reset() {
     at = 0;
+    words = 0;
     wordsLeft = NO_HEAD_YET;
   }
 
@@ -74,7 +81,8 @@ final class CommandFramer {
       if (number > MOST_WORDS) {
         throw invalid(INVALID_COUNT + "; a command has at most " + MOST_WORDS + " words");
       }
-      wordsLeft = (int) Math.max(0, number);
+      words = (int) Math.max(0, number);
+      wordsLeft = words;
       at = behindNumber;
     }
     for (; wordsLeft > 0; wordsLeft--) {

@@ -17,8 +17,13 @@ final class HeavyQueue {
   /** This may double while they run, and the first one needs twice the largest command. */
   static final int SHARED_BYTES = HeldMemory.NODE_BYTES / 8;
 
-  /** If nobody has finished for so long, those whose turn it is lose their places. */
+  /**
+   * If nobody has finished for so long, those whose turn it is lose their places. The next ones get
+   * half of the time, and so on. So a crowd that does not finish delays others only by seconds.
+   */
   static final long PATIENCE_MILLIS = 3_000;
+
+  private static final long LEAST_PATIENCE_MILLIS = 50;
 
   /** Of one connection. */
   final class Place {
@@ -37,12 +42,13 @@ final class HeavyQueue {
         return true;
       }
       if (places.isEmpty()) {
-        movedMillis = wallMillis.getAsLong();
+        moved(PATIENCE_MILLIS);
       }
       isInQueue = true;
+      account.isSlow = false;
       places.add(this);
       waits = places.getFirst() != this && isCrowded();
-      if (waits && Math.abs(wallMillis.getAsLong() - movedMillis) > PATIENCE_MILLIS) {
+      if (waits && Math.abs(wallMillis.getAsLong() - movedMillis) > patienceMillis) {
         passSlowOnes();
       }
       return !waits;
@@ -52,8 +58,9 @@ final class HeavyQueue {
     void leaveIfLight() {
       if (isInQueue && account.bytes() <= LIGHT_BYTES) {
         isInQueue = false;
+        account.isSlow = false;
         if (places.remove(this)) {
-          movedMillis = wallMillis.getAsLong();
+          moved(PATIENCE_MILLIS);
         }
       }
     }
@@ -62,6 +69,7 @@ final class HeavyQueue {
   private final SequencedSet<Place> places = new LinkedHashSet<>();
   private final LongSupplier wallMillis;
   private long movedMillis;
+  private long patienceMillis;
 
   HeavyQueue(LongSupplier wallMillis) {
     this.wallMillis = wallMillis;
@@ -84,8 +92,14 @@ final class HeavyQueue {
 
   /** They keep what they hold until others need it, and queue again for more. */
   private void passSlowOnes() {
-    places.removeFirst();
-    places.removeIf(place -> !place.waits);
+    Place first = places.getFirst();
+    places.forEach(place -> place.account.isSlow = place == first || !place.waits);
+    places.removeIf(place -> place.account.isSlow);
+    moved(Math.max(LEAST_PATIENCE_MILLIS, patienceMillis / 2));
+  }
+
+  private void moved(long nextPatienceMillis) {
     movedMillis = wallMillis.getAsLong();
+    patienceMillis = nextPatienceMillis;
   }
 }

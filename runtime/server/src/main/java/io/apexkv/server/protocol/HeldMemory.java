@@ -23,6 +23,9 @@ final class HeldMemory {
     private final Runnable giveWay;
     private long bytes;
 
+    /** It has lost its turn in the {@link HeavyQueue}. So it gives way first, whatever it holds. */
+    boolean isSlow;
+
     private Account(Runnable giveWay) {
       this.giveWay = giveWay;
     }
@@ -37,12 +40,12 @@ final class HeldMemory {
         throw tooMuch();
       }
       while (heldBytes + wanted > nodeBytes) {
-        Account largest = largest(this);
-        if (largest.bytes <= bytes + wanted) {
+        Account next = nextToGiveWay(this);
+        if (next == this || (!next.isSlow && next.bytes <= bytes + wanted)) {
           throw tooMuch();
         }
-        largest.giveAll();
-        largest.giveWay.run();
+        next.giveAll();
+        next.giveWay.run();
       }
       holders.add(this);
       bytes += wanted;
@@ -92,12 +95,13 @@ final class HeldMemory {
     return new Account(giveWay);
   }
 
-  private Account largest(Account first) {
-    Account largest = first;
+  private Account nextToGiveWay(Account first) {
+    Account next = first;
     for (Account holder : holders) {
-      largest = holder.bytes > largest.bytes ? holder : largest;
+      boolean isBefore = holder.isSlow == next.isSlow ? holder.bytes > next.bytes : holder.isSlow;
+      next = isBefore ? holder : next;
     }
-    return largest;
+    return next;
   }
 
   private static RedisError tooMuch() {

@@ -16,6 +16,9 @@ import java.nio.ByteBuffer;
  */
 final class RedisCodec implements Codec {
 
+  /** SET with all of its options has no more. */
+  private static final int WORDS_OF_ONE_KEY = 7;
+
   private final RedisPort port;
   private final Conversation talk;
   private final CommandFramer framer = new CommandFramer();
@@ -68,7 +71,9 @@ final class RedisCodec implements Codec {
       boolean isWhole = commandBytes != CommandFramer.INCOMPLETE;
       int newBytes = isWhole ? commandBytes : in.size();
       boolean isLong = longCommand != null || newBytes > LongCommand.LEAST_BYTES;
-      if ((isWhole || isLong) && !talk.place.mayTake(newBytes) && to.nap()) {
+      boolean mayBeHeavy =
+          isLong || (isWhole && (talk.multi.isOpen() || framer.words() > WORDS_OF_ONE_KEY));
+      if (mayBeHeavy && !talk.place.mayTake(newBytes) && to.nap()) {
         return true;
       }
       if (isLong && longCommand == null) {

@@ -32,12 +32,22 @@ class HeavyQueueTest {
   void theyTakeTurnsAndASmallOneDoesNotWait() {
     List<ScriptedConnection> all = Stream.generate(() -> sending(MULTI)).limit(8).toList();
     assertEquals("+OK\r\n+QUEUED\r\n", sending("MULTI\r\nSET a 1\r\n").replies());
+    assertEquals(1, sending(array("SET", "a", "v".repeat(1 << 20))).requests.size());
     for (ScriptedConnection each : all) {
       each.wake();
       assertEquals("", each.ending);
       assertEquals(QUEUED, each.replies());
       each.receive("DISCARD\r\n");
     }
+  }
+
+  @Test
+  void aCrowdThatDoesNotFinishIsPassedEverFasterAndGivesWay() {
+    List<ScriptedConnection> all = Stream.generate(() -> sending(MULTI)).limit(8).toList();
+    for (; millis < 2 * HeavyQueue.PATIENCE_MILLIS + 500; millis += 50) {
+      all.forEach(ScriptedConnection::wake);
+    }
+    assertEquals(QUEUED, all.getLast().replies());
   }
 
   @Test
