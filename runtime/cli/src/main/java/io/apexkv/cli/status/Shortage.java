@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /** What is full, so that the leader of a group refuses writes. */
 enum Shortage {
-  /** The log of the leader has reached its budget. */
+  /** The log of the leader has reached its budget. Writes go on only while a snapshot does. */
   LOG,
   /** The disk of the leader is full, or no majority has room. */
   DISK,
@@ -26,7 +26,11 @@ enum Shortage {
 
   /** What clients of the groups notice. */
   String effect() {
-    return this == MEMORY ? "refusing new values" : "serving reads only";
+    return switch (this) {
+      case LOG -> "serving reads, and few writes or none";
+      case DISK -> "serving reads only";
+      case MEMORY -> "refusing new values";
+    };
   }
 
   /**

@@ -197,7 +197,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + node.node()
               + " has used "
               + Amounts.bytes(told.logBytes())
-              + " of its log and refuses writes at "
+              + " of its log and holds writes back at "
               + Amounts.bytes(told.logBudgetBytes())
               + " (--log-budget)");
     }

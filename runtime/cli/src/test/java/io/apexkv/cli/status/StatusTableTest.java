@@ -164,7 +164,8 @@ class StatusTableTest {
             "node 1 writes with buffered writes and fdatasync (the file system refuses O_DIRECT)"),
         lines::toString);
     assertTrue(
-        lines.stream().anyMatch(line -> line.contains("refuses writes at 8 GiB")), lines::toString);
+        lines.stream().anyMatch(line -> line.contains("holds writes back at 8 GiB")),
+        lines::toString);
   }
 
   @Test
@@ -258,7 +259,9 @@ class StatusTableTest {
                 view(1, leading(Role.LEADER, 8L << 30)),
                 view(2, leading(Role.FOLLOWER, 9L << 30))));
     assertTrue(
-        print(full, WIDE).contains("serving reads only: the log is full; 2 of 2 nodes serving"));
+        print(full, WIDE)
+            .contains(
+                "serving reads, and few writes or none: the log is full; 2 of 2 nodes serving"));
     assertFalse(full.health().isHealthy());
     assertTrue(full.health().whole());
     assertTrue(StatusJson.of(full).startsWith("{\"health\":\"read-only\""));
