@@ -2,7 +2,6 @@ package io.apexkv.junit;
 
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
-import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.plan.Arrival;
 import io.apexkv.sim.plan.BatchShape;
@@ -14,7 +13,6 @@ import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Shapes;
 import io.apexkv.sim.plan.ValueShape;
 import io.apexkv.sim.plan.Workload;
-import io.apexkv.sim.world.World;
 import java.util.List;
 
 /**
@@ -100,15 +98,7 @@ final class TestPlan {
         NEVER,
         0,
         cluster.everyNode(),
-        Outsiders.DEAD);
-  }
-
-  /** What each server's disk would keep if the power failed now. */
-  static DurableImage[] disks(World world) {
-    DurableImage[] disks = new DurableImage[world.size()];
-    for (int server = 1; server <= disks.length; server++) {
-      disks[server - 1] = world.node(server).disk();
-    }
-    return disks;
+        Outsiders.DEAD,
+        List.of());
   }
 }

@@ -1,11 +1,10 @@
 package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.Timing;
-import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.World;
 import java.util.List;
@@ -35,17 +34,14 @@ public class IdleClusterBenchmark {
 
   /** Attaches the checks; there is a leader before anything is measured. */
   public IdleClusterBenchmark() {
-    DurableImage[] images = new DurableImage[NODES];
-    for (int id = 1; id <= NODES; id++) {
-      images[id - 1] = world.node(id).disk();
-    }
-    world.observe(new Oracles(world.plan(), images, Set.of()));
+
+    world.observe(new Oracles(world, Set.of()));
     world.queue().bound(Long.MAX_VALUE);
     world.runUntil(5 * SECOND_NANOS);
   }
 
   private static Plan calmPlan() {
-    Cluster shape = Planner.plan(1).cluster();
+    Cluster shape = Features.plan(1).cluster();
     return calmPlan(
         new Cluster(
             NODES, 1, Timing.DEFAULT, shape.limits(), shape.chunkBytes(), shape.memoryChunks()));
@@ -53,18 +49,13 @@ public class IdleClusterBenchmark {
 
   /** A run without end, clients and faults. */
   static Plan calmPlan(Cluster cluster) {
-    Plan drawn = Planner.plan(1);
-    return new Plan(
-        drawn.seed(),
-        cluster,
-        drawn.shapes().withoutTails(),
-        drawn.workload(),
-        List.of(),
-        List.of(),
-        ENDLESS_NANOS,
-        0,
-        cluster.everyNode(),
-        drawn.outsiders());
+    Plan drawn = Features.plan(1);
+    return drawn
+        .with(cluster, drawn.workload())
+        .withoutTails()
+        .withFaults(List.of())
+        .withPhases(ENDLESS_NANOS, 0)
+        .withWholeCore();
   }
 
   /** One simulated second. */

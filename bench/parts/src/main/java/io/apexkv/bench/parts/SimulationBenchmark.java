@@ -1,6 +1,6 @@
 package io.apexkv.bench.parts;
 
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -45,7 +45,7 @@ public class SimulationBenchmark {
   @Benchmark
   public RunResult run(Happened happened) {
     seed = seed % SEEDS + 1;
-    RunResult result = new Run(Planner.plan(seed), KernelSubject.FACTORY, Set.of()).run();
+    RunResult result = new Run(Features.plan(seed), KernelSubject.FACTORY, Set.of()).run();
     happened.events += result.events();
     return result;
   }

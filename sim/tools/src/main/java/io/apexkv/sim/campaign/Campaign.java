@@ -1,7 +1,7 @@
 package io.apexkv.sim.campaign;
 
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -34,7 +34,7 @@ public final class Campaign {
    * @param off names of checks that don't judge
    */
   public Campaign(long firstSeed, long lastSeed, int jobs, Set<String> off, Listener listener) {
-    this(Planner::plan, firstSeed, lastSeed, jobs, off, listener);
+    this(Features::plan, firstSeed, lastSeed, jobs, off, listener);
   }
 
   /** With other plans than those that the seeds have by default. */
@@ -72,7 +72,7 @@ public final class Campaign {
 
   /** Runs one seed. */
   public static RunResult run(long seed, Set<String> off) {
-    return new Run(Planner.plan(seed), KernelSubject.FACTORY, off).run();
+    return new Run(Features.plan(seed), KernelSubject.FACTORY, off).run();
   }
 
   /** Runs all seeds. */

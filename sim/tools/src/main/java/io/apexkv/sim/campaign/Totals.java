@@ -1,8 +1,8 @@
 package io.apexkv.sim.campaign;
 
 import io.apexkv.sim.marks.Mark;
-import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +32,7 @@ public final class Totals {
 
   /** Nothing has run; all marks are counted. */
   public Totals() {
-    this(List.of(RarePath.values()));
+    this(Features.MARKS);
   }
 
   /** Nothing has run; these marks are counted. */

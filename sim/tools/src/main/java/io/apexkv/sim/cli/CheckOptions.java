@@ -1,6 +1,6 @@
 package io.apexkv.sim.cli;
 
-import io.apexkv.sim.oracle.Checks;
+import io.apexkv.sim.run.Features;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class CheckOptions {
     private static final long serialVersionUID = 1;
 
     Names() {
-      super(Checks.NAMES);
+      super(Features.CHECKS);
     }
   }
 
@@ -37,9 +37,9 @@ final class CheckOptions {
   Set<String> off(CommandLine line) {
     Set<String> off = new TreeSet<>(withoutChecks);
     for (String name : off) {
-      if (!Checks.NAMES.contains(name)) {
+      if (!Features.CHECKS.contains(name)) {
         throw WrongUse.found(
-            line, OPTION + " " + name, "one of " + String.join(", ", Checks.NAMES));
+            line, OPTION + " " + name, "one of " + String.join(", ", Features.CHECKS));
       }
     }
     return off;

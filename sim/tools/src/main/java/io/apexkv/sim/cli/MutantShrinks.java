@@ -8,9 +8,8 @@ import io.apexkv.sim.mutants.MutantPlans;
 import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.SeedResult;
 import io.apexkv.sim.mutants.Sources;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.shrink.Attempt;
 import io.apexkv.sim.shrink.Trials;
@@ -66,7 +65,8 @@ final class MutantShrinks {
             ShellLine.apex("mutants", number, "--scenario"),
             ShellLine.apex("scenario", "--mutant", number));
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
-    Plan plan = mutant.checker().needsKeyspaces() ? KeyspacePlanner.plan(seed) : Planner.plan(seed);
+    Plan plan =
+        mutant.checker().needsKeyspaces() ? Features.planWithKeyspaces(seed) : Features.plan(seed);
     lines.add(
         new Shrinking(line, bounds).shrink(whose, plan, goal, commands, file(mutant)).linesAfter());
     return true;

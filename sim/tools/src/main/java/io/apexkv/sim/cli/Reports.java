@@ -5,9 +5,8 @@ import io.apexkv.sim.campaign.Determinism;
 import io.apexkv.sim.campaign.MarkTally;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.shell.ShellLine;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -265,7 +264,8 @@ final class Reports {
   /** The options without which its seed has another plan. */
   static String planOptions(Plan plan) {
     boolean hasKeyspaces = !plan.keyspaces().isEmpty();
-    Plan usual = hasKeyspaces ? KeyspacePlanner.plan(plan.seed()) : Planner.plan(plan.seed());
+    Plan usual =
+        hasKeyspaces ? Features.planWithKeyspaces(plan.seed()) : Features.plan(plan.seed());
     boolean hasFeatures =
         plan.workload().transactionClients() > usual.workload().transactionClients();
     return (plan.changesCluster() && !usual.changesCluster() ? " --membership" : "")

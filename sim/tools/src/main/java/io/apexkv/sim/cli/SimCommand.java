@@ -5,11 +5,12 @@ import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.campaign.CampaignMinimum;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.cli.shell.ShellLine;
+import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
+import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -206,9 +207,9 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private Plan plan(long number) {
-    Plan plan = membership ? Planner.withMembership(number) : Planner.plan(number);
-    plan = keyspaces ? KeyspacePlanner.withKeyspaces(plan) : plan;
-    return features ? Planner.withFeatures(plan) : plan;
+    Plan plan = membership ? Features.plan(number, true) : Features.plan(number);
+    plan = keyspaces ? KeyspaceFeature.addTo(plan) : plan;
+    return features ? TransactionFeature.addTo(plan) : plan;
   }
 
   /** A verdict that is unknown is none. */

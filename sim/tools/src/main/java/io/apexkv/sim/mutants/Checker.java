@@ -1,6 +1,6 @@
 package io.apexkv.sim.mutants;
 
-import io.apexkv.sim.oracle.Checks;
+import io.apexkv.sim.run.Features;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -91,7 +91,7 @@ public enum Checker {
 
   /** The checks that are off while it hunts: all others, but for those that it rests on. */
   public Set<String> offWhileHunting() {
-    Set<String> off = new TreeSet<>(Checks.NAMES);
+    Set<String> off = new TreeSet<>(Features.CHECKS);
     off.remove(check);
     off.removeAll(restsOn);
     return off;

@@ -2,9 +2,8 @@ package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.page.Origin;
 import io.apexkv.sim.page.RecordedRun;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.Scenario;
@@ -20,7 +19,7 @@ public final class OwnRecorder implements SeedRecorder {
 
   /** A recorder in the world of its class loader. */
   public OwnRecorder() {
-    this(Planner::plan);
+    this(Features::plan);
   }
 
   private OwnRecorder(LongFunction<Plan> plans) {
@@ -29,7 +28,7 @@ public final class OwnRecorder implements SeedRecorder {
 
   @Override
   public SeedRecorder withKeyspaces() {
-    return new OwnRecorder(KeyspacePlanner::plan);
+    return new OwnRecorder(Features::planWithKeyspaces);
   }
 
   @Override

@@ -1,9 +1,8 @@
 package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -25,7 +24,7 @@ public final class OwnRunner implements SeedRunner {
 
   /** A runner in the world of its class loader. */
   public OwnRunner() {
-    this(Planner::plan);
+    this(Features::plan);
   }
 
   private OwnRunner(LongFunction<Plan> plans) {
@@ -34,7 +33,7 @@ public final class OwnRunner implements SeedRunner {
 
   @Override
   public SeedRunner withKeyspaces() {
-    return new OwnRunner(KeyspacePlanner::plan);
+    return new OwnRunner(Features::planWithKeyspaces);
   }
 
   @Override

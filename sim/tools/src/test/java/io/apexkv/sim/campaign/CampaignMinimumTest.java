@@ -7,9 +7,8 @@ import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class CampaignMinimumTest {
 
-  private static final Plan PLAN = Planner.plan(1);
+  private static final Plan PLAN = Features.plan(1);
 
   private long writes = 500;
   private long reads = 250;
@@ -27,7 +26,7 @@ class CampaignMinimumTest {
   private boolean undecided;
   private long injected = 1;
   private long marked = 1;
-  private List<? extends Mark> counted = List.of(RarePath.values());
+  private List<? extends Mark> counted = Features.MARKS;
 
   /** A path that nobody can go. */
   private record Closed(boolean isEnabled) implements Mark {
@@ -59,7 +58,7 @@ class CampaignMinimumTest {
       faults.put(kind.label(), injected);
     }
     SortedMap<String, Long> marks = new TreeMap<>();
-    for (RarePath path : RarePath.values()) {
+    for (Mark path : Features.MARKS) {
       marks.put(path.label(), marked);
     }
     RunResult result =
@@ -118,7 +117,7 @@ class CampaignMinimumTest {
   void everyEnabledMarkThatWasNeverHitIsMissedInALargeCampaign() {
     marked = 0;
     long enabled =
-        Arrays.stream(RarePath.values())
+        Features.MARKS.stream()
             .filter(path -> path.isEnabledBy(PLAN) && path.withinSeeds() <= 200)
             .count();
     assertTrue(enabled > 20);

@@ -10,7 +10,7 @@ import io.apexkv.kernel.Host;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
@@ -32,7 +32,7 @@ class LockStepTest {
    * long as its seed says before it asks for votes.
    */
   private static final Plan PLAN =
-      Planner.plan(62)
+      Features.plan(62)
           .withWholeCore()
           .withPhases(4 * SECOND, SECOND / 2)
           .withFaults(

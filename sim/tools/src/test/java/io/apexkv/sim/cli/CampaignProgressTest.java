@@ -3,7 +3,7 @@ package io.apexkv.sim.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,7 +26,7 @@ class CampaignProgressTest {
     RunResult.Failure failure = passed ? null : new RunResult.Failure("durability", "lost", 1, 2);
     progress.ended(
         new RunResult(
-            Planner.plan(5),
+            Features.plan(5),
             failure,
             0,
             8_000_000,

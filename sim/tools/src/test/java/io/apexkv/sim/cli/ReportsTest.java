@@ -8,7 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.campaign.CampaignMinimum;
 import io.apexkv.sim.campaign.Totals;
 import io.apexkv.sim.marks.RarePath;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,7 +23,7 @@ class ReportsTest {
 
   private static RunResult result(RunResult.@Nullable Failure failure, boolean undecided) {
     return new RunResult(
-        Planner.plan(5),
+        Features.plan(5),
         failure,
         0,
         1,

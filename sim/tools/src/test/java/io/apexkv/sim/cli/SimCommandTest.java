@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
-import io.apexkv.sim.oracle.Checks;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -159,7 +158,7 @@ class SimCommandTest {
     String scenario = Files.readString(file);
     assertTrue(scenario.startsWith("# Shrunk from seed 5, which fails the check durability"));
     Plan plan = ScenarioReader.read("seed-5", scenario).plan();
-    assertTrue(plan.faults().size() < Planner.plan(5).faults().size(), plan::print);
+    assertTrue(plan.faults().size() < Features.plan(5).faults().size(), plan::print);
     RunResult.Failure failure = new Run(plan, Sabotage.FORGETFUL_DISK, Set.of()).run().failure();
     assertTrue(failure != null && failure.check().equals("durability"), () -> failure + "");
   }
@@ -219,7 +218,7 @@ class SimCommandTest {
   @Test
   void aCheckThatDoesNotExistIsRefusedWithTheNamesOfThoseThatDo() {
     assertEquals(64, run("--seed", "5", "--without-check", "nope"));
-    for (String name : Checks.NAMES) {
+    for (String name : Features.CHECKS) {
       assertTrue(err.toString().contains(name), err::toString);
     }
     assertEquals("", out.toString());
@@ -229,7 +228,7 @@ class SimCommandTest {
   void theHelpListsTheChecksAndTheExitCodes() {
     assertEquals(0, run("--help"));
     String text = out.toString();
-    for (String name : Checks.NAMES) {
+    for (String name : Features.CHECKS) {
       assertTrue(text.contains(name), text);
     }
     assertTrue(text.contains("Exit codes:") && text.contains("  ./apex sim --seed 42"), text);
@@ -245,7 +244,7 @@ class SimCommandTest {
 
   @Test
   void thePlanHasUnitsAndNoNamesOfJava() {
-    String plan = Planner.plan(5).print();
+    String plan = Features.plan(5).print();
     assertTrue(plan.contains("limits:\n") && plan.contains("shapes:\n"), plan);
     assertFalse(plan.contains("[") || plan.contains("Nanos") || plan.contains("Bytes"), plan);
   }

@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.plan.ChosenKeys;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -23,13 +23,13 @@ class ChosenKeysTest {
   /** The first seed in which clients choose their keys. */
   private static final long SEED =
       LongStream.iterate(1, seed -> seed + 1)
-          .filter(seed -> ChosenKeys.isIn(Planner.plan(seed).workload()))
+          .filter(seed -> ChosenKeys.isIn(Features.plan(seed).workload()))
           .findFirst()
           .orElseThrow();
 
   @Test
   void theKernelStoresWhateverKeysClientsChoose() {
-    RunResult result = new Run(Planner.plan(SEED), KernelSubject.FACTORY, Set.of()).run();
+    RunResult result = new Run(Features.plan(SEED), KernelSubject.FACTORY, Set.of()).run();
     assertTrue(result.passed(), () -> "seed " + SEED + ": " + result.failure());
   }
 

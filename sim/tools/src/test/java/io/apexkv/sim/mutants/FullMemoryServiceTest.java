@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.marks.RarePath;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -33,7 +33,7 @@ class FullMemoryServiceTest {
 
   @Test
   void theKernelServesWhatNeedsNoRoomAndTakesWritesWhenThereIsRoomAgain() {
-    RunResult result = new Run(Planner.plan(SEED), KernelSubject.FACTORY, Set.of()).run();
+    RunResult result = new Run(Features.plan(SEED), KernelSubject.FACTORY, Set.of()).run();
     assertTrue(result.passed(), () -> result.failure() + "");
     assertTrue(result.marks().containsKey(RarePath.MEMORY_FULL.label()), "memory was full");
     assertTrue(result.livenessOperations() > 100, () -> result.livenessOperations() + " counted");

@@ -3,7 +3,7 @@ package io.apexkv.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.shrink.Shrinker;
@@ -25,7 +25,7 @@ class MutantPlansTest {
     Shrunk shrunk =
         Shrinker.shrink(
             new Trials(
-                goal, bounds, () -> 0, (pass, runs, lines) -> {}, Planner.plan(KILLING_SEED)));
+                goal, bounds, () -> 0, (pass, runs, lines) -> {}, Features.plan(KILLING_SEED)));
     assertTrue(shrunk.linesAfter() < 10, shrunk.after()::print);
 
     String text = ScenarioWriter.write("A kill.", shrunk.after());

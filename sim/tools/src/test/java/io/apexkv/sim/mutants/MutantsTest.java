@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.sim.oracle.Checks;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.run.Features;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -77,10 +77,10 @@ class MutantsTest {
 
   @Test
   void aCheckerHuntsAloneUnderTheNameOfARealCheck() {
-    assertEquals(new TreeSet<>(Checks.NAMES), Checker.KERNEL_HALT.offWhileHunting());
+    assertEquals(new TreeSet<>(Features.CHECKS), Checker.KERNEL_HALT.offWhileHunting());
     for (Checker checker : EnumSet.complementOf(EnumSet.of(Checker.KERNEL_HALT))) {
-      assertTrue(Checks.NAMES.contains(checker.check()), checker.check());
-      Set<String> on = new TreeSet<>(Checks.NAMES);
+      assertTrue(Features.CHECKS.contains(checker.check()), checker.check());
+      Set<String> on = new TreeSet<>(Features.CHECKS);
       on.removeAll(checker.offWhileHunting());
       assertTrue(on.contains(checker.check()), checker.check());
       boolean toldWhatIsCommitted =

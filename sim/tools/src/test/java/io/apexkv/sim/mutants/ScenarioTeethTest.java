@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.cli.ScenarioFiles;
-import io.apexkv.sim.oracle.Checks;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.Scenarios;
 import java.util.HashMap;
 import java.util.List;
@@ -157,7 +157,7 @@ class ScenarioTeethTest {
   }
 
   private static Set<String> allBut(String check) {
-    Set<String> off = new TreeSet<>(Checks.NAMES);
+    Set<String> off = new TreeSet<>(Features.CHECKS);
     off.add(Scenarios.EXPECTATIONS);
     off.remove(check);
     if (!check.equals(Scenarios.EXPECTATIONS)) {

@@ -10,7 +10,7 @@ import io.apexkv.sim.mutants.MutantRecording;
 import io.apexkv.sim.mutants.Mutants;
 import io.apexkv.sim.mutants.SeedRecorder.Recorded;
 import io.apexkv.sim.mutants.Sources;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioWriter;
 import io.apexkv.sim.shrink.Trials;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class Killed {
     MutantCompiler compiler = new MutantCompiler(Sources.packaged());
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
     for (long seed = 1; seed <= MOST_SEEDS; seed++) {
-      String plan = ScenarioWriter.write("A seed.", Planner.plan(seed));
+      String plan = ScenarioWriter.write("A seed.", Features.plan(seed));
       if (goal.broken().run(plan, goal.checksOff()).failedCheck().equals(goal.check())) {
         String replay = "./apex sim --seed " + seed + " --mutant " + mutantName;
         return MutantRecording.ofSeed(mutant, compiler, seed, Set.of(), replay).pageData();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.page.RunRecorder.State;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ class RecordedRunTest {
 
   @BeforeAll
   static void record() {
-    run = RecordedRun.of(Planner.plan(SEED), KernelSubject.FACTORY, Set.of());
+    run = RecordedRun.of(Features.plan(SEED), KernelSubject.FACTORY, Set.of());
     data =
         JsonReader.object(
             JsonReader.read(run.page(new Origin("Seed 62", "./apex sim --seed 62", ""))));

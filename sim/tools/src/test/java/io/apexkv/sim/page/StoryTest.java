@@ -9,7 +9,7 @@ import io.apexkv.checker.linearizability.Anomaly;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ class StoryTest {
 
   @Test
   void whatTheEndOfTheSafetyPhaseHealedIsNotStillOn() {
-    Plan plan = Planner.plan(5);
+    Plan plan = Features.plan(5);
     long safety = plan.safetyNanos();
     Fault fault =
         new Fault(FaultKind.PARTITION, safety - MILLI, safety + 9_000 * MILLI, 1, 0, 0, 0);
@@ -114,7 +114,7 @@ class StoryTest {
   private static RunResult failed() {
     RunResult.Failure failure = new RunResult.Failure("linearizable", "no order", 9, 20 * MILLI);
     return new RunResult(
-        Planner.plan(5),
+        Features.plan(5),
         failure,
         0,
         9,

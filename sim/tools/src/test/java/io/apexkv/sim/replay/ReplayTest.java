@@ -19,7 +19,7 @@ import io.apexkv.kernel.store.DigestingEngines;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.world.Lateness;
@@ -116,7 +116,7 @@ final class ReplayTest {
   }
 
   private static List<Tape> record(long seed, long budgetBytes) {
-    Plan plan = Planner.plan(seed).without(List.of(FaultKind.LATE_ENGINE));
+    Plan plan = Features.plan(seed).without(List.of(FaultKind.LATE_ENGINE));
     List<Tape> tapes = new ArrayList<>();
     assertNull(new Run(plan, new Recorded(tapes, budgetBytes), Set.of()).run().failure());
     return tapes;
@@ -126,7 +126,7 @@ final class ReplayTest {
   private static List<Tape> recordWithRestarts() {
     for (long seed = 1; seed <= 10; seed++) {
       List<Tape> tapes = record(seed, NO_BUDGET);
-      if (tapes.size() > Planner.plan(seed).cluster().nodes()) {
+      if (tapes.size() > Features.plan(seed).cluster().nodes()) {
         return tapes;
       }
     }

@@ -8,7 +8,6 @@ import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.cli.SimCommand;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,20 +70,11 @@ class RunDeterminismTest {
     }
 
     static RunResult run() {
-      Plan plan = Planner.plan(SEED);
+      Plan plan = Features.plan(SEED);
       long safetyNanos = plan.safetyNanos() / FACTOR;
       Plan dense =
-          new Plan(
-              SEED,
-              plan.cluster(),
-              plan.shapes(),
-              plan.workload(),
-              plan.enabled(),
-              plan.faults().stream().map(fault -> earlier(fault, safetyNanos)).toList(),
-              safetyNanos,
-              plan.livenessNanos() / 4,
-              plan.core(),
-              plan.outsiders());
+          plan.withFaults(plan.faults().stream().map(fault -> earlier(fault, safetyNanos)).toList())
+              .withPhases(safetyNanos, plan.livenessNanos() / 4);
       return new Run(dense, KernelSubject.FACTORY, Set.of()).run();
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.cli.ScenarioFiles;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ class ScenarioFuzzTest {
       texts.add(ScenarioFiles.golden(name).orElseThrow());
     }
     for (long seed = 1; seed <= 20; seed++) {
-      texts.add(ScenarioWriter.write("A seed.", Planner.plan(seed)));
+      texts.add(ScenarioWriter.write("A seed.", Features.plan(seed)));
     }
     return texts;
   }

@@ -14,7 +14,6 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.Purpose;
-import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
 import io.apexkv.sim.oracle.SessionsInUse;
@@ -45,17 +44,18 @@ public final class CoreDriver implements ClientPort, Transport {
   private IntPredicate isLost = code -> false;
 
   private byte @Nullable [] longPayload;
+  private Runnable onLaggingNode = () -> {};
 
   /** Whether the core reads a CHANGES. Then it ends a watch only if the node lags. */
   private boolean readsChanges;
 
   /** A core that is as impatient as runs of a few seconds need it. */
-  CoreDriver(World world, SessionsInUse oracle, int client) {
+  public CoreDriver(World world, SessionsInUse oracle, int client) {
     this(world, oracle, client, world.plan().workload().window());
   }
 
   /** The same with a window of its own. */
-  CoreDriver(World world, SessionsInUse oracle, int client, int window) {
+  public CoreDriver(World world, SessionsInUse oracle, int client, int window) {
     this(
         world,
         oracle,
@@ -92,7 +92,7 @@ public final class CoreDriver implements ClientPort, Transport {
   }
 
   /** A core that is as impatient as the others, but sends each write only once. */
-  static CoreDriver withoutSessions(World world, int client) {
+  public static CoreDriver withoutSessions(World world, int client) {
     ClientSettings settings = usual(world, client).withSessions(false);
     return new CoreDriver(
         world, client, settings.withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI));
@@ -118,7 +118,7 @@ public final class CoreDriver implements ClientPort, Transport {
   }
 
   /** From now on, a LONG_TXN with this payload goes in the place of each TXN; null ends that. */
-  void sendAsLong(byte @Nullable [] payload) {
+  public void sendAsLong(byte @Nullable [] payload) {
     longPayload = payload;
   }
 
@@ -141,6 +141,11 @@ public final class CoreDriver implements ClientPort, Transport {
     awaitTime();
   }
 
+  /** Names who is told when the core moves a watch away from a node that lags. */
+  public void onLaggingNode(Runnable listener) {
+    onLaggingNode = listener;
+  }
+
   // The core's transport.
 
   @Override
@@ -160,7 +165,7 @@ public final class CoreDriver implements ClientPort, Transport {
       }
       sessions.sent(buffer, offset, world.calendar().latestNanos());
       if (readsChanges && ClientFrame.command(buffer, offset) == ClientCommand.UNWATCH) {
-        world.mark(RarePath.WATCH_LEFT_LAGGING_NODE);
+        onLaggingNode.run();
       }
       world.clients().request(to, frame);
     }
@@ -246,16 +251,14 @@ public final class CoreDriver implements ClientPort, Transport {
         .queue()
         .at(
             deadline,
-            new Event() {
-              @Override
-              protected void happen() {
-                if (wakeAtNanos == deadline) {
-                  wakeAtNanos = Long.MAX_VALUE;
-                  core.onTime(world.nowNanos());
-                  watches.onTime(world.nowNanos());
-                  awaitTime();
-                }
-              }
-            });
+            Event.of(
+                () -> {
+                  if (wakeAtNanos == deadline) {
+                    wakeAtNanos = Long.MAX_VALUE;
+                    core.onTime(world.nowNanos());
+                    watches.onTime(world.nowNanos());
+                    awaitTime();
+                  }
+                }));
   }
 }

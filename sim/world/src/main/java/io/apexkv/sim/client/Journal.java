@@ -58,9 +58,6 @@ public final class Journal {
     }
   }
 
-  /** Nothing has happened. */
-  public Journal() {}
-
   /** Lets somebody hear of operations; to be called before there are any. */
   public void listen(Listener newListener) {
     listener = newListener;
@@ -117,7 +114,7 @@ public final class Journal {
    * @param process a number that does one thing at a time
    * @return the operation's number
    */
-  int invoke(int process, SimRequest request) {
+  public int invoke(int process, SimRequest request) {
     int operation =
         switch (request.kind()) {
           case GET -> history.invokeRead(process, request.key());
@@ -163,20 +160,20 @@ public final class Journal {
   }
 
   /** It certainly did nothing and never will. */
-  void failed(int operation) {
+  public void failed(int operation) {
     history.fail(operation);
     failed++;
     returned(operation);
   }
 
   /** It did nothing, since another node leads, and its client was told truly which. */
-  void elsewhere(int operation) {
+  public void elsewhere(int operation) {
     tally(operation, 0, -1);
     failed(operation);
   }
 
   /** Nobody can say; of a read it does not matter. */
-  void unknown(int operation) {
+  public void unknown(int operation) {
     history.info(operation);
     unknown++;
     returned(operation);

@@ -2,11 +2,13 @@ package io.apexkv.sim.client;
 
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Plain commands and their answers as bytes, by the client protocol. */
-final class RawFrames {
+public final class RawFrames {
 
   private static final byte[] NOTHING = {};
 
@@ -18,18 +20,18 @@ final class RawFrames {
    * @param ordered whether it has to be forwarded, and answered in its turn; else it asks for a
    *     redirect. (Flag bit 0 comes with every second one, and means nothing.)
    */
-  static byte[] request(SimRequest request, int sequence, boolean ordered) {
+  public static byte[] request(SimRequest request, int sequence, boolean ordered) {
     return request(request, sequence, ordered, 0);
   }
 
   /** The same with further flags. */
-  static byte[] request(SimRequest request, int sequence, boolean ordered, int moreFlags) {
+  public static byte[] request(SimRequest request, int sequence, boolean ordered, int moreFlags) {
     byte[] key = Values.key(request.key());
     boolean expects =
         request.kind() == SimRequest.Kind.CAS && request.expected() != SimRequest.ABSENT;
     byte[] expected = expects ? Values.value(request.expected()) : NOTHING;
     byte[] value = request.value() == SimRequest.ABSENT ? NOTHING : Values.value(request.value());
-    int payload =
+    int bytes =
         4
             + key.length
             + switch (request.kind()) {
@@ -37,42 +39,56 @@ final class RawFrames {
               case PUT -> 4 + value.length;
               case CAS -> 1 + (expects ? 4 + expected.length : 0) + 4 + value.length;
             };
-    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload);
+
     int flags = (ordered ? 0 : ClientFrame.FLAG_REDIRECT) | (sequence & 1) | moreFlags;
-    ClientFrame.header(frame, 0, command(request), flags, 0, payload, sequence);
-    frame.position(ClientFrame.HEADER_BYTES);
-    string(frame, key);
+    ByteBuffer payload = ByteBuffer.allocate(bytes);
+    string(payload, key);
     if (request.kind() == SimRequest.Kind.CAS) {
-      frame.put((byte) (expects ? 1 : 0));
+      payload.put((byte) (expects ? 1 : 0));
       if (expects) {
-        string(frame, expected);
+        string(payload, expected);
       }
     }
     if (request.value() != SimRequest.ABSENT) {
-      string(frame, value);
+      string(payload, value);
     }
-    return frame.array();
+    return frame(command(request), flags, sequence, payload.array());
+  }
+
+  /** The frame of any request. */
+  public static byte[] frame(int command, int flags, int sequence, byte[] payload) {
+    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.length);
+    ClientFrame.header(frame, 0, command, flags, 0, payload.length, sequence);
+    return frame.put(ClientFrame.HEADER_BYTES, payload).array();
   }
 
   /** A LONG_TXN with the flags and the sequence of another request. */
   static byte[] asLong(ByteBuffer other, byte[] payload) {
-    ByteBuffer frame = ByteBuffer.allocate(ClientFrame.HEADER_BYTES + payload.length);
+
     int flags = ClientFrame.flags(other, 0);
     int sequence = ClientFrame.sequence(other, 0);
-    ClientFrame.header(frame, 0, ClientCommand.LONG_TXN, flags, 0, payload.length, sequence);
-    return frame.put(ClientFrame.HEADER_BYTES, payload).array();
+    return frame(ClientCommand.LONG_TXN, flags, sequence, payload);
   }
 
   /** The string that is the payload of an answer. */
-  static byte[] string(ByteBuffer answer) {
+  public static byte[] string(ByteBuffer answer) {
     byte[] bytes = new byte[answer.getInt(ClientFrame.HEADER_BYTES)];
     answer.get(ClientFrame.HEADER_BYTES + 4, bytes);
     return bytes;
   }
 
   /** The text that is the payload of an answer. */
-  static String text(ByteBuffer answer) {
+  public static String text(ByteBuffer answer) {
     return new String(string(answer), StandardCharsets.UTF_8);
+  }
+
+  /** The word with which the message of an error must begin. */
+  public static ErrorWord errorWord(String message) {
+    ErrorWord word = ErrorWord.of(message);
+    if (word == null) {
+      throw new Violation("client-protocol", "an error without a known word: " + message);
+    }
+    return word;
   }
 
   private static int command(SimRequest request) {
@@ -84,7 +100,7 @@ final class RawFrames {
     };
   }
 
-  static void string(ByteBuffer frame, byte[] bytes) {
+  public static void string(ByteBuffer frame, byte[] bytes) {
     frame.putInt(bytes.length).put(bytes);
   }
 }

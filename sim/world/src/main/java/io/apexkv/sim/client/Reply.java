@@ -1,5 +1,12 @@
 package io.apexkv.sim.client;
 
+import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+
 /**
  * How a call ended.
  *
@@ -35,8 +42,40 @@ public record Reply(Word word, long value, String detail) {
     return new Reply(word, SimRequest.ABSENT, detail);
   }
 
+  /** What the core of the Java client has told of a {@link SimRequest}. */
+  public static Reply of(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Value found -> new Reply(Word.VALUE, Values.number(found.bytes()), "");
+      case Outcome.NotFound _ -> of(Word.ABSENT);
+      case Outcome.Done _ -> of(Word.OK);
+      case Outcome.CasFailed _ -> of(Word.NOT_SWAPPED);
+      case Outcome.Failed failed -> of(Word.FAILED, failed.message());
+      case Outcome.Unknown unknown -> of(Word.UNKNOWN, unknown.message());
+      default -> throw new Violation("client-protocol", "nobody asked for " + outcome);
+    };
+  }
+
+  /** What a node has answered to a plain command. */
+  public static Reply of(ByteBuffer answer, SimRequest request, World world) {
+    return switch (ClientFrame.command(answer, 0)) {
+      case ClientAnswer.VALUE -> new Reply(Word.VALUE, Values.number(RawFrames.string(answer)), "");
+      case ClientAnswer.NOT_FOUND -> of(Word.ABSENT);
+      case ClientAnswer.OK -> of(Word.OK);
+      case ClientAnswer.CAS_FAILED -> of(Word.NOT_SWAPPED);
+      case ClientAnswer.REDIRECT ->
+          of(Word.REDIRECT, "to node " + world.nodeAt(RawFrames.text(answer)));
+      case ClientAnswer.ERROR -> {
+        String message = RawFrames.text(answer);
+        yield of(RawFrames.errorWord(message).failed() ? Word.FAILED : Word.UNKNOWN, message);
+      }
+      default ->
+          throw new Violation(
+              "client-protocol", "answer " + ClientFrame.command(answer, 0) + " to " + request);
+    };
+  }
+
   /** Whether the request was done, whatever it found. */
-  boolean served() {
+  public boolean served() {
     return switch (word) {
       case OK, VALUE, ABSENT, NOT_SWAPPED -> true;
       case REDIRECT, FAILED, UNKNOWN -> false;
@@ -44,14 +83,14 @@ public record Reply(Word word, long value, String detail) {
   }
 
   /** Writes it down. */
-  void enter(Journal journal, int operation, SimRequest request) {
+  public void enter(Journal journal, int operation, SimRequest request) {
     switch (word) {
       case OK -> {
         switch (request.kind()) {
           case PUT -> journal.written(operation);
           case DEL -> journal.deleted(operation, true);
           case CAS -> journal.swapped(operation, true);
-          case GET -> throw new IllegalStateException("a GET is never just done");
+          case GET -> throw new Violation("client-protocol", "a GET is never just done");
         }
       }
       case VALUE -> journal.read(operation, value);

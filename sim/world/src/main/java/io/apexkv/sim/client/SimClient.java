@@ -1,14 +1,75 @@
 package io.apexkv.sim.client;
 
-/** A client of a simulated cluster. */
-public interface SimClient {
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.sim.world.World;
+
+/**
+ * A client of a simulated cluster. A run starts all clients and later stops them. In the healed
+ * cluster it then lets them read their keys, and delete them if memory is full.
+ */
+public abstract class SimClient {
+
+  protected final World world;
+  private int submitted;
+  private boolean isStopped;
+
+  protected SimClient(World world) {
+    this.world = world;
+  }
 
   /** Begins to work. */
-  void start();
+  public abstract void start();
 
   /** Invokes nothing more; what is under way may still be answered. */
-  void stop();
+  public void stop() {
+    isStopped = true;
+  }
 
-  /** Requests under way. */
-  int pending();
+  /** Requests that the run has to wait for: by default, those that went through {@link #submit}. */
+  public int pending() {
+    return submitted;
+  }
+
+  /** How many sessions of a group it may use up. */
+  public int sessions() {
+    return 0;
+  }
+
+  /** Begins to read every key that a check wants to see in the end. */
+  public void readAll() {}
+
+  /** Reads of {@link #readAll} that were not served. */
+  public int unread() {
+    return 0;
+  }
+
+  /** Begins to delete all that it keeps in a small memory. */
+  public void deleteAll() {}
+
+  protected final boolean isStopped() {
+    return isStopped;
+  }
+
+  /** Does something after a delay, unless it is stopped by then. */
+  protected final void later(long delayNanos, Runnable action) {
+    world.after(
+        delayNanos,
+        () -> {
+          if (!isStopped) {
+            action.run();
+          }
+        });
+  }
+
+  /** Submits a request, which is pending until its outcome is told. */
+  protected final void submit(CoreDriver core, ClientRequest request, Completion then) {
+    submitted++;
+    core.submit(
+        request,
+        outcome -> {
+          submitted--;
+          then.completed(outcome);
+        });
+  }
 }

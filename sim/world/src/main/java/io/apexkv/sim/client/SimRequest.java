@@ -1,5 +1,8 @@
 package io.apexkv.sim.client;
 
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.ReadFrom;
+
 /**
  * One operation of a client.
  *
@@ -35,5 +38,18 @@ public record SimRequest(Kind kind, int key, long value, long expected, int valu
   /** Whether it may change something. */
   public boolean writes() {
     return kind != Kind.GET;
+  }
+
+  /** The same request for the core of the Java client; only a GET goes where it is told. */
+  public ClientRequest forCore(ReadFrom from) {
+    byte[] name = Values.key(key);
+    return switch (kind) {
+      case GET -> ClientRequest.get(name, from);
+      case PUT -> ClientRequest.put(name, Values.value(value));
+      case DEL -> ClientRequest.delete(name);
+      case CAS ->
+          ClientRequest.compareAndSet(
+              name, expected == ABSENT ? null : Values.value(expected), Values.value(value));
+    };
   }
 }

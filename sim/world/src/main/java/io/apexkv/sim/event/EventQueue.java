@@ -20,9 +20,6 @@ public final class EventQueue {
   private long happened;
   private long mostEvents = MOST_EVENTS;
 
-  /** An empty future; time begins at 0. */
-  public EventQueue() {}
-
   /** Another bound on the events since the world began than {@link #MOST_EVENTS}. */
   public void bound(long mostEventsOfAll) {
     mostEvents = mostEventsOfAll;

@@ -5,78 +5,68 @@ import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.PlannedKeyspace;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** What a plan must contain, so that it can reach a rare path. */
-final class Needs {
+public final class Needs {
 
   /** Nothing: every run goes there, or may. */
-  static final Predicate<Plan> NOTHING = plan -> true;
+  public static final Predicate<Plan> NOTHING = plan -> true;
 
   /** More than one server. */
-  static final Predicate<Plan> PEERS = plan -> plan.cluster().nodes() > 1;
+  public static final Predicate<Plan> PEERS = plan -> plan.cluster().nodes() > 1;
 
   /** More than one Raft group. */
-  static final Predicate<Plan> SEVERAL_GROUPS = PEERS.and(plan -> plan.cluster().groups() > 1);
-
-  /** Servers that gossip. */
-  static final Predicate<Plan> GOSSIP = PEERS.and(plan -> plan.cluster().timing().gossip().isOn());
+  public static final Predicate<Plan> SEVERAL_GROUPS =
+      PEERS.and(plan -> plan.cluster().groups() > 1);
 
   /** Clients with sessions. */
-  static final Predicate<Plan> SESSIONS = plan -> plan.workload().sessionClients() > 0;
+  public static final Predicate<Plan> SESSIONS = plan -> plan.workload().sessionClients() > 0;
 
   /** Clients of transactions. */
-  static final Predicate<Plan> TRANSACTIONS = plan -> plan.workload().transactionClients() > 0;
+  public static final Predicate<Plan> TRANSACTIONS =
+      plan -> plan.workload().transactionClients() > 0;
 
   /** A cluster that rises to level 2. */
-  static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
-
-  /** A client of long transactions and of marks. */
-  static final Predicate<Plan> HIDDEN_KEYS = TRANSACTIONS.and(LEVEL_2);
-
-  /** Clients without sessions. */
-  static final Predicate<Plan> PLAIN = plan -> plan.workload().rawClients() > 0;
-
-  /** Clients whose requests are forwarded. */
-  static final Predicate<Plan> FORWARDED =
-      PLAIN.and(plan -> plan.workload().forwardPerMillion() > 0);
+  public static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
 
   /** Somebody who takes all the sessions that there may be. */
-  static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
+  public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);
 
   /** Sessions that live shortly. */
-  static final Predicate<Plan> SHORT_SESSIONS =
+  public static final Predicate<Plan> SHORT_SESSIONS =
       SESSIONS.and(plan -> plan.cluster().limits().sessionMillis() < 1_500);
 
   /** A log that can be filled. */
-  static final Predicate<Plan> SMALL_LOG =
+  public static final Predicate<Plan> SMALL_LOG =
       plan -> plan.cluster().limits().logBudgetBytes() < 1L << 30;
 
   /** Memory that can be filled. */
-  static final Predicate<Plan> FEW_CHUNKS = plan -> plan.cluster().hasFewChunks();
+  public static final Predicate<Plan> FEW_CHUNKS = plan -> plan.cluster().hasFewChunks();
 
   /** A log of which only the end is in memory. */
-  static final Predicate<Plan> SMALL_TAIL = plan -> plan.cluster().limits().tailBytes() <= 1 << 16;
+  public static final Predicate<Plan> SMALL_TAIL =
+      plan -> plan.cluster().limits().tailBytes() <= 1 << 16;
 
   /** Groups that are saved in every run. */
-  static final Predicate<Plan> SNAPSHOTS =
+  public static final Predicate<Plan> SNAPSHOTS =
       plan -> plan.cluster().limits().keptLogBytes() < 1L << 20;
 
   /** Few bytes that may be pending. */
-  static final Predicate<Plan> SMALL_PENDING =
+  public static final Predicate<Plan> SMALL_PENDING =
       plan -> plan.cluster().limits().pendingBytes() <= 1 << 14;
 
   /** Few bytes that may be pending of one connection. */
-  static final Predicate<Plan> SMALL_CONNECTIONS =
+  public static final Predicate<Plan> SMALL_CONNECTIONS =
       plan -> plan.cluster().limits().connectionBytes() <= 1 << 13;
 
   /** Batches that are cut, by luck after one input. */
-  static final Predicate<Plan> BATCHES_OF_ONE = plan -> plan.shapes().batches() != BatchShape.ALL;
+  public static final Predicate<Plan> BATCHES_OF_ONE =
+      plan -> plan.shapes().batches() != BatchShape.ALL;
 
   /** Batches that are not cut. */
-  static final Predicate<Plan> LARGE_BATCHES =
+  public static final Predicate<Plan> LARGE_BATCHES =
       plan -> plan.shapes().batches() != BatchShape.SINGLE && plan.shapes().batchInputs() >= 16;
 
   private static final List<FaultKind> DEATHS =
@@ -104,37 +94,27 @@ final class Needs {
           FaultKind.SLOW_DISK);
 
   /** Processes that die without having been told to stop. */
-  static final Predicate<Plan> DEATH = plan -> strikes(plan, DEATHS);
+  public static final Predicate<Plan> DEATH = plan -> strikes(plan, DEATHS);
 
   /** Leaders that change. */
-  static final Predicate<Plan> CHANGES = PEERS.and(DEATH.or(plan -> strikes(plan, SILENCE)));
+  public static final Predicate<Plan> CHANGES = PEERS.and(DEATH.or(plan -> strikes(plan, SILENCE)));
 
   /** Nodes that are away for longer than logs reach back. */
-  static final Predicate<Plan> FETCHES = SNAPSHOTS.and(CHANGES);
+  public static final Predicate<Plan> FETCHES = SNAPSHOTS.and(CHANGES);
 
   /** Crashes of nodes that acknowledge what is not on their disks. */
-  static final Predicate<Plan> UNSAFE_DEATH = DEATH.and(plan -> plan.cluster().isUnsafe());
+  public static final Predicate<Plan> UNSAFE_DEATH = DEATH.and(plan -> plan.cluster().isUnsafe());
 
   /** Replicas that move. */
-  static final Predicate<Plan> MOVES = any(FaultKind.JOIN);
+  public static final Predicate<Plan> MOVES = any(FaultKind.JOIN);
 
   /** Servers that leave. */
-  static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
-
-  /** Quorum keyspaces. */
-  static final Predicate<Plan> KEYSPACES = plan -> !plan.keyspaces().isEmpty();
-
-  /** Copies that may miss writes. */
-  static final Predicate<Plan> COPIES_APART =
-      CHANGES.and(plan -> plan.keyspaces().stream().anyMatch(each -> each.settings().copies() > 1));
-
-  /** Servers that may stand in for copies. */
-  static final Predicate<Plan> STAND_INS = CHANGES.and(Needs::hasStandIns);
+  public static final Predicate<Plan> LEAVERS = MOVES.and(any(FaultKind.LEAVE));
 
   private Needs() {}
 
   /** Faults of a kind. */
-  static Predicate<Plan> any(FaultKind... kinds) {
+  public static Predicate<Plan> any(FaultKind... kinds) {
     List<FaultKind> wanted = List.of(kinds);
     return plan -> strikes(plan, wanted);
   }
@@ -146,11 +126,5 @@ final class Needs {
       }
     }
     return false;
-  }
-
-  private static boolean hasStandIns(Plan plan) {
-    return plan.keyspaces().stream()
-        .map(PlannedKeyspace::settings)
-        .anyMatch(each -> each.isSloppy() && each.copies() < plan.cluster().nodes());
   }
 }

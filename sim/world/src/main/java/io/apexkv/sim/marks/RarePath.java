@@ -1,14 +1,13 @@
 package io.apexkv.sim.marks;
 
-import io.apexkv.kernel.Trace;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
- * All marks. Kernels report the first ones themselves. Some of those are ordinary events, and count
- * because they show that the kernel still reports them.
+ * The marks of Raft, of the log and of the machines. Features declare their own. Kernels report the
+ * first ones themselves. Some of those are ordinary events, and count because they show that the
+ * kernel still reports them.
  */
 public enum RarePath implements Mark {
   RECOVERED("a process has read its log and begins to serve", Needs.NOTHING),
@@ -104,17 +103,6 @@ public enum RarePath implements Mark {
       "a log ended before the snapshot that arrived, or had another entry in its place: all of it"
           + " is void",
       Needs.FETCHES),
-  SERVER_SUSPECT("a server has not answered a probe of gossip", Needs.GOSSIP),
-  SERVER_DEAD("gossip takes a server for dead", Needs.GOSSIP),
-  SERVER_ALIVE(
-      "a server that was suspect or dead is alive after all", Needs.GOSSIP.and(Needs.CHANGES)),
-  SUSPICION_REFUTED(
-      "a server has heard that it is suspect, and takes a higher incarnation",
-      Needs.GOSSIP.and(Needs.CHANGES)),
-  DATAGRAMS_UNANSWERED(
-      "a server's frames arrive, but its answers to probes do not",
-      Needs.GOSSIP.and(Needs.any(FaultKind.ONE_WAY_PARTITION)),
-      60),
   IN_DOUBT(
       "a node with unsafe durability crashed, and may have lost what it acknowledged",
       Needs.UNSAFE_DEATH),
@@ -142,13 +130,8 @@ public enum RarePath implements Mark {
       Needs.PEERS.and(Needs.DEATH)),
   DRAINED("a server that was told to stop has finished its work", Needs.any(FaultKind.STOP)),
 
-  CONFIGURATION("a leader appended a configuration", Needs.MOVES),
-  REPLICA_CREATED("a server made a new replica, with an empty log", Needs.MOVES),
-  REPLICA_DROPPED("a server dropped a replica that no configuration needs any more", Needs.MOVES),
-  MAP_CHANGED("a node got a newer map of the cluster", Needs.MOVES),
   REFOUNDED(
       "a survivor became the only voter of a group that had lost its majority", plan -> false),
-  SERVER_GONE("a node learned that a server has left for good", Needs.LEAVERS),
   CRASH_WITH_WRITE_PENDING(
       "a process died during a disk write: each sector was written or not", Needs.DEATH),
   POWER_LOST_WITH_WRITES_PENDING(
@@ -228,12 +211,6 @@ public enum RarePath implements Mark {
       "a leader was cut off together with a minority and some clients: these clients do not reach"
           + " the new leader",
       Needs.PEERS.and(Needs.any(FaultKind.PARTITION, FaultKind.ONE_WAY_PARTITION))),
-  READ_WAITED_FOR_DEPOSED_LEADER(
-      "a leader was deposed while a read waited for its majority", Needs.PLAIN.and(Needs.CHANGES)),
-  READ_OUTLIVED_ITS_LEADER(
-      "a forwarded read was answered after a new leader had taken over: it may have been sent"
-          + " again",
-      Needs.FORWARDED.and(Needs.CHANGES)),
   RETRY_ANSWERED_BY_LATER_LEADER(
       "a leader of a later term answered a repeated command from the session table (thesis, 6.3)",
       Needs.SESSIONS.and(Needs.CHANGES)),
@@ -252,99 +229,19 @@ public enum RarePath implements Mark {
   LARGE_BATCH(
       "a batch took sixteen or more inputs: one write to the log holds many requests",
       Needs.LARGE_BATCHES),
-  JOINT_UNDER_NEW_LEADER(
-      "a leader was elected with a joint configuration, and must finish the change (Raft, section"
-          + " 6)",
-      Needs.MOVES),
-  CONFIGURATION_TRUNCATED(
-      "a configuration was cut from a log: the one before it counts again",
-      Needs.MOVES.and(Needs.CHANGES),
-      60),
-  LEADER_MAKES_WAY(
-      "a leader that will lose its vote hands over while the configuration is joint",
-      Needs.LEAVERS),
-  LEARNER_VOTES(
-      "a replica voted although its own log says that it only learns: the candidate knows better",
-      Needs.MOVES.and(Needs.CHANGES),
-      100),
-  CONFIGURATION_FETCHED(
-      "a new replica got its configuration with a snapshot", Needs.MOVES.and(Needs.SNAPSHOTS)),
-  GROUP_COMES_BACK(
-      "a server got a new replica of a group whose replica it had dropped", Needs.LEAVERS),
-  CRASH_IN_DROP(
-      "a process died after it dropped a replica and before it had deleted the snapshots",
-      Needs.MOVES.and(Needs.SNAPSHOTS).and(Needs.DEATH),
-      200),
-  BACK_AMONG_STRANGERS(
-      "a server started when all others that it was formatted with were gone",
-      Needs.LEAVERS.and(Needs.DEATH),
-      60),
-  WRITE_UNDER_LOCK("a write with the token of a lock's holder was applied", Needs.TRANSACTIONS),
-  WRITE_FENCED("a write was refused because its token did not hold the lock", Needs.TRANSACTIONS),
-  LEASE_ENDED("a client found that its lease had ended", Needs.TRANSACTIONS),
-  TRANSACTION_THEN("all comparisons of a transaction held", Needs.TRANSACTIONS),
-  TRANSACTION_ELSE("a comparison of a transaction did not hold", Needs.TRANSACTIONS),
   TRANSACTION_OUTGROWN(
       "values grew beyond the bounds in the entry of a transaction; it changed nothing, and is sent"
           + " again",
       Needs.TRANSACTIONS),
-  SCAN_CONTINUED("a scan went on where its last page ended", Needs.TRANSACTIONS),
-  SCAN_PAGE_FULL("a page ended at its bound of bytes, before its limit", Needs.TRANSACTIONS),
-  SCAN_OF_MANY_KEYS(
-      "a scan read a group whose ordered keys take several pages of their tree",
-      Needs.TRANSACTIONS),
-  WATCH_RESUMED_IN_ENTRY("a watch went on between two changes of one entry", Needs.TRANSACTIONS),
-  WATCH_REFUSED(
-      "a node lacked the history for a watch, so the client asked the others", Needs.TRANSACTIONS),
-  WATCH_FELL_BEHIND(
-      "a node overwrote changes that a slow watch had not got yet", Needs.TRANSACTIONS),
-  WATCH_HISTORY_GONE(
-      "no node had the history for a watch, and its reader was told so", Needs.TRANSACTIONS),
-  WATCH_LEFT_LAGGING_NODE(
-      "a client moved its watch away from a node that lagged or was cut off",
-      Needs.TRANSACTIONS.and(Needs.CHANGES)),
   GONE_SERVER_HALTED(
       "a server that was removed from the map learned it, and halted", Needs.LEAVERS),
-  ENTRIES_RELOCATED(
-      "uncommitted entries held up a log in which other groups went on, and were written again",
-      Needs.KEYSPACES.and(Needs.any(FaultKind.DISK_FULL)),
-      60),
-  HINTS_DELIVERED("copies got the writes that a stand-in had kept for them", Needs.STAND_INS),
-  SLOPPY_ANSWER("a client got an answer that had counted a stand-in", Needs.STAND_INS),
-  COPIES_REPAIRED("a comparison brought writes that a copy lacked", Needs.COPIES_APART),
-  READ_REPAIR("a read wrote its result back to a copy that lacked it", Needs.COPIES_APART),
-  TOMBSTONES_FORGOTTEN("a server removed tombstones that all copies have had", Needs.KEYSPACES),
-  STAMP_SEALED(
-      "a write came so late that its time was sealed, and was refused", Needs.COPIES_APART, 100),
-  STAMP_AHEAD(
-      "a copy refused a stamp that was more than a minute ahead",
-      Needs.COPIES_APART.and(Needs.any(FaultKind.CLOCK_STEP)),
-      60),
-  COPIES_MOVED(
-      "all new copies of a keyspace were filled, and took over", Needs.KEYSPACES.and(Needs.MOVES)),
-  MOVE_CHANGED(
-      "a move of copies got another goal before it had ended", Needs.KEYSPACES.and(Needs.LEAVERS)),
-  EPOCH_REFUSED("a copy refused a request of another epoch", Needs.KEYSPACES.and(Needs.MOVES)),
-  COPIES_LOADED(
-      "a process began with a snapshot of its copies and hints",
-      Needs.KEYSPACES.and(Needs.SNAPSHOTS).and(Needs.DEATH)),
-  LONG_OUTAGE(
-      "a leader warned that keys with a time to live have lost ten minutes or more",
-      Needs.any(FaultKind.DOWNTIME)),
-  LONG_TRANSACTION("a transaction ran from parts in hidden keys", Needs.HIDDEN_KEYS),
-  KEY_MARK_KEPT("a write ran, because the mark of its key was still there", Needs.HIDDEN_KEYS),
-  KEY_MARK_GONE("a write did not run, because the mark of its key was gone", Needs.HIDDEN_KEYS),
   TIME_MISSED(
       "a host told its kernel that it had not run for a while",
       Needs.LEVEL_2.and(Needs.any(FaultKind.PAUSE))),
   REQUEST_LEFT_UNREAD(
       "a request waited in its socket, because the kernel did not want it yet", Needs.LEVEL_2);
 
-  /** If this many seeds enable a mark, one of them must hit it. Some marks have another number. */
-  private static final int USUAL_SEEDS = 25;
-
-  private static final RarePath[] OF_TRACE = ofTrace();
-
+  private final String label = Mark.labelOf(this);
   private final String story;
 
   @SuppressWarnings("ImmutableEnumChecker") // a predicate without state
@@ -353,7 +250,7 @@ public enum RarePath implements Mark {
   private final int withinSeeds;
 
   RarePath(String story, Predicate<Plan> needs) {
-    this(story, needs, 0);
+    this(story, needs, USUAL_SEEDS);
   }
 
   RarePath(String story, Predicate<Plan> needs, int withinSeeds) {
@@ -362,23 +259,9 @@ public enum RarePath implements Mark {
     this.withinSeeds = withinSeeds;
   }
 
-  private static RarePath[] ofTrace() {
-    Trace[] events = Trace.values();
-    RarePath[] paths = new RarePath[events.length];
-    for (Trace event : events) {
-      paths[event.ordinal()] = valueOf(event.name());
-    }
-    return paths;
-  }
-
-  /** The mark of what a kernel reports. */
-  public static RarePath of(Trace event) {
-    return OF_TRACE[event.ordinal()];
-  }
-
   @Override
   public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return label;
   }
 
   @Override
@@ -393,6 +276,6 @@ public enum RarePath implements Mark {
 
   @Override
   public int withinSeeds() {
-    return withinSeeds == 0 ? USUAL_SEEDS : withinSeeds;
+    return withinSeeds;
   }
 }

@@ -29,9 +29,6 @@ public final class Noise {
   private final List<Fault> inForce = new ArrayList<>();
   private final long[] struck = new long[FaultKind.values().length];
 
-  /** Silence. */
-  public Noise() {}
-
   /** A fault begins. */
   public void begin(Fault fault) {
     inForce.add(fault);

@@ -44,7 +44,6 @@ public final class PeerNetwork {
   private FrameRule rule = FrameRule.NONE;
   private @Nullable FrameListener listener;
   private long attempts;
-  private long delivered;
 
   /**
    * @param ports the nodes: node n at n - 1
@@ -79,11 +78,6 @@ public final class PeerNetwork {
   /** Whether two nodes have a connection, as far as either knows. */
   public boolean areConnected(int one, int two) {
     return !link(one, two).isDown();
-  }
-
-  /** Frames delivered so far. */
-  public long delivered() {
-    return delivered;
   }
 
   /** Lets somebody decide about frames that are sent from now on. */
@@ -288,7 +282,7 @@ public final class PeerNetwork {
       hears.peerFrame(link.nodes[from], link.nodes[to], delivery.sentNanos, delivery.frame, fate);
     }
     if (arrives) {
-      delivered++;
+
       port(link, to).message(link.nodes[from], delivery.frame);
     }
   }

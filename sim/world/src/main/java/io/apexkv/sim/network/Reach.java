@@ -18,9 +18,6 @@ public final class Reach {
 
   private final int[] cuts = new int[ENDPOINTS * ENDPOINTS];
 
-  /** Everybody reaches everybody. */
-  public Reach() {}
-
   /** The endpoint of a node, 1 to 9. */
   public static int node(int node) {
     return node;

@@ -8,7 +8,7 @@ import java.util.List;
  * other server will ever apply a different entry for the same index. This check looks earlier, when
  * a node knows an entry to be committed.
  */
-public final class CanonicalHistory implements Oracle {
+public final class CanonicalHistory extends Oracle {
 
   private final LogChain[] histories;
 
@@ -17,16 +17,12 @@ public final class CanonicalHistory implements Oracle {
 
   /** Nothing was committed. */
   public CanonicalHistory(int groups) {
+    super("canonical-history");
     histories = new LogChain[groups + 1];
     for (int group = 0; group <= groups; group++) {
       histories[group] = new LogChain();
       commitTerms.add(new ArrayList<>(List.of(0L)));
     }
-  }
-
-  @Override
-  public String name() {
-    return "canonical-history";
   }
 
   /** What was committed in a group, by the first node that did so. */

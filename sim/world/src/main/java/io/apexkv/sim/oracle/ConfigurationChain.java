@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * one in its log. A leader appends one only if the one before and an entry of its own term are
  * committed. Each quorum of a configuration shares a replica with each quorum of the one before.
  */
-public final class ConfigurationChain implements Oracle {
+public final class ConfigurationChain extends Oracle {
   /** A configuration that the leader of a term has appended. */
   private record Appended(long term, Configuration configuration) {}
 
@@ -22,15 +22,11 @@ public final class ConfigurationChain implements Oracle {
 
   /** Each group has its first configuration. */
   public ConfigurationChain(int groups, Configuration founders) {
+    super("configurations");
     this.founders = founders;
     for (int group = 0; group <= groups; group++) {
       appended.add(new ArrayList<>());
     }
-  }
-
-  @Override
-  public String name() {
-    return "configurations";
   }
 
   /** The newest configuration of a log up to an index. */

@@ -17,7 +17,7 @@ import java.util.List;
  * scratch. It does not check terms and votes: a forgotten vote shows in {@link OneLeaderATerm} and
  * {@link NeverBack}.
  */
-public final class Durability implements Oracle {
+public final class Durability extends Oracle {
 
   private final ClusterId cluster;
   private final CanonicalHistory canonical;
@@ -37,6 +37,7 @@ public final class Durability implements Oracle {
       int groups,
       DurableImage[] images,
       CanonicalHistory canonical) {
+    super("durability");
     this.founders = founders;
     this.cluster = cluster;
     this.canonical = canonical;
@@ -48,11 +49,6 @@ public final class Durability implements Oracle {
       disks[node - 1] = newDisk(node);
       watch(node, disks[node - 1]);
     }
-  }
-
-  @Override
-  public String name() {
-    return "durability";
   }
 
   /** A group's log on the disk of a node. */

@@ -4,15 +4,11 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.map.ClusterMap;
 
 /** Nodes that have the same version of the map have the same map. */
-public final class EqualMaps implements Oracle {
+public final class EqualMaps extends Oracle {
   private final LongMap<ClusterMap> maps = new LongMap<>();
 
-  /** No map was seen. */
-  public EqualMaps() {}
-
-  @Override
-  public String name() {
-    return "equal-maps";
+  public EqualMaps() {
+    super("equal-maps");
   }
 
   /** A node has a map that an entry of group 0 wrote. */

@@ -13,14 +13,10 @@ import io.apexkv.kernel.base.LongLongMap;
  * errors: the value of a write whose client was told that it did nothing; a value that nobody
  * wrote; and two compare-and-sets that replaced the same value, which therefore was written twice.
  */
-public final class ExactlyOnce implements Oracle {
+public final class ExactlyOnce extends Oracle {
 
-  /** Ready to judge histories. */
-  public ExactlyOnce() {}
-
-  @Override
-  public String name() {
-    return "exactly-once";
+  public ExactlyOnce() {
+    super("exactly-once");
   }
 
   /** Judges a whole history. */

@@ -4,19 +4,15 @@ package io.apexkv.sim.oracle;
  * Leader Completeness (Raft, figure 3): if a log entry is committed in a given term, then that
  * entry will be present in the logs of the leaders for all higher-numbered terms.
  */
-public final class LeaderCompleteness implements Oracle {
+public final class LeaderCompleteness extends Oracle {
 
   /** By group: the highest term in which an entry was seen to be committed. */
   private final long[] committedInTerm;
 
   /** Nothing was committed. */
   public LeaderCompleteness(int groups) {
+    super("leader-completeness");
     committedInTerm = new long[groups + 1];
-  }
-
-  @Override
-  public String name() {
-    return "leader-completeness";
   }
 
   /** Something was committed by a replica in this term. */

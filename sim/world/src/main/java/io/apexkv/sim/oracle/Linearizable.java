@@ -13,7 +13,7 @@ import java.util.BitSet;
  * The history is linearizable (Herlihy and Wing, 1990), key by key. The budget is counted in steps,
  * so the verdict depends only on the history.
  */
-public final class Linearizable implements Oracle {
+public final class Linearizable extends Oracle {
 
   private static final long MOST_STEPS = 20_000_000;
 
@@ -26,12 +26,8 @@ public final class Linearizable implements Oracle {
 
   /** With another budget than a run's, for tests. */
   public Linearizable(long mostSteps) {
+    super("linearizable");
     this.mostSteps = mostSteps;
-  }
-
-  @Override
-  public String name() {
-    return "linearizable";
   }
 
   /** What the checker finds, within the budget of a run. */

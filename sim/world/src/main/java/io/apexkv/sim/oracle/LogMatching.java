@@ -6,7 +6,7 @@ import io.apexkv.kernel.base.LongLongMap;
  * Log Matching (Raft, figure 3): if two logs contain an entry with the same index and term, then
  * the logs are identical in all entries up through the given index. Identical means in every byte.
  */
-public final class LogMatching implements Oracle {
+public final class LogMatching extends Oracle {
 
   private static final int TERM_BITS = 24;
 
@@ -14,15 +14,11 @@ public final class LogMatching implements Oracle {
 
   /** No log was seen. */
   public LogMatching(int groups) {
+    super("log-matching");
     chains = new LongLongMap[groups + 1];
     for (int group = 0; group <= groups; group++) {
       chains[group] = new LongLongMap(0);
     }
-  }
-
-  @Override
-  public String name() {
-    return "log-matching";
   }
 
   /** A node has an entry, and this chain up to it. */

@@ -10,7 +10,7 @@ import io.apexkv.kernel.base.LongLongMap;
  * not durable yet. A node never speaks in a lower term than before, and never votes for two
  * candidates in one term.
  */
-public final class NeverBack implements Oracle {
+public final class NeverBack extends Oracle {
 
   private static final int TERM_BITS = 40;
   private static final int NODE_BITS = 4;
@@ -31,16 +31,12 @@ public final class NeverBack implements Oracle {
 
   /** Nothing was seen of any replica. */
   public NeverBack(int nodes, int groups) {
+    super("never-back");
     this.groups = groups;
     this.replicas = new Seen[nodes * (groups + 1)];
     for (int i = 0; i < replicas.length; i++) {
       replicas[i] = new Seen();
     }
-  }
-
-  @Override
-  public String name() {
-    return "never-back";
   }
 
   /** What a replica shows after a batch of its node's process number {@code life}. */

@@ -6,19 +6,15 @@ import io.apexkv.kernel.base.LongLongMap;
  * Election Safety (Raft, figure 3): at most one leader can be elected in a given term. It does not
  * check that two leaders of different terms agree; the other oracles do.
  */
-public final class OneLeaderATerm implements Oracle {
+public final class OneLeaderATerm extends Oracle {
 
   private static final int TERM_BITS = 40;
 
   private final LongLongMap leaders = new LongLongMap(0);
   private long terms;
 
-  /** No leader was seen. */
-  public OneLeaderATerm() {}
-
-  @Override
-  public String name() {
-    return "one-leader-a-term";
+  public OneLeaderATerm() {
+    super("one-leader-a-term");
   }
 
   /** How many (group, term) had a leader. */

@@ -3,13 +3,23 @@ package io.apexkv.sim.oracle;
 import io.apexkv.sim.world.Violation;
 
 /** A check with a name. The name is used to turn it off and to report a failure. */
-public interface Oracle {
+public abstract class Oracle {
 
-  /** The name, in words joined by hyphens. */
-  String name();
+  private final String name;
+
+  /**
+   * @param name in words joined by hyphens; a feature must name it too
+   */
+  protected Oracle(String name) {
+    this.name = name;
+  }
+
+  public final String name() {
+    return name;
+  }
 
   /** Ends the run: something must never happen and has. */
-  default Violation violation(String what) {
-    return new Violation(name(), what);
+  public final Violation violation(String what) {
+    return new Violation(name, what);
   }
 }

@@ -14,6 +14,8 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +52,7 @@ public final class Oracles implements WorldObserver {
   private final Replica[] replicas;
   private final DurabilityMode mode;
   private boolean mayHaveLostWrites;
-  private Runnable onLoss = () -> {};
+  private final List<Runnable> lossListeners = new ArrayList<>();
 
   /** What is known of one replica of a living process. */
   private static final class Replica {
@@ -68,10 +70,12 @@ public final class Oracles implements WorldObserver {
   }
 
   /**
-   * @param images the nodes' disks: node n at n - 1
    * @param off names of oracles that don't judge
    */
-  public Oracles(Plan plan, DurableImage[] images, Set<String> off) {
+  public Oracles(World world, Set<String> off) {
+    Plan plan = world.plan();
+    DurableImage[] images = new DurableImage[world.size()];
+    Arrays.setAll(images, index -> world.node(index + 1).disk());
     this.groups = plan.cluster().groups();
     this.off = new TreeSet<>(off);
     mode = plan.cluster().durability();
@@ -109,28 +113,14 @@ public final class Oracles implements WorldObserver {
     return mayHaveLostWrites;
   }
 
-  /** Names who is told of each such loss. */
+  /** Lets one more listener hear of each such loss. */
   public void onLoss(Runnable listener) {
-    onLoss = listener;
+    lossListeners.add(listener);
   }
 
   /** How many (group, term) had a leader. */
   public long leaderTerms() {
     return oneLeader.terms();
-  }
-
-  /** How many comparisons of states were made. */
-  public long digestsCompared() {
-    return digests.compared();
-  }
-
-  /** Entries committed in all groups. */
-  public long committed() {
-    long sum = 0;
-    for (int group = 1; group <= groups; group++) {
-      sum += canonical.of(group).last();
-    }
-    return sum;
   }
 
   private boolean on(Oracle oracle) {
@@ -310,7 +300,7 @@ public final class Oracles implements WorldObserver {
   private void writesWereLost() {
     mayHaveLostWrites = true;
     sessions.writesWereLost();
-    onLoss.run();
+    lossListeners.forEach(Runnable::run);
   }
 
   /** Brings what is known of a log up to date: what changed is at its end. */

@@ -15,18 +15,14 @@ import io.apexkv.sim.world.Subject;
  *
  * <p>A crash may take back a drop that was not on the disk yet. The replica then has its log again.
  */
-public final class ReplicaLives implements Oracle {
+public final class ReplicaLives extends Oracle {
   /** By node and group: the highest id that has ended in the node's present process. */
   private final long[][] ended;
 
   /** Nothing was dropped. */
   public ReplicaLives(int nodes, int groups) {
+    super("hosting");
     ended = new long[nodes + 1][groups + 1];
-  }
-
-  @Override
-  public String name() {
-    return "hosting";
   }
 
   /** A node has restarted: only its disk knows what has ended. */

@@ -12,7 +12,7 @@ import java.util.Set;
  * <p>The second part is judged by what clients see: when an answered command was first sent, and
  * when another command learns that its session is gone.
  */
-public final class SessionsInUse implements Oracle {
+public final class SessionsInUse extends Oracle {
 
   /** Its name. */
   public static final String NAME = "sessions-in-use";
@@ -35,7 +35,6 @@ public final class SessionsInUse implements Oracle {
   private final int atMost;
   private final long safeNanos;
   private final LongMap<Use> uses = new LongMap<>();
-  private long judged;
   private boolean writesWereLost;
 
   /**
@@ -44,19 +43,10 @@ public final class SessionsInUse implements Oracle {
    * @param off names of checks that don't judge
    */
   public SessionsInUse(Plan plan, Set<String> off) {
+    super(NAME);
     isOff = off.contains(NAME);
     atMost = plan.cluster().limits().sessions();
     safeNanos = plan.cluster().limits().sessionMillis() * MILLI / SAFE_PARTS;
-  }
-
-  @Override
-  public String name() {
-    return NAME;
-  }
-
-  /** Sessions that were found gone, and judged. */
-  public long judged() {
-    return judged;
   }
 
   /** A replica has so many open sessions. */
@@ -96,7 +86,7 @@ public final class SessionsInUse implements Oracle {
   /** A command found no session. */
   public void gone(int group, long session, long nowNanos) {
     long idleNanos = nowNanos - use(group, session).usedNanos;
-    judged++;
+
     if (idleNanos < safeNanos && !isOff && !writesWereLost) {
       throw violation(
           "session "

@@ -23,19 +23,15 @@ import java.util.List;
  * <p>At no time does a partition lose a voter that it needs for its copies, unless another one
  * takes its place.
  */
-public final class SettledPlacement implements Oracle {
+public final class SettledPlacement extends Oracle {
   /** By partition: the fewest voters that its target may have now. */
   private final LongLongMap leastVoters = new LongLongMap(-1);
 
   private long version;
   private ClusterMap previous = ClusterMap.UNKNOWN;
 
-  /** Ready to judge. */
-  public SettledPlacement() {}
-
-  @Override
-  public String name() {
-    return "placement";
+  public SettledPlacement() {
+    super("placement");
   }
 
   /** Judges a map if it is the newest so far: no partition has shrunk below its copies. */

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * <p>The check reads the durable images of the simulated disks by the description of the format:
  * when a header becomes durable, and after each crash.
  */
-final class SnapshotImage implements Oracle {
+final class SnapshotImage extends Oracle {
 
   private static final int MAGIC = 0x41505850; // "APXP"
   private static final int HEADER_PAYLOAD_BYTES = 496;
@@ -54,6 +54,7 @@ final class SnapshotImage implements Oracle {
       StateDigests digests,
       Durability logs,
       ConfigurationChain configurations) {
+    super("snapshot-image");
     this.logs = logs;
     this.configurations = configurations;
     this.images = images.clone();
@@ -65,11 +66,6 @@ final class SnapshotImage implements Oracle {
     }
     indexes = new long[images.length * (groups + 1)];
     replicas = new long[indexes.length];
-  }
-
-  @Override
-  public String name() {
-    return "snapshot-image";
   }
 
   /** A snapshot of a node counts from now on. */

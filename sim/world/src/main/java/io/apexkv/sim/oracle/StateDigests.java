@@ -3,19 +3,15 @@ package io.apexkv.sim.oracle;
 import io.apexkv.kernel.base.LongLongMap;
 
 /** Replicas that have applied the same index have the same digest of their state. */
-public final class StateDigests implements Oracle {
+public final class StateDigests extends Oracle {
 
   private static final int INDEX_BITS = 44;
 
   private final LongLongMap digests = new LongLongMap(0);
   private long compared;
 
-  /** No state was seen. */
-  public StateDigests() {}
-
-  @Override
-  public String name() {
-    return "state-digest";
+  public StateDigests() {
+    super("state-digest");
   }
 
   /** How many comparisons were made. */

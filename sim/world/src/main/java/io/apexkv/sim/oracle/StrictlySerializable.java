@@ -10,7 +10,7 @@ import java.util.List;
  * is applied once, and a retry has the results of that one time. Keys expire neither early nor
  * late.
  */
-public final class StrictlySerializable implements Oracle {
+public final class StrictlySerializable extends Oracle {
 
   private static final int MOST_POSITIONS = 200_000;
 
@@ -23,12 +23,8 @@ public final class StrictlySerializable implements Oracle {
 
   /** With another budget than a run's, for tests. */
   public StrictlySerializable(int mostPositions) {
+    super("serializable");
     this.mostPositions = mostPositions;
-  }
-
-  @Override
-  public String name() {
-    return "serializable";
   }
 
   /** Judges a whole history; true if it was decided, false if the budget ran out. */

@@ -8,12 +8,11 @@
  * io.apexkv.sim.oracle.NeverBack}, {@link io.apexkv.sim.oracle.Durability}, which reads the bytes
  * that a crash would leave, and {@link io.apexkv.sim.oracle.SessionsInUse}, which uses what clients
  * know about their sessions. At the end come {@link io.apexkv.sim.oracle.Linearizable}, {@link
- * io.apexkv.sim.oracle.ExactlyOnce}, {@link io.apexkv.sim.oracle.ConnectionOrder}, {@link
- * io.apexkv.sim.oracle.StateDigests} and {@link io.apexkv.sim.oracle.Convergence}.
+ * io.apexkv.sim.oracle.ExactlyOnce}, {@link io.apexkv.sim.oracle.StrictlySerializable} and {@link
+ * io.apexkv.sim.oracle.Convergence}.
  *
- * <p>Quorum keyspaces have their own: each {@link io.apexkv.sim.oracle.StampedOracle} judges their
- * histories, and {@link io.apexkv.sim.oracle.EqualCopies} and {@link
- * io.apexkv.sim.oracle.Forgotten} what servers store in the end.
+ * <p>These checks also judge scripts and JUnit tests. A check that only one feature needs is in the
+ * package of that feature.
  *
  * <ul>
  *   <li>A <em>chain</em> is the hash of a log up to an index, entry by entry. So one comparison at

@@ -56,6 +56,26 @@ public record Fault(
     return new Fault(kind, atNanos, untilNanos, struckNodes, group, clients, magnitude);
   }
 
+  /** The same fault at another time. */
+  public Fault during(long newAtNanos, long newUntilNanos) {
+    return new Fault(kind, newAtNanos, newUntilNanos, nodes, group, clients, magnitude);
+  }
+
+  /** The same fault for another group. */
+  public Fault ofGroup(int other) {
+    return new Fault(kind, atNanos, untilNanos, nodes, other, clients, magnitude);
+  }
+
+  /** The same fault with other clients. */
+  public Fault withClients(int others) {
+    return new Fault(kind, atNanos, untilNanos, nodes, group, others, magnitude);
+  }
+
+  /** The same fault with another magnitude. */
+  public Fault withMagnitude(int other) {
+    return new Fault(kind, atNanos, untilNanos, nodes, group, clients, other);
+  }
+
   /** One line for a person. */
   @Override
   public String toString() {

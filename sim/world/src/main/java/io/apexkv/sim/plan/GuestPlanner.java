@@ -75,7 +75,8 @@ public final class GuestPlanner {
         quiet.safetyNanos(),
         0,
         cluster.everyNode(),
-        quiet.outsiders());
+        quiet.outsiders(),
+        List.of());
   }
 
   private static Fault onNodes(Fault fault, Prng prng, Cluster cluster) {

@@ -16,9 +16,6 @@ public final class LuckRecord {
   private final List<Struck> struck = new ArrayList<>();
   private final List<Aimed> aimed = new ArrayList<>();
 
-  /** Nothing was decided yet. */
-  public LuckRecord() {}
-
   /** A frame was struck. */
   public void struck(long atNanos, Strike strike) {
     struck.add(new Struck(atNanos, strike));

@@ -2,6 +2,7 @@ package io.apexkv.sim.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * All that a run depends on, besides the luck that belongs to its seed.
@@ -35,32 +36,6 @@ public record Plan(
     enabled = List.copyOf(enabled);
     faults = List.copyOf(faults);
     strikes = List.copyOf(strikes);
-  }
-
-  /** A plan as a seed expands to: only luck strikes single frames. */
-  public Plan(
-      long seed,
-      Cluster cluster,
-      Shapes shapes,
-      Workload workload,
-      List<FaultKind> enabled,
-      List<Fault> faults,
-      long safetyNanos,
-      long livenessNanos,
-      int core,
-      Outsiders outsiders) {
-    this(
-        seed,
-        cluster,
-        shapes,
-        workload,
-        enabled,
-        faults,
-        safetyNanos,
-        livenessNanos,
-        core,
-        outsiders,
-        List.of());
   }
 
   /** Whether the cluster has spare servers, or somebody changes its map. */
@@ -113,6 +88,31 @@ public record Plan(
     return with(shapes, others, safetyNanos, livenessNanos, core, strikes);
   }
 
+  /** The same plan with other faults, of which some may be of a kind that was not enabled. */
+  public Plan withFaults(List<Fault> others, FaultKind kind) {
+    List<FaultKind> kinds =
+        Stream.concat(enabled.stream(), Stream.of(kind)).distinct().sorted().toList();
+    return new Plan(
+        seed,
+        cluster,
+        shapes,
+        workload,
+        kinds,
+        others,
+        safetyNanos,
+        livenessNanos,
+        core,
+        outsiders,
+        strikes);
+  }
+
+  /** The same plan with another fault in a place. */
+  public Plan withFault(int place, Fault other) {
+    List<Fault> others = new ArrayList<>(faults);
+    others.set(place, other);
+    return withFaults(others);
+  }
+
   /** The same plan with other frames that suffer. */
   public Plan withStrikes(List<Strike> others) {
     return with(shapes, faults, safetyNanos, livenessNanos, core, others);
@@ -141,14 +141,11 @@ public record Plan(
 
   /** The same plan without clients of transactions. */
   public Plan withoutTransactions() {
-    return withTransactionClients(0);
+    return with(cluster, workload.withTransactionClients(0));
   }
 
-  Plan withTransactionClients(int count) {
-    return with(cluster, workload.withTransactionClients(count));
-  }
-
-  Plan with(Cluster newCluster, Workload newWorkload) {
+  /** The same plan with another cluster and workload. */
+  public Plan with(Cluster newCluster, Workload newWorkload) {
     return new Plan(
         seed,
         newCluster,

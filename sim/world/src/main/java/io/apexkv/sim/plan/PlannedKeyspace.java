@@ -11,7 +11,7 @@ public record PlannedKeyspace(KeyspaceSettings settings, long dropNanos) {
   public static final long NEVER = Long.MAX_VALUE;
 
   /** Whether one copy can answer some request alone. */
-  boolean hasQuorumOfOne() {
+  public boolean hasQuorumOfOne() {
     return Math.min(settings.read(), settings.write()) == 1;
   }
 

@@ -43,35 +43,13 @@ public final class Planner {
 
   private Planner() {}
 
-  /**
-   * The plan of a seed. Every fifth seed, those that end in 4 or 9, changes its cluster. Every
-   * sixth, from 5 on, has clients of transactions.
-   */
-  public static Plan plan(long seed) {
-    return plan(seed, Math.floorMod(seed, 5) == 4);
-  }
-
-  /** The plan of a seed with changes of its cluster, whether or not it has them by default. */
-  public static Plan withMembership(long seed) {
-    return plan(seed, true);
-  }
-
-  /** A seed's plan with clients of transactions, and so with those of all other features. */
-  public static Plan withFeatures(Plan plan) {
-    return plan.withTransactionClients(transactionClients(new Luck(plan.seed())));
-  }
-
   /** Half of the seeds run as new clusters do. The others are held back, as during an upgrade. */
   private static boolean rises(long seed) {
     return Math.floorMod(seed + 1, 4) < 2;
   }
 
-  private static int transactionClients(Luck luck) {
-    return 2 + (int) section(luck, 30).below(2);
-  }
-
-  /** The plan of a seed with or without changes of its cluster. */
-  static Plan plan(long seed, boolean changes) {
+  /** The plan of a seed with or without changes of its cluster, before features add to it. */
+  public static Plan base(long seed, boolean changes) {
     Luck luck = new Luck(seed);
     Cluster cluster = cluster(section(luck, 1));
     Prng phases = section(luck, 4);
@@ -103,9 +81,7 @@ public final class Planner {
     if (!cluster.hasFewChunks() && cluster.groups() == 1 && section(luck, 13).chance(1, 8)) {
       workload = ChosenKeys.workload(section(luck, 14), workload);
     }
-    if (Math.floorMod(seed, 6) == 5) {
-      workload = workload.withTransactionClients(transactionClients(luck));
-    }
+
     Prng messages = section(luck, 15);
     if (messages.chance(1, 8)) {
       // One entry a message, and mostly one message at a time: who falls, falls in between.
@@ -160,10 +136,7 @@ public final class Planner {
     if (section(luck, 8).chance(1, 3)) {
       faults = inTurn(faults, 2 * cluster.timing().electionTimeoutNanos());
     }
-    Prng downtime = section(luck, 42);
-    if (!changes && downtime.chance(3, 4)) {
-      ClearDowntime.arrange(downtime, cluster, enabled, faults);
-    }
+
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
     return new Plan(
@@ -176,7 +149,8 @@ public final class Planner {
         safetyNanos,
         livenessNanos,
         core,
-        outsiders);
+        outsiders,
+        List.of());
   }
 
   /**
@@ -233,6 +207,11 @@ public final class Planner {
 
   static Prng sectionOf(Luck luck, FaultKind kind) {
     return section(luck, 100 + kind.ordinal());
+  }
+
+  /** The generator of a section of a plan. Each section has a number that no other one has. */
+  public static Prng section(Plan plan, int number) {
+    return section(new Luck(plan.seed()), number);
   }
 
   static Prng section(Luck luck, int number) {

@@ -84,7 +84,7 @@ public record Workload(
   }
 
   /** The same with so many clients of keyspaces, while the others are so many times slower. */
-  Workload withKeyspaceClients(int count, int slower) {
+  public Workload withKeyspaceClients(int count, int slower) {
     return with(slower * thinkNanos, transactionClients, count);
   }
 

@@ -2,7 +2,8 @@
  * One run, from the first boot to the last verdict: a plan, a world, its clients and its checks.
  *
  * <ul>
- *   <li>{@link io.apexkv.sim.run.Run} puts them together and runs the two phases.
+ *   <li>{@link io.apexkv.sim.run.Run} runs the phases, for the features that {@link
+ *       io.apexkv.sim.run.Features} lists.
  *   <li>{@link io.apexkv.sim.run.RunResult} is the result. It depends only on the plan and has no
  *       times of a real clock.
  *   <li>{@link io.apexkv.sim.run.KernelSubject} puts the kernel into a world. {@link

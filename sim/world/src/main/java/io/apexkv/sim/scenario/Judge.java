@@ -8,6 +8,9 @@ import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /** Says whether conditions hold, and if not, what is true instead. */
@@ -124,29 +127,21 @@ final class Judge {
     return same;
   }
 
-  private interface Describe<T> {
-    String found(T subject);
-  }
-
-  private interface Test {
-    boolean of(int node);
-  }
-
-  private String each(NodeSelector who, Test test, Describe<Integer> found) {
+  private String each(NodeSelector who, IntPredicate test, IntFunction<String> found) {
     int bits = stage.bits(who);
     if (bits == 0) {
       return "there is no such node";
     }
     for (int id = 1; id <= world.size(); id++) {
-      if (Stage.has(bits, id) && !test.of(id)) {
-        return "node " + id + " " + found.found(id);
+      if (Stage.has(bits, id) && !test.test(id)) {
+        return "node " + id + " " + found.apply(id);
       }
     }
     return "";
   }
 
   private String replicas(
-      NodeSelector who, Predicate<ReplicaView> test, Describe<ReplicaView> found) {
+      NodeSelector who, Predicate<ReplicaView> test, Function<ReplicaView, String> found) {
     return each(
         who,
         id -> {
@@ -155,7 +150,7 @@ final class Judge {
         },
         id -> {
           ReplicaView replica = stage.replica(id);
-          return replica == null ? "is not up" : found.found(replica);
+          return replica == null ? "is not up" : found.apply(replica);
         });
   }
 

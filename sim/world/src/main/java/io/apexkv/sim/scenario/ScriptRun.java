@@ -1,28 +1,24 @@
 package io.apexkv.sim.scenario;
 
-import io.apexkv.checker.history.History;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.Caller;
-import io.apexkv.sim.client.Journal;
-import io.apexkv.sim.disk.DurableImage;
-import io.apexkv.sim.event.EndlessRun;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.restores.RestoreFeature;
 import io.apexkv.sim.network.FrameRule;
 import io.apexkv.sim.network.Reach;
-import io.apexkv.sim.oracle.ExactlyOnce;
 import io.apexkv.sim.oracle.Linearizable;
-import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.world.Administrator;
-import io.apexkv.sim.world.Restores;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
 /** Does the steps of a script in order, with every check on. */
 final class ScriptRun {
@@ -44,10 +40,10 @@ final class ScriptRun {
   private static final int ELECTION_TIMEOUTS = 40;
 
   private final Scenario scenario;
-  private final Set<String> off;
+
   private final World world;
-  private final Oracles oracles;
-  private final Journal journal = new Journal();
+  private final Scene scene;
+  private final RestoreFeature restores;
   private final Transcript text = new Transcript();
   private final Tracer tracer;
   private final Stage stage;
@@ -60,21 +56,19 @@ final class ScriptRun {
    */
   ScriptRun(Scenario scenario, SubjectFactory factory, Set<String> off) {
     this.scenario = scenario;
-    this.off = new TreeSet<>(off);
+
     this.world = World.idle(scenario.plan(), factory);
-    DurableImage[] images = new DurableImage[world.size()];
-    for (int id = 1; id <= images.length; id++) {
-      images[id - 1] = world.node(id).disk();
-    }
-    this.oracles = new Oracles(scenario.plan(), images, off);
-    this.tracer = new Tracer(world, oracles, text);
+
+    this.scene = new Scene(world, off);
+    this.restores = new RestoreFeature(scene, text::state);
+    this.tracer = new Tracer(world, text);
     this.stage = new Stage(world, tracer);
     Caller[] callers = new Caller[CLIENTS];
     for (int client = 0; client < CLIENTS; client++) {
-      callers[client] = new Caller(world, journal, oracles.sessions(), client);
+      callers[client] = new Caller(world, scene.journal(), scene.oracles().sessions(), client);
     }
     this.calls = new ScriptCalls(world, text, callers, scenario.keys());
-    this.judge = new Judge(world, stage, tracer, calls, oracles.lives());
+    this.judge = new Judge(world, stage, tracer, calls, scene.oracles().lives());
     world.observe(tracer);
     world.operator().decide(rules);
   }
@@ -91,13 +85,9 @@ final class ScriptRun {
         stage.show(text);
       }
       judgeHistory();
-      Restores.judge(world, off, text::state);
-    } catch (Violation violation) {
-      failure = failure(violation.check(), String.valueOf(violation.getMessage()), current);
-    } catch (EndlessRun endless) {
-      failure = failure(EndlessRun.CHECK, String.valueOf(endless.getMessage()), current);
-    } catch (RuntimeException bug) {
-      Violation violation = new Violation("exception", bug.toString(), bug);
+      restores.judge();
+    } catch (RuntimeException end) {
+      Violation violation = Violation.of(end);
       failure = failure(violation.check(), String.valueOf(violation.getMessage()), current);
     }
     if (failure != null) {
@@ -113,23 +103,15 @@ final class ScriptRun {
   }
 
   private void judgeHistory() {
-    if (oracles.mayHaveLostWrites()) {
-      return;
-    }
-    History history = journal.history();
-    ExactlyOnce exactlyOnce = new ExactlyOnce();
-    if (!off.contains(exactlyOnce.name())) {
-      exactlyOnce.check(history);
-    }
-    Linearizable linearizable = new Linearizable();
-    if (!off.contains(linearizable.name()) && !linearizable.check(history)) {
-      throw new Violation(linearizable.name(), UNDECIDED);
+    scene.judgeJournal();
+    if (scene.isUndecided()) {
+      throw new Violation(new Linearizable().name(), UNDECIDED);
     }
   }
 
   /** The scenario says what should be, and it is not. */
   private void disappoint(String what) {
-    if (!off.contains(EXPECTATIONS)) {
+    if (scene.isOn(EXPECTATIONS)) {
       throw new Violation(EXPECTATIONS, what);
     }
   }
@@ -196,10 +178,6 @@ final class ScriptRun {
     }
   }
 
-  private interface OnNode {
-    void act(int node);
-  }
-
   /** Those nodes, of whom there has to be one. */
   private int some(NodeSelector who) {
     int bits = stage.bits(who);
@@ -209,11 +187,11 @@ final class ScriptRun {
     return bits;
   }
 
-  private void eachOf(NodeSelector who, OnNode action) {
+  private void eachOf(NodeSelector who, IntConsumer action) {
     int bits = some(who);
     for (int id = 1; id <= world.size(); id++) {
       if (Stage.has(bits, id)) {
-        action.act(id);
+        action.accept(id);
       }
     }
   }
@@ -262,7 +240,7 @@ final class ScriptRun {
 
   /** Tells the oracles that a disk holds something that they did not see being written. */
   private void readDisk(int node) {
-    oracles.synced(world.node(node), new FileId(FileId.Kind.WAL, 1));
+    scene.oracles().synced(world.node(node), new FileId(FileId.Kind.WAL, 1));
   }
 
   private void cut(Step.Cut cut) {
@@ -311,7 +289,7 @@ final class ScriptRun {
     if (!waitUntil(() -> judge.objection(condition).isEmpty(), withinNanos)) {
       // That the map settles is also a check of its own, which may be the only one that judges.
       Violation unsettled = condition instanceof Condition.Settled ? judge.unsettled() : null;
-      if (unsettled != null && !off.contains(unsettled.check())) {
+      if (unsettled != null && scene.isOn(unsettled.check())) {
         throw unsettled;
       }
       disappoint(
@@ -319,16 +297,12 @@ final class ScriptRun {
     }
   }
 
-  private interface Holds {
-    boolean now();
-  }
-
   /** Lets event after event happen; false if the time is over before something holds. */
-  private boolean waitUntil(Holds holds, long withinNanos) {
+  private boolean waitUntil(BooleanSupplier holds, long withinNanos) {
     long bound = world.nowNanos() + withinNanos;
-    boolean held = holds.now();
+    boolean held = holds.getAsBoolean();
     while (!held && world.queue().stepUntil(bound)) {
-      held = holds.now();
+      held = holds.getAsBoolean();
     }
     return held;
   }

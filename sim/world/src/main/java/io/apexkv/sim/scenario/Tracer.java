@@ -1,6 +1,5 @@
 package io.apexkv.sim.scenario;
 
-import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -10,11 +9,10 @@ import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
 import java.nio.ByteBuffer;
 
-/** Writes down what a reader of a trace wants to know, and passes all events on to the checks. */
+/** Writes down what a reader of a trace wants to know. */
 final class Tracer implements WorldObserver {
 
   private final World world;
-  private final WorldObserver oracles;
   private final Transcript text;
 
   /** By node: what it is, in the words of the paper. */
@@ -26,9 +24,8 @@ final class Tracer implements WorldObserver {
   /** By node and kind of event: how often it was reported. */
   private final int[][] reported;
 
-  Tracer(World world, WorldObserver oracles, Transcript text) {
+  Tracer(World world, Transcript text) {
     this.world = world;
-    this.oracles = oracles;
     this.text = text;
     this.roles = new String[world.size() + 1];
     this.askedFor = new long[world.size() + 1];
@@ -53,18 +50,7 @@ final class Tracer implements WorldObserver {
   }
 
   @Override
-  public void booted(SimNode node) {
-    oracles.booted(node);
-  }
-
-  @Override
-  public void flushed(SimNode node) {
-    oracles.flushed(node);
-  }
-
-  @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
-    oracles.sent(node, peer, frames, offset, length);
     for (int at = offset; at < offset + length; at += frames.getInt(at)) {
       if (PeerFrame.kind(frames, at) == PeerFrame.VOTE_ANSWER
           && PeerFrame.group(frames, at) != ClusterMap.GROUP) {
@@ -77,7 +63,6 @@ final class Tracer implements WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
-    oracles.traced(node, event, group, first, second);
     if (group == ClusterMap.GROUP && !isOfNode(event)) {
       return;
     }
@@ -189,26 +174,14 @@ final class Tracer implements WorldObserver {
   }
 
   @Override
-  public void becameDurable(SimNode node, FileId file, long offset, int length) {
-    oracles.becameDurable(node, file, offset, length);
-  }
-
-  @Override
-  public void synced(SimNode node, FileId file) {
-    oracles.synced(node, file);
-  }
-
-  @Override
   public void halted(SimNode node, String message) {
     event(node, "halts: " + firstClause(message));
-    oracles.halted(node, message);
   }
 
   @Override
   public void died(SimNode node) {
     event(node, "is down");
     roles[node.id()] = "follower";
-    oracles.died(node);
   }
 
   private static String firstClause(String message) {

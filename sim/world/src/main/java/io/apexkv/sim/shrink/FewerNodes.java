@@ -31,7 +31,7 @@ final class FewerNodes implements Pass {
   private static Fault withoutBridge(Fault fault, int size) {
     boolean isBridged =
         fault.kind() == FaultKind.PARTITION || fault.kind() == FaultKind.ONE_WAY_PARTITION;
-    return isBridged && fault.magnitude() > size ? FaultVariants.withMagnitude(fault, 0) : fault;
+    return isBridged && fault.magnitude() > size ? fault.withMagnitude(0) : fault;
   }
 
   /** The plan on the nodes with the lowest numbers. */
@@ -42,7 +42,7 @@ final class FewerNodes implements Pass {
     List<Fault> faults = new ArrayList<>();
     for (Fault fault : plan.faults()) {
       if (fault.strikesLeader() || (fault.nodes() & every) != 0) {
-        faults.add(withoutBridge(FaultVariants.on(fault, fault.nodes() & every), size));
+        faults.add(withoutBridge(fault.on(fault.nodes() & every), size));
       }
     }
     List<Strike> strikes = new ArrayList<>();

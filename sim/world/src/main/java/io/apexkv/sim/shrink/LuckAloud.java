@@ -72,7 +72,7 @@ final class LuckAloud implements Pass {
       return;
     }
     for (int place = 0; place < named.size(); place++) {
-      trials.accepts(FaultVariants.replaced(trials.best(), place, named.get(place)));
+      trials.accepts(trials.best().withFault(place, named.get(place)));
     }
   }
 }

@@ -38,8 +38,8 @@ final class QuietSettings implements Pass {
     Plan small = isLarge ? FewerNodes.with(plan, USUAL_NODES) : plan;
     List<Fault> faults = new ArrayList<>();
     for (Fault fault : small.faults()) {
-      Fault one = fault.group() > 1 ? FaultVariants.ofGroup(fault, 1) : fault;
-      faults.add(FaultVariants.withClients(one, fault.clients() & USUAL_CLIENTS));
+      Fault one = fault.group() > 1 ? fault.ofGroup(1) : fault;
+      faults.add(one.withClients(fault.clients() & USUAL_CLIENTS));
     }
     List<String> lines = PlanLines.of(small.withFaults(faults));
     lines.removeIf(line -> !KEPT.contains(PlanLines.name(line)));

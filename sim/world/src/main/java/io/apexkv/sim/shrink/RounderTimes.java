@@ -26,7 +26,7 @@ final class RounderTimes implements Pass {
     }
     for (int place = 0; place < trials.best().faults().size(); place++) {
       Fault rounded = rounded(trials.best().faults().get(place), MILLI);
-      tries(trials, FaultVariants.replaced(trials.best(), place, rounded));
+      tries(trials, trials.best().withFault(place, rounded));
     }
   }
 
@@ -38,6 +38,6 @@ final class RounderTimes implements Pass {
     long at = fault.atNanos() / unit * unit;
     long span = fault.untilNanos() - fault.atNanos();
     long until = span == 0 ? at : Math.max(at + unit, (at + span) / unit * unit);
-    return FaultVariants.during(fault, at, until);
+    return fault.during(at, until);
   }
 }

@@ -29,27 +29,26 @@ final class SmallerFaults implements Pass {
     for (int bit = 1; bit <= nodes || bit <= clients; bit <<= 1) {
       Fault now = fault(trials, place);
       if ((now.nodes() & bit) != 0 && now.nodes() != bit) {
-        tries(trials, place, FaultVariants.on(now, now.nodes() & ~bit));
+        tries(trials, place, now.on(now.nodes() & ~bit));
       }
       now = fault(trials, place);
       if ((now.clients() & bit) != 0 && now.clients() != bit) {
-        tries(trials, place, FaultVariants.withClients(now, now.clients() & ~bit));
+        tries(trials, place, now.withClients(now.clients() & ~bit));
       }
     }
     int usualGroup = fault(trials, place).strikesLeader() ? 1 : 0;
     boolean needsGroup = fault(trials, place).kind() == FaultKind.CRASH_ELECTING;
     if (fault(trials, place).group() != usualGroup && !needsGroup) {
-      tries(trials, place, FaultVariants.ofGroup(fault(trials, place), usualGroup));
+      tries(trials, place, fault(trials, place).ofGroup(usualGroup));
     }
     if (fault(trials, place).magnitude() != 0) {
-      tries(trials, place, FaultVariants.withMagnitude(fault(trials, place), 0));
+      tries(trials, place, fault(trials, place).withMagnitude(0));
     }
     for (int left = HALVINGS; left > 0; left--) {
       Fault now = fault(trials, place);
       long half = (now.untilNanos() - now.atNanos()) / 2;
       if (half < LEAST_NANOS
-          || !tries(
-              trials, place, FaultVariants.during(now, now.atNanos(), now.atNanos() + half))) {
+          || !tries(trials, place, now.during(now.atNanos(), now.atNanos() + half))) {
         break;
       }
     }
@@ -60,6 +59,6 @@ final class SmallerFaults implements Pass {
   }
 
   private static boolean tries(Trials trials, int place, Fault smaller) {
-    return trials.accepts(FaultVariants.replaced(trials.best(), place, smaller));
+    return trials.accepts(trials.best().withFault(place, smaller));
   }
 }

@@ -52,7 +52,7 @@ public final class Administrator {
   Administrator(World world, Agenda agenda) {
     this.world = world;
     this.agenda = agenda;
-    client = new AdministratorLink(world, agenda);
+    client = new AdministratorLink(world);
     zones = new int[world.size() + 1];
     weights = new int[zones.length];
     Arrays.fill(weights, ServerRow.DEFAULT_VIRTUAL_NODES);

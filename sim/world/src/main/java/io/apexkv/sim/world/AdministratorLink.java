@@ -22,13 +22,13 @@ import java.util.function.Predicate;
  * The administrator's connection to the cluster. It asks one node after another, at random, until
  * an answer is good enough. No cut affects it, and no check judges its requests.
  */
-final class AdministratorLink implements ClientPort {
+public final class AdministratorLink implements ClientPort {
   private static final long MILLI = 1_000_000L;
   private static final long PAUSE_NANOS = 10 * MILLI;
   private static final long PATIENCE_NANOS = 500 * MILLI;
 
   private final World world;
-  private final Agenda agenda;
+
   private byte[] request = {};
   private Predicate<ByteBuffer> ends = answer -> true;
   private @Nullable ClientConnection connection;
@@ -37,9 +37,8 @@ final class AdministratorLink implements ClientPort {
   /** The only node that the present request is for; 0 for any. */
   private int onlyNode;
 
-  AdministratorLink(World world, Agenda agenda) {
+  public AdministratorLink(World world) {
     this.world = world;
-    this.agenda = agenda;
   }
 
   /**
@@ -47,7 +46,7 @@ final class AdministratorLink implements ClientPort {
    *
    * @param then gets the words of the refusal; empty if the change is committed
    */
-  void change(MapChange change, Consumer<String> then) {
+  public void change(MapChange change, Consumer<String> then) {
     ask(
         0,
         ClientCommand.CHANGE_MAP,
@@ -108,7 +107,7 @@ final class AdministratorLink implements ClientPort {
   }
 
   /** Asks any node until an answer is wanted. */
-  void askUntil(
+  public void askUntil(
       int command, ByteBuffer payload, Predicate<ByteBuffer> isWanted, Consumer<ByteBuffer> then) {
     ask(
         0,
@@ -141,7 +140,7 @@ final class AdministratorLink implements ClientPort {
             .connect(
                 world.plan().workload().clients() + 1, onlyNode == 0 ? anyNode : onlyNode, this);
     connection = made;
-    agenda.at(world.nowNanos() + PATIENCE_NANOS, () -> disconnected(made));
+    world.after(PATIENCE_NANOS, () -> disconnected(made));
   }
 
   @Override
@@ -175,7 +174,7 @@ final class AdministratorLink implements ClientPort {
   }
 
   private void later(Runnable action) {
-    agenda.at(world.nowNanos() + PAUSE_NANOS, action);
+    world.after(PAUSE_NANOS, action);
   }
 
   private static String text(ByteBuffer answer) {

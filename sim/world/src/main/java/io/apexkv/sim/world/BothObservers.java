@@ -5,11 +5,8 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.sim.plan.Fault;
 import java.nio.ByteBuffer;
 
-/**
- * Two observers of one world. If the second one throws, the first one has already seen the event.
- * So put the one that records before the one that judges.
- */
-public record BothObservers(WorldObserver first, WorldObserver second) implements WorldObserver {
+/** Two observers of one world. If the second one throws, the first one has seen the event. */
+record BothObservers(WorldObserver first, WorldObserver second) implements WorldObserver {
 
   @Override
   public void booted(SimNode node) {
@@ -51,6 +48,18 @@ public record BothObservers(WorldObserver first, WorldObserver second) implement
   public void synced(SimNode node, FileId file) {
     first.synced(node, file);
     second.synced(node, file);
+  }
+
+  @Override
+  public void halted(SimNode node, String message) {
+    first.halted(node, message);
+    second.halted(node, message);
+  }
+
+  @Override
+  public void dying(SimNode node, Subject subject, boolean losesPower) {
+    first.dying(node, subject, losesPower);
+    second.dying(node, subject, losesPower);
   }
 
   @Override

@@ -135,8 +135,6 @@ final class Effects implements Host {
     if (happens(1, peer, frames, offset, length)) {
       if (!node.isStranger()) {
         world.observer().sent(node, peer, frames, offset, length);
-        world.lookout().sent(node, frames, offset, length);
-        world.changes().sent(node, frames, offset, length);
       }
       world.peers().send(startNanos, node.id(), peer, frames, offset, length);
     }

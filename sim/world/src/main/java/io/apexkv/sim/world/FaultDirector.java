@@ -15,6 +15,7 @@ import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Begins and ends the faults of a plan. Overlapping faults are counted: a pair is connected when
@@ -38,7 +39,6 @@ public final class FaultDirector {
   private final List<Deposition> depositions = new ArrayList<>();
 
   private @Nullable LuckRecord record;
-  private @Nullable Backup backup;
 
   /** The latest time that a wall clock showed before it was set. */
   private long latestWallMillis;
@@ -55,12 +55,6 @@ public final class FaultDirector {
 
   Administrator administrator() {
     return administrator;
-  }
-
-  /** The last one that was begun. */
-  @Nullable
-  Backup backup() {
-    return backup;
   }
 
   /** How often a kind was injected; for kinds that strike single frames: how many. */
@@ -146,8 +140,7 @@ public final class FaultDirector {
       case JOIN, LEAVE, DESTROY, REPLACE, WIPE, ZONE, WEIGHT ->
           each(struck, node -> administrator.order(fault.kind(), node.id(), fault.magnitude()));
       case COPIES, DEAD_AFTER -> administrator.order(fault.kind(), 0, fault.magnitude());
-      case RESTORE -> backup = new Backup(world, agenda);
-      case HOARD_SESSIONS -> {} // a client of its own does it
+      case RESTORE, HOARD_SESSIONS -> {} // a client of a feature does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
       case STRANGER -> each(struck, node -> deaths.replaceByStranger(fault, node));
@@ -186,14 +179,10 @@ public final class FaultDirector {
     world.clients().resetAll(node);
   }
 
-  private interface OnNode {
-    void act(SimNode node);
-  }
-
-  private void each(int nodes, OnNode action) {
+  private void each(int nodes, Consumer<SimNode> action) {
     for (int id = 1; id <= world.size(); id++) {
       if ((nodes & 1 << (id - 1)) != 0) {
-        action.act(world.node(id));
+        action.accept(world.node(id));
       }
     }
   }

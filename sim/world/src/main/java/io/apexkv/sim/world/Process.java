@@ -91,10 +91,6 @@ final class Process implements DiskListener, Lateness {
     return node.pausedUntilNanos > world.nowNanos();
   }
 
-  boolean isEnded() {
-    return ended;
-  }
-
   /** The first batch will say that it booted. */
   void start() {
     node.disk().attach(this);
@@ -236,7 +232,7 @@ final class Process implements DiskListener, Lateness {
     } catch (RuntimeException bug) {
       throw new Violation("kernel-exception", "node " + node.id() + ": " + bug, bug);
     }
-    world.changes().flushed(node);
+    world.maps().flushed(node);
     // also if it dies now: some of its answers may be on their way
     world.observerOf(node).flushed(node);
     if (effects.crashed()) {

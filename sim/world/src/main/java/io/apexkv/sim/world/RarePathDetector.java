@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.map.ClusterMap;
@@ -11,7 +12,7 @@ import java.util.Arrays;
  * Finds rare paths that no kernel can report, because they involve two nodes, a node and its disk,
  * or the way a node died. It looks at everything and changes nothing.
  */
-final class RarePathDetector {
+final class RarePathDetector implements WorldObserver {
 
   private static final int BODY = 64;
   private static final int KIND = 9;
@@ -69,8 +70,8 @@ final class RarePathDetector {
     return node * (groups + 1) + group;
   }
 
-  /** Whole frames leave a node. */
-  void sent(SimNode node, ByteBuffer frames, int offset, int length) {
+  @Override
+  public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
     int end = offset + length;
     for (int at = offset; at < end; at += frames.getInt(at)) {
       if (frames.get(at + KIND) == VOTE_ANSWER && frames.get(at + BODY) == 1) {
@@ -79,10 +80,14 @@ final class RarePathDetector {
     }
   }
 
-  /** A kernel reports something; what it holds is already as it was after the batch. */
-  void traced(SimNode node, Trace event, int group, long first, long second) {
+  /** What the kernel holds is already as it was after the batch. */
+  @Override
+  public void traced(SimNode node, Trace event, long inGroup, long first, long second) {
     Subject subject = node.subject();
-    if (subject == null || (group == ClusterMap.GROUP && event != Trace.RECOVERED)) {
+    int group = (int) inGroup;
+    if (subject == null
+        || inGroup == Config.LOCAL_GROUP
+        || (group == ClusterMap.GROUP && event != Trace.RECOVERED)) {
       return;
     }
     switch (event) {
@@ -193,8 +198,8 @@ final class RarePathDetector {
     leaderTerm[at] = NONE;
   }
 
-  /** A process is about to die; its kernel and what is under way to its disk can still be seen. */
-  void dying(SimNode node, Subject subject, boolean losesPower) {
+  @Override
+  public void dying(SimNode node, Subject subject, boolean losesPower) {
     if (subject.bootId() == 0) {
       diesInRecovery(node);
     } else {

@@ -126,7 +126,8 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     return members.isEmpty();
   }
 
-  List<Member> members() {
+  /** The servers that it was formatted with. */
+  public List<Member> members() {
     return members;
   }
 
@@ -224,7 +225,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   }
 
   /** The process dies, if one runs; the machine goes on, or by luck loses power too. */
-  void crash() {
+  public void crash() {
     if (process != null) {
       end(world.luck().chance(HALF, Purpose.CRASH_POINT, id, lives, -2));
     }
@@ -246,8 +247,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     Process dying = process;
     diedUnaware = isOutdated() && !isAware;
     if (dying != null && !isStranger) {
-      world.lookout().dying(this, dying.subject(), losesPower);
-      world.changes().dying(this, dying.subject());
+      world.observer().dying(this, dying.subject(), losesPower);
     }
     process = null;
     lostPower = losesPower;

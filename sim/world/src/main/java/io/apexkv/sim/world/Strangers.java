@@ -51,7 +51,8 @@ final class Strangers {
             NEVER_NANOS,
             ours.livenessNanos(),
             ours.core(),
-            ours.outsiders());
+            ours.outsiders(),
+            List.of());
     World other = new World(theirs, world.factory());
     if (kind != Kind.FOUNDING) {
       other.runUntil(ELECTION_TIMEOUTS_TO_RUN * ours.cluster().timing().electionTimeoutNanos());

@@ -31,9 +31,6 @@ public final class TraceHash {
   private long hash;
   private long folded;
 
-  /** Nothing has happened yet. */
-  public TraceHash() {}
-
   /** Lets somebody hear; to be called before anything happens. */
   public void listen(Listener newListener) {
     listener = newListener;

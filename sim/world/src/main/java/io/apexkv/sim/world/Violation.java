@@ -1,5 +1,7 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.sim.event.EndlessRun;
+
 /** Something happened that must never happen. The run ends here. */
 public final class Violation extends RuntimeException {
 
@@ -25,6 +27,15 @@ public final class Violation extends RuntimeException {
   public Violation(String check, String what, Throwable cause) {
     super(what + ": " + cause.getMessage() + ", at " + place(cause), cause);
     this.check = check;
+  }
+
+  /** What has ended a run, as a violation. */
+  public static Violation of(RuntimeException end) {
+    return switch (end) {
+      case Violation violation -> violation;
+      case EndlessRun _ -> new Violation(EndlessRun.CHECK, String.valueOf(end.getMessage()));
+      default -> new Violation("exception", end.toString(), end);
+    };
   }
 
   /** Where in the code an exception comes from: the innermost places, on one line. */

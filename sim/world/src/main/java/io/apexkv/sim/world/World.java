@@ -7,10 +7,11 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.disk.SimDisk;
+import io.apexkv.sim.event.Event;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
-import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.network.ClientNetwork;
 import io.apexkv.sim.network.DatagramNetwork;
 import io.apexkv.sim.network.FrameListener;
@@ -22,6 +23,8 @@ import io.apexkv.sim.plan.LuckRecord;
 import io.apexkv.sim.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A world: time, a network and the nodes of one cluster, as a plan describes them. What happens in
@@ -39,7 +42,7 @@ public final class World {
   private final Plan plan;
   private final Calendar calendar = new Calendar(this);
   private final SubjectFactory factory;
-  private WorldObserver observer = NOBODY;
+  private WorldObserver observer;
   private final EventQueue queue = new EventQueue();
   private final Luck luck;
   private final TraceHash traceHash = new TraceHash();
@@ -50,12 +53,11 @@ public final class World {
   private final DatagramNetwork datagrams;
   private final ClientNetwork clients;
   private final FaultDirector faults;
-  private final RarePathDetector lookout;
-  private final ChangeDetector changes;
+  private final MapFollower maps;
   private final Noise noise;
   private final Operator operator;
   private final long[] traces = new long[Trace.values().length];
-  private final long[] marks = new long[RarePath.values().length];
+  private final SortedMap<String, Long> marks = new TreeMap<>();
 
   /** Formats the nodes' disks and schedules their first boot and the plan's faults. */
   public World(Plan plan, SubjectFactory factory) {
@@ -93,8 +95,8 @@ public final class World {
     this.peers = new PeerNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.datagrams = new DatagramNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
     this.clients = new ClientNetwork(queue, luck, plan.shapes(), reach, noise, nodes);
-    this.lookout = new RarePathDetector(this);
-    this.changes = new ChangeDetector(this);
+    this.observer = new RarePathDetector(this);
+    this.maps = new MapFollower(this);
     this.faults = new FaultDirector(this, reach, noise);
     this.operator = new Operator(this, reach);
     if (schedules) {
@@ -102,9 +104,13 @@ public final class World {
     }
   }
 
-  /** Lets somebody hear what happens; to be called before anything does. */
-  public void observe(WorldObserver newObserver) {
-    observer = newObserver;
+  /**
+   * Lets one more observer hear what happens; to be called before anything does. The one that was
+   * added last hears first. So add one that records after those that judge: then it has also seen
+   * the event at which they throw.
+   */
+  public void observe(WorldObserver another) {
+    observer = new BothObservers(another, observer);
   }
 
   /** Writes down what luck decides; to be called before anything happens. */
@@ -146,6 +152,11 @@ public final class World {
   /** Lets everything happen that happens until a moment. */
   public void runUntil(long timeNanos) {
     queue.runUntil(timeNanos);
+  }
+
+  /** Lets something happen some time from now. */
+  public void after(long delayNanos, Runnable action) {
+    queue.after(delayNanos, Event.of(action));
   }
 
   /** World time. */
@@ -190,7 +201,12 @@ public final class World {
 
   /** The newest map that any node has had. */
   public ClusterMap newestMap() {
-    return changes.newestMap();
+    return maps.newestMap();
+  }
+
+  /** The index of a node's newest configuration of a group, after its last batch. */
+  public long configurationIndex(SimNode node, int group) {
+    return maps.configurationIndex(node, group);
   }
 
   /** Whether two nodes have a connection. */
@@ -223,19 +239,20 @@ public final class World {
     return traces[event.ordinal()];
   }
 
-  /** How often somebody went a rare path, as far as the world and those who watch it have seen. */
-  public long marks(RarePath path) {
-    return marks[path.ordinal()];
+  /** By label: the marks that were hit, and how often. Each event that kernels report is one. */
+  public SortedMap<String, Long> marks() {
+    SortedMap<String, Long> hits = new TreeMap<>(marks);
+    for (Trace event : Trace.values()) {
+      if (traced(event) > 0) {
+        hits.put(Mark.labelOf(event), traced(event));
+      }
+    }
+    return hits;
   }
 
   /** Counts somebody who goes a rare path. */
-  public void mark(RarePath path) {
-    marks[path.ordinal()]++;
-  }
-
-  /** Peer frames delivered. */
-  public long framesDelivered() {
-    return peers.delivered();
+  public void mark(Mark mark) {
+    marks.merge(mark.label(), 1L, Long::sum);
   }
 
   PeerNetwork peers() {
@@ -246,16 +263,13 @@ public final class World {
     return datagrams;
   }
 
-  SubjectFactory factory() {
+  /** Makes its kernels. */
+  public SubjectFactory factory() {
     return factory;
   }
 
-  RarePathDetector lookout() {
-    return lookout;
-  }
-
-  ChangeDetector changes() {
-    return changes;
+  MapFollower maps() {
+    return maps;
   }
 
   WorldObserver observer() {
@@ -306,11 +320,7 @@ public final class World {
       return;
     }
     traces[event.ordinal()]++;
-    mark(RarePath.of(event));
-    if (group != Config.LOCAL_GROUP) {
-      lookout.traced(node, event, (int) group, first, second);
-      changes.traced(node, event, (int) group, first);
-    }
+
     node.needsRoom &= event != Trace.RECOVERED;
     if (event == Trace.SERVER_GONE) {
       node.learnsGone((int) first);

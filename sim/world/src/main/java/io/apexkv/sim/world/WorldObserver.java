@@ -6,7 +6,8 @@ import io.apexkv.sim.plan.Fault;
 import java.nio.ByteBuffer;
 
 /**
- * Sees what happens in a world as it happens. It may look at everything but must change nothing.
+ * Sees what happens in a world as it happens. It may look at everything. Only the observer of a
+ * feature may act, and only as a client would.
  */
 public interface WorldObserver {
 
@@ -33,6 +34,9 @@ public interface WorldObserver {
 
   /** A kernel found its disk damaged, as it was, and stops for good. */
   default void halted(SimNode node, String message) {}
+
+  /** A process is about to die; its kernel and what is under way to its disk can still be seen. */
+  default void dying(SimNode node, Subject subject, boolean losesPower) {}
 
   /** A process died; its disk is what the crash has left. */
   default void died(SimNode node) {}

@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.sim.plan.FaultKind;
-import io.apexkv.sim.plan.KeyspacePlanner;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,21 +18,23 @@ import org.junit.jupiter.api.Test;
 class RarePathTest {
 
   @Test
-  void everythingThatAKernelReportsIsAMark() {
+  void everythingThatAKernelReportsIsOneMark() {
+    List<String> labels = Features.MARKS.stream().map(Mark::label).toList();
+    assertEquals(labels, labels.stream().distinct().toList());
     for (Trace event : Trace.values()) {
-      assertEquals(event.name(), RarePath.of(event).name());
+      assertTrue(labels.contains(Mark.labelOf(event)), event::name);
     }
   }
 
   @Test
   void everyMarkIsEnabledBySomeSeedsInAHundred() {
-    for (RarePath path : RarePath.values()) {
+    for (Mark path : Features.MARKS) {
       long enabled =
           LongStream.rangeClosed(1, 100)
               .filter(
                   s ->
-                      path.isEnabledBy(Planner.plan(s))
-                          || path.isEnabledBy(KeyspacePlanner.plan(s)))
+                      path.isEnabledBy(Features.plan(s))
+                          || path.isEnabledBy(Features.planWithKeyspaces(s)))
               .count();
       // No seed loses a majority; only a script does.
       assertEquals(path != RarePath.REFOUNDED, enabled > 0, path::label);
@@ -43,7 +44,7 @@ class RarePathTest {
   @Test
   void aMarkIsNotEnabledWhereItsFaultsAreOff() {
     for (long seed = 1; seed <= 50; seed++) {
-      Plan calm = Planner.plan(seed).without(List.of(FaultKind.values()));
+      Plan calm = Features.plan(seed).without(List.of(FaultKind.values()));
       assertFalse(RarePath.TRUNCATED.isEnabledBy(calm));
       assertFalse(RarePath.CRASH_WITH_WRITE_PENDING.isEnabledBy(calm));
       assertFalse(RarePath.FRAME_DROPPED.isEnabledBy(calm));
@@ -54,7 +55,7 @@ class RarePathTest {
   @Test
   void everyMarkIsInTheDocumentationWithItsStory() throws IOException {
     String text = Files.readString(Path.of("..", "..", "docs", "internals", "simulation.md"));
-    for (RarePath path : RarePath.values()) {
+    for (Mark path : Features.MARKS) {
       String row = "| " + path.label() + " | " + path.story() + " |";
       assertTrue(text.contains(row), () -> "docs/internals/simulation.md lacks: " + row);
     }

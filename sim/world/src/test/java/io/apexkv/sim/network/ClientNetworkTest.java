@@ -8,7 +8,7 @@ import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.LossShape;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class ClientNetworkTest {
       new ClientNetwork(
           queue,
           new Luck(3),
-          Planner.plan(5).shapes().withLoss(LossShape.EVEN),
+          Features.plan(5).shapes().withLoss(LossShape.EVEN),
           reach,
           noise,
           new ServerPort[] {server});

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.network.FrameRule.Fate;
-import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.plan.Shapes;
+import io.apexkv.sim.run.Features;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ class FrameRuleTest {
   private static final int FORWARD = 40;
 
   private final EventQueue queue = new EventQueue();
-  private final Shapes shapes = Planner.plan(5).shapes();
+  private final Shapes shapes = Features.plan(5).shapes();
   private final Port[] ports = {new Port(), new Port()};
   private final PeerNetwork network =
       new PeerNetwork(queue, new Luck(3), shapes, new Reach(), new Noise(), ports);

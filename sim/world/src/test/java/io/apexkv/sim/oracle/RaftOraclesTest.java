@@ -3,6 +3,8 @@ package io.apexkv.sim.oracle;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -148,19 +150,19 @@ class RaftOraclesTest {
 
   @Test
   void aCoreThatDoesNotConvergeIsFound() {
-    Convergence oracle = new Convergence();
-    oracle.elected(1, 1, 5);
-    oracle.applied(1, 9, 9);
+    Convergence oracle = new Convergence(true);
+    assertNull(oracle.unelected(1, 1, 5));
+    assertNull(oracle.unequal(1, 9, 9));
     oracle.served(1, 3);
-    oracle.answered(0);
+    assertNull(oracle.unanswered(0));
     oracle.readable(0);
     oracle.deletable(0);
     oracle.writable(0);
-    fails(oracle, () -> oracle.elected(1, 0, 5));
-    fails(oracle, () -> oracle.elected(1, 2, 5));
-    fails(oracle, () -> oracle.applied(1, 9, 8));
+    assertNotNull(oracle.unelected(1, 0, 5));
+    assertNotNull(oracle.unelected(1, 2, 5));
+    assertNotNull(oracle.unequal(1, 9, 8));
     fails(oracle, () -> oracle.served(1, 4));
-    fails(oracle, () -> oracle.answered(1));
+    assertNotNull(oracle.unanswered(1));
     fails(oracle, () -> oracle.readable(1));
     fails(oracle, () -> oracle.deletable(1));
     fails(oracle, () -> oracle.writable(1));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.sim.run.Features;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,8 @@ class ChangePlannerTest {
   @Test
   void everyFifthSeedChangesItsCluster() {
     for (long seed = 0; seed < 20; seed++) {
-      assertEquals(seed % 5 == 4, Planner.plan(seed).changesCluster());
-      assertTrue(Planner.withMembership(seed).changesCluster());
+      assertEquals(seed % 5 == 4, Features.plan(seed).changesCluster());
+      assertTrue(Features.plan(seed, true).changesCluster());
     }
   }
 
@@ -29,7 +30,7 @@ class ChangePlannerTest {
     Set<FaultKind> kinds = new TreeSet<>();
     Set<DurabilityMode> modes = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.withMembership(seed);
+      Plan plan = Features.plan(seed, true);
       plan.faults().forEach(fault -> kinds.add(fault.kind()));
       modes.add(plan.cluster().durability());
     }
@@ -42,7 +43,7 @@ class ChangePlannerTest {
   @Test
   void serversDieForGoodOnlyWhereTheOthersCanElectALeader() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.withMembership(seed);
+      Plan plan = Features.plan(seed, true);
       if (has(plan, FaultKind.DESTROY)
           || has(plan, FaultKind.REPLACE)
           || has(plan, FaultKind.WIPE)) {
@@ -57,7 +58,7 @@ class ChangePlannerTest {
   @Test
   void changesAreOfEnabledKindsAndWithinTheSafetyPhase() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.withMembership(seed);
+      Plan plan = Features.plan(seed, true);
       for (Fault fault : plan.faults()) {
         assertTrue(plan.enabled().contains(fault.kind()) && fault.atNanos() < plan.safetyNanos());
       }

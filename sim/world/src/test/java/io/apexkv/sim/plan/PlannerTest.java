@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.sim.event.DelayShape;
+import io.apexkv.sim.run.Features;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
@@ -20,9 +21,9 @@ class PlannerTest {
 
   @Test
   void aSeedAlwaysExpandsToTheSamePlan() {
-    assertEquals(Planner.plan(42), Planner.plan(42));
-    assertEquals(Planner.plan(42).print(), Planner.plan(42).print());
-    assertNotEquals(Planner.plan(42).print(), Planner.plan(43).print());
+    assertEquals(Features.plan(42), Features.plan(42));
+    assertEquals(Features.plan(42).print(), Features.plan(42).print());
+    assertNotEquals(Features.plan(42).print(), Features.plan(43).print());
   }
 
   @Test
@@ -30,7 +31,7 @@ class PlannerTest {
     for (FaultKind kind : KINDS) {
       int on = 0;
       for (long seed = 0; seed < SEEDS; seed++) {
-        on += Planner.plan(seed, false).enabled().contains(kind) ? 1 : 0;
+        on += Features.plan(seed, false).enabled().contains(kind) ? 1 : 0;
       }
       boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
       int count = needsLevel ? 2 * on : on; // half of the seeds stay below level 2
@@ -48,7 +49,8 @@ class PlannerTest {
     int downtimes = 0;
     int clear = 0;
     for (long seed = 0; seed < 200; seed++) {
-      List<FaultKind> kinds = Planner.plan(seed, false).faults().stream().map(Fault::kind).toList();
+      List<FaultKind> kinds =
+          Features.plan(seed, false).faults().stream().map(Fault::kind).toList();
       int first = kinds.indexOf(FaultKind.DOWNTIME);
       if (first >= 0) {
         downtimes++;
@@ -62,7 +64,7 @@ class PlannerTest {
   @Test
   void faultsAreOfEnabledKindsInOrderOfTimeAndWithinTheSafetyPhase() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       long last = 0;
       for (Fault fault : plan.faults()) {
         assertTrue(plan.enabled().contains(fault.kind()));
@@ -77,7 +79,7 @@ class PlannerTest {
   void theCoreIsAQuorumAndSometimesNotEveryone() {
     int notEveryone = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       int size = Integer.bitCount(plan.core());
       assertTrue(size >= plan.cluster().quorum() && size <= plan.cluster().nodes());
       notEveryone += size < plan.cluster().nodes() ? 1 : 0;
@@ -90,8 +92,8 @@ class PlannerTest {
     TreeSet<Integer> nodes = new TreeSet<>();
     TreeSet<Integer> groups = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
-      nodes.add(Planner.plan(seed, false).cluster().nodes());
-      groups.add(Planner.plan(seed, false).cluster().groups());
+      nodes.add(Features.plan(seed, false).cluster().nodes());
+      groups.add(Features.plan(seed, false).cluster().groups());
     }
     assertEquals(new TreeSet<>(List.of(1, 3, 5)), nodes);
     assertEquals(new TreeSet<>(List.of(1, 2, 3, 4, 5, 6, 7, 8)), groups);
@@ -100,7 +102,7 @@ class PlannerTest {
   @Test
   void takingAKindOutLeavesAllOtherFaultsAsTheyWere() {
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       Plan without = plan.without(List.of(FaultKind.CRASH));
       List<Fault> others =
           plan.faults().stream().filter(fault -> fault.kind() != FaultKind.CRASH).toList();
@@ -110,7 +112,7 @@ class PlannerTest {
 
   @Test
   void aPlanIsPrintedWithEveryFault() {
-    Plan plan = Planner.plan(7);
+    Plan plan = Features.plan(7);
     String text = plan.print();
     for (Fault fault : plan.faults()) {
       assertTrue(text.contains(fault.toString()));
@@ -121,7 +123,7 @@ class PlannerTest {
   private static <T> TreeSet<String> drawn(Function<Plan, T> what) {
     TreeSet<String> drawn = new TreeSet<>();
     for (long seed = 0; seed < SEEDS; seed++) {
-      drawn.add(String.valueOf(what.apply(Planner.plan(seed, false))));
+      drawn.add(String.valueOf(what.apply(Features.plan(seed, false))));
     }
     return drawn;
   }
@@ -161,7 +163,7 @@ class PlannerTest {
     int partitions = 0;
     int divided = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       for (Fault fault : plan.faults()) {
         if (fault.kind() == FaultKind.PARTITION) {
           partitions++;
@@ -177,7 +179,7 @@ class PlannerTest {
   void aThirdOfTheSeedsHasItsFaultsOneAfterAnother() {
     int inTurn = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       long recoveryNanos = 2 * plan.cluster().timing().electionTimeoutNanos();
       long quietFromNanos = 0;
       boolean apart = true;
@@ -198,7 +200,7 @@ class PlannerTest {
     int few = 0;
     int most = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      int on = Planner.plan(seed, false).enabled().size();
+      int on = Features.plan(seed, false).enabled().size();
       few += on < KINDS.size() / 3 ? 1 : 0;
       most += on > KINDS.size() * 2 / 3 ? 1 : 0;
     }
@@ -209,7 +211,7 @@ class PlannerTest {
   void inHalfOfTheSeedsSomeClientsOnlyRead() {
     int reading = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       int readers = plan.workload().readers();
       reading += readers > 0 ? 1 : 0;
       assertTrue(readers < plan.workload().clients(), "somebody writes");
@@ -222,7 +224,7 @@ class PlannerTest {
     int pauses = 0;
     int moved = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Fault fault : Planner.plan(seed, false).faults()) {
+      for (Fault fault : Features.plan(seed, false).faults()) {
         if (fault.kind() == FaultKind.PAUSE) {
           pauses++;
           moved += fault.clients() == 0 ? 0 : 1;
@@ -236,7 +238,7 @@ class PlannerTest {
   void fewSeedsFillTheirMemory() {
     int few = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = Planner.plan(seed, false);
+      Plan plan = Features.plan(seed, false);
       Cluster cluster = plan.cluster();
       int least =
           MemoryPools.leastChunks(
@@ -258,7 +260,7 @@ class PlannerTest {
     int crashes = 0;
     int whileWriting = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Fault fault : Planner.plan(seed, false).faults()) {
+      for (Fault fault : Features.plan(seed, false).faults()) {
         if (fault.kind() == FaultKind.CRASH) {
           Moment moment = Moment.of(fault.magnitude());
           moments.add(moment.name());

@@ -12,9 +12,7 @@ import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
 import io.apexkv.sim.world.World;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -26,20 +24,10 @@ class RunTest {
 
   /** A short plan: the seed's cluster, and a few seconds. */
   private static Plan shortPlan(long seed) {
-    Plan plan = Planner.plan(seed);
+    Plan plan = Features.plan(seed);
     List<Fault> early =
         plan.faults().stream().filter(fault -> fault.untilNanos() < 2_000_000_000L).toList();
-    return new Plan(
-        seed,
-        plan.cluster(),
-        plan.shapes(),
-        plan.workload(),
-        plan.enabled(),
-        early,
-        2_000_000_000L,
-        plan.livenessNanos(),
-        plan.core(),
-        plan.outsiders());
+    return plan.withFaults(early).withPhases(2_000_000_000L, plan.livenessNanos());
   }
 
   private static RunResult run(Plan plan) {
@@ -60,15 +48,20 @@ class RunTest {
   void plainSeedsAtLevel2HaveHiddenKeysMissedTimeAndRequestsThatWait() {
     List<RunResult> results = List.of(run(shortPlan(11)), run(shortPlan(59)));
     results.forEach(result -> assertNull(result.failure()));
-    for (RarePath path : EnumSet.range(RarePath.LONG_TRANSACTION, RarePath.REQUEST_LEFT_UNREAD)) {
-      String label = path.label();
+    for (String label :
+        List.of(
+            "long transaction",
+            "key mark kept",
+            "key mark gone",
+            "time missed",
+            "request left unread")) {
       assertTrue(results.stream().anyMatch(run -> run.marks().getOrDefault(label, 0L) > 0), label);
     }
   }
 
   @Test
   void fiveNodesThatDrewShortValuesStillReachLevel2() {
-    Plan plan = Planner.plan(71).without(List.of(FaultKind.values()));
+    Plan plan = Features.plan(71).without(List.of(FaultKind.values()));
     World world = new World(plan, KernelSubject.FACTORY);
     world.runUntil(1_500_000_000L);
     assertEquals(ClusterLevel.TWO, world.newestMap().level());
@@ -93,7 +86,7 @@ class RunTest {
    */
   @Test
   void clientsThatAreSentToTheLeaderAreServed() {
-    RunResult result = run(Planner.plan(2097));
+    RunResult result = run(Features.plan(2097));
     assertNull(result.failure());
     assertTrue(result.livenessOk() > 100 && 2 * result.livenessOk() > result.livenessOperations());
   }
@@ -103,7 +96,7 @@ class RunTest {
   @ParameterizedTest
   @ValueSource(longs = {2178, 2816, 2860, 3565})
   void aServerThatVotesAloneRaisesNoFalseAlarm(long seed) {
-    assertNull(run(Planner.withMembership(seed)).failure());
+    assertNull(run(Features.plan(seed, true)).failure());
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.apexkv.sim.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.KernelSubject;
 import io.apexkv.sim.run.Run;
 import io.apexkv.sim.run.RunResult;
@@ -24,7 +24,7 @@ class PlanScenarioTest {
   @Test
   void everyPlanReadsBackAsItWasWritten() {
     for (long seed = 1; seed <= 300; seed++) {
-      Plan plan = Planner.plan(seed);
+      Plan plan = Features.plan(seed);
       assertEquals(plan, read(ScenarioWriter.write("A seed.", plan)), "seed " + seed);
     }
   }
@@ -32,7 +32,7 @@ class PlanScenarioTest {
   @ParameterizedTest
   @ValueSource(longs = {3, 11})
   void aPlanThatWasReadRunsAsTheSeedDoes(long seed) {
-    Plan plan = Planner.plan(seed);
+    Plan plan = Features.plan(seed);
     Plan again = read(ScenarioWriter.write("A seed.", plan));
     RunResult ofSeed = new Run(plan, KernelSubject.FACTORY, Set.of()).run();
     RunResult ofText = new Run(again, KernelSubject.FACTORY, Set.of()).run();

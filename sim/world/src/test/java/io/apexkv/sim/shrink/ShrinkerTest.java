@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.shrink.Shrinker.Shrunk;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,10 +27,10 @@ class ShrinkerTest {
 
   private static Plan plan() {
     long seed = 1;
-    while (Planner.plan(seed).cluster().nodes() != 5) {
+    while (Features.plan(seed).cluster().nodes() != 5) {
       seed++;
     }
-    Plan plan = Planner.plan(seed);
+    Plan plan = Features.plan(seed);
     List<Fault> faults = new ArrayList<>(plan.without(List.of(FaultKind.DROP)).faults());
     faults.add(new Fault(FaultKind.CRASH, SECOND, SECOND + 123_456_789, 0, 1, 0, 0));
     faults.add(new Fault(FaultKind.PARTITION, SECOND, 2 * SECOND, 3, 1, 0, 1));

@@ -51,8 +51,7 @@ final class ToyRunner implements PlanRunner {
           strikes.add(drop(number));
         }
       } else {
-        faults.add(
-            fault.strikesLeader() ? FaultVariants.ofGroup(FaultVariants.on(fault, 2), 0) : fault);
+        faults.add(fault.strikesLeader() ? fault.on(2).ofGroup(0) : fault);
       }
     }
     return ScenarioWriter.write("Aloud.", plan.withFaults(faults).withStrikes(strikes));

@@ -9,6 +9,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.InvariantViolation;
+import io.apexkv.sim.marks.Mark;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.ClientConnection;
 import io.apexkv.sim.network.ClientPort;
@@ -17,7 +18,7 @@ import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Moment;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.plan.Planner;
+import io.apexkv.sim.run.Features;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,24 +34,21 @@ class WorldTest {
   private final ToyKernel.Factory factory = new ToyKernel.Factory();
 
   private World world(int nodes, Fault... faults) {
-    Plan plan = Planner.plan(11);
+    Plan plan = Features.plan(11);
     Cluster shape = plan.cluster();
     Cluster cluster =
         new Cluster(
             nodes, 1, shape.timing(), shape.limits(), shape.chunkBytes(), shape.memoryChunks());
     return new World(
-        new Plan(
-            11,
-            cluster,
-            plan.shapes(),
-            plan.workload(),
-            List.of(FaultKind.values()),
-            List.of(faults),
-            10 * SECOND,
-            SECOND,
-            cluster.everyNode(),
-            plan.outsiders()),
+        plan.with(cluster, plan.workload())
+            .withFaults(List.of(faults))
+            .withPhases(10 * SECOND, SECOND)
+            .withWholeCore(),
         factory);
+  }
+
+  private static long hits(World world, Mark mark) {
+    return world.marks().getOrDefault(mark.label(), 0L);
   }
 
   private static Fault fault(FaultKind kind, long atMillis, long untilMillis, int nodes) {
@@ -190,8 +188,8 @@ class WorldTest {
     World world = world(1, at(Moment.WRITING, FaultKind.CRASH, 500, 1));
     world.runUntil(600 * MILLI);
     assertEquals(null, world.node(1).subject());
-    assertEquals(1, world.marks(RarePath.CRASH_WITH_WRITE_PENDING));
-    assertEquals(1, world.marks(RarePath.ALL_DOWN));
+    assertEquals(1, hits(world, RarePath.CRASH_WITH_WRITE_PENDING));
+    assertEquals(1, hits(world, RarePath.ALL_DOWN));
 
     factory.inFlush = (kernel, host) -> {};
     World idle = world(1, at(Moment.WRITING, FaultKind.CRASH, 500, 1));
@@ -199,7 +197,7 @@ class WorldTest {
     assertNotEquals(null, idle.node(1).subject());
     idle.runUntil(521 * MILLI);
     assertEquals(null, idle.node(1).subject());
-    assertEquals(0, idle.marks(RarePath.CRASH_WITH_WRITE_PENDING));
+    assertEquals(0, hits(idle, RarePath.CRASH_WITH_WRITE_PENDING));
   }
 
   @Test
@@ -210,7 +208,7 @@ class WorldTest {
     for (int id = 1; id <= 3; id++) {
       assertEquals(null, world.node(id).subject());
     }
-    assertEquals(1, world.marks(RarePath.POWER_LOST_WITH_WRITES_PENDING));
+    assertEquals(1, hits(world, RarePath.POWER_LOST_WITH_WRITES_PENDING));
   }
 
   @Test
@@ -316,7 +314,7 @@ class WorldTest {
             "request 1 4",
             "request 1 5"),
         heard);
-    assertEquals(1, world.marks(RarePath.READING_PAUSED));
+    assertEquals(1, hits(world, RarePath.READING_PAUSED));
   }
 
   @Test

@@ -1,0 +1,206 @@
+package io.apexkv.sim.feature;
+
+import io.apexkv.checker.history.History;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.client.Journal;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.oracle.Convergence;
+import io.apexkv.sim.oracle.ExactlyOnce;
+import io.apexkv.sim.oracle.Linearizable;
+import io.apexkv.sim.oracle.Oracle;
+import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.oracle.StrictlySerializable;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** What the features of one run share: the world, the clients, their journals, and the checks. */
+public final class Scene {
+
+  private static final long REST_STEP_NANOS = 20_000_000;
+
+  private final World world;
+  private final Set<String> off;
+  private final Oracles oracles;
+  private final Convergence convergence;
+  private final Journal journal = new Journal();
+  private final TransactionJournal transactions;
+  private final List<SimClient> clients = new ArrayList<>();
+  private Linearizable linearizable = new Linearizable();
+  private boolean isUndecided;
+
+  /**
+   * @param off names of checks that don't judge
+   */
+  public Scene(World world, Set<String> off) {
+    this.world = world;
+    this.off = new TreeSet<>(off);
+    oracles = new Oracles(world, off);
+    world.observe(oracles);
+    convergence = new Convergence(isOn(Convergence.NAME));
+    transactions = new TransactionJournal(world);
+  }
+
+  public World world() {
+    return world;
+  }
+
+  public Plan plan() {
+    return world.plan();
+  }
+
+  /** The checks that watch every world. */
+  public Oracles oracles() {
+    return oracles;
+  }
+
+  /** The check of what a healed cluster owes. It throws nothing if it is off. */
+  public Convergence convergence() {
+    return convergence;
+  }
+
+  /** The history of the plain keys. */
+  public Journal journal() {
+    return journal;
+  }
+
+  /** The history of the keys of transactions, which other features use too. */
+  public TransactionJournal transactions() {
+    return transactions;
+  }
+
+  /** The run will start and stop this client, and wait for its answers. */
+  public <C extends SimClient> C add(C client) {
+    clients.add(client);
+    return client;
+  }
+
+  /** In the order in which they were added. */
+  public List<SimClient> clients() {
+    return clients;
+  }
+
+  /** A place in the network for a feature's client, where it is cut off with a plain client. */
+  public int endpoint(int client) {
+    return client % (plan().workload().clients() + 1);
+  }
+
+  /** Whether a check judges. */
+  public boolean isOn(String check) {
+    return !off.contains(check);
+  }
+
+  /** Whether a check of a history judges. None can after unsafe durability has lost writes. */
+  public boolean judgesHistory(Oracle check) {
+    return isOn(check.name()) && !oracles.mayHaveLostWrites();
+  }
+
+  /** Judges the {@link #journal}. */
+  public void judgeJournal() {
+    History history = journal.history();
+    ExactlyOnce exactlyOnce = new ExactlyOnce();
+    if (judgesHistory(exactlyOnce)) {
+      exactlyOnce.check(history);
+    }
+    isUndecided |= judgesHistory(linearizable) && !linearizable.check(history);
+  }
+
+  /** Judges a history of transactions. */
+  public void judge(TransactionJournal history) {
+    StrictlySerializable serializable = new StrictlySerializable();
+    isUndecided |= judgesHistory(serializable) && !serializable.check(history.submissions());
+  }
+
+  /** Whether the search of a history ran out of its budget. */
+  public boolean isUndecided() {
+    return isUndecided;
+  }
+
+  /** Another budget for the checker of linearizability, for tests. */
+  public void boundSteps(long most) {
+    linearizable = new Linearizable(most);
+  }
+
+  /** Lets time pass until nothing is objected. After the bound it throws, if that check is on. */
+  public void await(long mostNanos, long stepNanos, Supplier<@Nullable Violation> objection) {
+    await(mostNanos, stepNanos, objection, () -> 0);
+  }
+
+  /** The same, but a step in which some lag has become less than ever does not count. */
+  public void await(
+      long mostNanos, long stepNanos, Supplier<@Nullable Violation> objection, LongSupplier lag) {
+    long bound = world.nowNanos() + mostNanos;
+    long leastLag = lag.getAsLong();
+    Violation found = objection.get();
+    while (found != null && world.nowNanos() < bound) {
+      world.runUntil(world.nowNanos() + stepNanos);
+      if (lag.getAsLong() < leastLag) {
+        leastLag = lag.getAsLong();
+        bound += stepNanos;
+      }
+      found = objection.get();
+    }
+    if (found != null && isOn(found.check())) {
+      throw found;
+    }
+  }
+
+  /** Nobody asks anything; within a bound, what is under way is answered. */
+  public void rest(long mostNanos) {
+    await(mostNanos, REST_STEP_NANOS, () -> convergence.unanswered(sum(SimClient::pending)));
+  }
+
+  /** A number summed over all clients. */
+  public int sum(ToIntFunction<SimClient> number) {
+    return clients.stream().mapToInt(number).sum();
+  }
+
+  /** The replicas of a group in the core that serve now. */
+  public List<ReplicaView> core(int group) {
+    List<ReplicaView> replicas = new ArrayList<>();
+    for (int id = 1; id <= world.size(); id++) {
+      Subject subject = world.node(id).subject();
+      boolean inCore = (plan().core() & 1 << (id - 1)) != 0;
+      if (inCore
+          && subject != null
+          && subject.bootId() != 0
+          && !world.newestMap().isGone(id)
+          && group >= subject.firstGroup()) {
+        replicas.add(subject.replica(group));
+      }
+    }
+    return replicas;
+  }
+
+  /**
+   * Whether room in a small memory was refused. A large one is never full, only promised away until
+   * a log has been applied.
+   */
+  public boolean isMemoryFull() {
+    return plan().cluster().hasFewChunks() && world.traced(Trace.MEMORY_FULL) > 0;
+  }
+
+  /** Not where there may be too few sessions for all who use them. */
+  public boolean isServiceOwed() {
+    return sum(SimClient::sessions) <= plan().cluster().limits().sessions();
+  }
+
+  /** Where a small memory is full, all that asks for no room in it: GET and DEL. */
+  public Journal.Service serviceOwed() {
+    if (!isServiceOwed()) {
+      return Journal.Service.NONE;
+    }
+    return isMemoryFull() ? journal.serviceWithoutRoom() : journal.service();
+  }
+}

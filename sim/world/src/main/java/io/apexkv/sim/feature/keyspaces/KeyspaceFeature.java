@@ -1,0 +1,283 @@
+package io.apexkv.sim.feature.keyspaces;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.keyspaces.StampedCall.Verb;
+import io.apexkv.sim.feature.keyspaces.StampedCall.Wish;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedKeyspace;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.StoredWrite;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Quorum keyspaces. Only a plan that asks for them has any. */
+public final class KeyspaceFeature implements Feature, WorldObserver {
+  /**
+   * Election timeouts until copies are equal. They compare after 64 at the latest, and a hint that
+   * arrives just then needs a second comparison. The rest is for deliveries and moves.
+   */
+  private static final int EQUAL_TIMEOUTS = 2 * 64 + 32;
+
+  /** Forgetting ends the round that has begun, and makes another. Each waits for the grace time. */
+  private static final int ROUNDS = 2;
+
+  private static final int TIMEOUTS_OF_ROUND = 32;
+  private static final long MILLI = 1_000_000L;
+
+  /** What clocks that drift can add to a grace time, after they were set. */
+  private static final long DRIFT_NANOS = 4_000 * MILLI;
+
+  private static final long HEAD_START_NANOS = 1_000 * MILLI;
+  private static final long STEP_NANOS = 100 * MILLI;
+
+  /** Quorum keyspaces. */
+  private static final Predicate<Plan> KEYSPACES = plan -> !plan.keyspaces().isEmpty();
+
+  /** Copies that may miss writes. */
+  private static final Predicate<Plan> COPIES_APART =
+      Needs.CHANGES.and(
+          plan -> plan.keyspaces().stream().anyMatch(each -> each.settings().copies() > 1));
+
+  /** Servers that may stand in for copies. */
+  private static final Predicate<Plan> STAND_INS = Needs.CHANGES.and(KeyspaceFeature::hasStandIns);
+
+  public static final FeatureKind KIND =
+      new FeatureKind(
+          KEYSPACES,
+          KeyspaceFeature::new,
+          "equal-copies",
+          "forgotten",
+          "key-order",
+          "newest",
+          "no-going-back",
+          "no-return",
+          "scanned-keys",
+          "written");
+
+  static final Mark SLOPPY_ANSWER =
+      KIND.mark("sloppy answer", "a client got an answer that had counted a stand-in", STAND_INS);
+  static final Mark READ_REPAIR =
+      KIND.mark(
+          "read repair", "a read wrote its result back to a copy that lacked it", COPIES_APART);
+  static final Mark STAMP_SEALED =
+      KIND.mark(
+          "stamp sealed",
+          "a write came so late that its time was sealed, and was refused",
+          COPIES_APART,
+          100);
+  static final Mark STAMP_AHEAD =
+      KIND.mark(
+          "stamp ahead",
+          "a copy refused a stamp that was more than a minute ahead",
+          COPIES_APART.and(Needs.any(FaultKind.CLOCK_STEP)),
+          60);
+  static final Mark COPIES_MOVED =
+      KIND.mark(
+          "copies moved", "all new copies of a keyspace were filled, and took over", Needs.MOVES);
+  static final Mark MOVE_CHANGED =
+      KIND.mark(
+          "move changed", "a move of copies got another goal before it had ended", Needs.LEAVERS);
+  static final Mark EPOCH_REFUSED =
+      KIND.mark("epoch refused", "a copy refused a request of another epoch", Needs.MOVES);
+  static final Mark COPIES_LOADED =
+      KIND.mark(
+          "copies loaded",
+          "a process began with a snapshot of its copies and hints",
+          Needs.SNAPSHOTS.and(Needs.DEATH));
+
+  // Kernels report these, as the events of Trace that have their names.
+  static {
+    KIND.mark(
+        "entries relocated",
+        "uncommitted entries held up a log in which other groups went on, and were written again",
+        Needs.any(FaultKind.DISK_FULL),
+        60);
+    KIND.mark(
+        "hints delivered", "copies got the writes that a stand-in had kept for them", STAND_INS);
+    KIND.mark("copies repaired", "a comparison brought writes that a copy lacked", COPIES_APART);
+    KIND.mark("tombstones forgotten", "a server removed tombstones that all copies have had");
+  }
+
+  private final Scene scene;
+  private final World world;
+  private final List<UsedKeyspace> keyspaces = new ArrayList<>();
+  private final StampedProbe probe;
+  private final Set<Integer> destroyed = new TreeSet<>();
+
+  private KeyspaceFeature(Scene scene) {
+    this.scene = scene;
+    world = scene.world();
+    probe = new StampedProbe(world);
+    for (PlannedKeyspace planned : world.plan().keyspaces()) {
+      StampedHistory history = new StampedHistory(planned.settings());
+      keyspaces.add(new UsedKeyspace(new KeyspaceSteward(world, planned), history));
+    }
+    for (int client = 0; client < world.plan().workload().keyspaceClients(); client++) {
+      scene.add(new StampedClient(world, keyspaces, client));
+    }
+    scene.add(new StampedScanClient(world, keyspaces));
+    world.observe(new KeyspaceDetector(world));
+    world.observe(this);
+  }
+
+  /** A seed's plan with clients of keyspaces in place of those of transactions. */
+  public static Plan addTo(Plan plan) {
+    return KeyspacePlans.addTo(plan);
+  }
+
+  /**
+   * Asks for the keyspaces. With a small memory the clients wait for that. In a full memory the
+   * first pages of the map and of the local group would use up the reserve, which is one small
+   * chunk here. Then no session could be opened to delete a key (seed 176).
+   */
+  @Override
+  public void prepare() {
+    keyspaces.forEach(keyspace -> keyspace.steward().create());
+    if (world.plan().cluster().hasFewChunks()) {
+      world.runUntil(HEAD_START_NANOS);
+    }
+  }
+
+  @Override
+  public void booted(SimNode node) {
+    Subject subject = node.subject();
+    if (subject != null) {
+      subject.observeWrites(this::stored);
+    }
+  }
+
+  private void stored(StoredWrite write) {
+    for (UsedKeyspace keyspace : keyspaces) {
+      if (keyspace.steward().id() == write.keyspace()) {
+        keyspace.history().stored(write);
+      }
+    }
+  }
+
+  /** A server that has left in order takes nothing with it. */
+  @Override
+  public void died(SimNode node) {
+    boolean isForGood = !node.isSpare() && !node.isInService();
+    if (isForGood && !world.newestMap().isGone(node.id()) && destroyed.add(node.id())) {
+      keyspaces.forEach(keyspace -> keyspace.history().lostDisk());
+    }
+  }
+
+  /** In the healed cluster, copies become equal and tombstones go. Then every key is read. */
+  @Override
+  public void settle() {
+    if (scene.isMemoryFull() && world.plan().cluster().groups() > 1) {
+      return; // memory may be too full for the writes that a copy lacks
+    }
+    long timeoutNanos = world.plan().cluster().timing().electionTimeoutNanos();
+    scene.await(EQUAL_TIMEOUTS * timeoutNanos, STEP_NANOS, this::inequality);
+    for (UsedKeyspace keyspace : kept()) {
+      for (ServerRow server : servers()) {
+        ask(server.id(), keyspace, List.of(new Wish(Verb.DEL, "last", "")));
+      }
+    }
+    long graceNanos =
+        keyspaces.stream().mapToLong(each -> each.history().settings().graceMillis()).sum() * MILLI;
+    scene.await(
+        DRIFT_NANOS + ROUNDS * (graceNanos + TIMEOUTS_OF_ROUND * timeoutNanos),
+        STEP_NANOS,
+        this::garbage);
+    scene.await(EQUAL_TIMEOUTS * timeoutNanos, STEP_NANOS, this::inequality);
+    for (UsedKeyspace keyspace : kept()) {
+      List<Wish> reads =
+          keyspace.history().keys().stream().map(key -> new Wish(Verb.GET, key, "")).toList();
+      ask(servers().getLast().id(), keyspace, reads);
+    }
+  }
+
+  private List<UsedKeyspace> kept() {
+    return keyspaces.stream().filter(keyspace -> !keyspace.steward().isDropping()).toList();
+  }
+
+  /** A lost server stays in the map if too few others can take its replicas. */
+  private List<ServerRow> servers() {
+    return world.newestMap().servers().stream()
+        .filter(row -> row.state() != ServerRow.State.LOST)
+        .toList();
+  }
+
+  private void ask(int node, UsedKeyspace keyspace, List<Wish> wishes) {
+    String error = probe.ask(node, keyspace, wishes);
+    String what = "node " + node + " does not serve a keyspace, though healed: " + error;
+    scene.convergence().failIf(!error.isEmpty(), what);
+  }
+
+  private @Nullable Violation inequality() {
+    Violation found = null;
+    for (UsedKeyspace keyspace : kept()) {
+      int id = keyspace.steward().id();
+      Keyspace row = world.newestMap().keyspaces().find(id);
+      Keyspace known = row == null ? Keyspace.unplaced(id, keyspace.history().settings()) : row;
+      Map<Integer, List<StoredWrite>> servers = writes();
+      servers.values().forEach(writes -> writes.removeIf(write -> write.keyspace() != id));
+      if (found == null) {
+        found = new EqualCopies().objection(keyspace.history(), known, servers);
+      }
+    }
+    return found;
+  }
+
+  private @Nullable Violation garbage() {
+    for (Map.Entry<Integer, List<StoredWrite>> server : writes().entrySet()) {
+      Violation found =
+          new Forgotten()
+              .objection(world.newestMap().keyspaces(), server.getKey(), server.getValue());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  /** By server of the map: all that it stores. */
+  private Map<Integer, List<StoredWrite>> writes() {
+    Map<Integer, List<StoredWrite>> writes = new TreeMap<>();
+    for (ServerRow server : servers()) {
+      Subject subject = world.node(server.id()).subject();
+      writes.put(server.id(), new ArrayList<>(subject == null ? List.of() : subject.writes()));
+    }
+    return writes;
+  }
+
+  @Override
+  public void judge() {
+    for (StampedOracle oracle : StampedOracle.all()) {
+      if (scene.isOn(oracle.name())) {
+        keyspaces.forEach(keyspace -> oracle.check(keyspace.history()));
+      }
+    }
+  }
+
+  @Override
+  public long acknowledged(boolean areReads) {
+    return keyspaces.stream().mapToLong(each -> each.history().answers(areReads)).sum();
+  }
+
+  private static boolean hasStandIns(Plan plan) {
+    return plan.keyspaces().stream()
+        .map(PlannedKeyspace::settings)
+        .anyMatch(each -> each.isSloppy() && each.copies() < plan.cluster().nodes());
+  }
+}

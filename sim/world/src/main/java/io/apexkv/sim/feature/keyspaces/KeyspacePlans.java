@@ -1,0 +1,58 @@
+package io.apexkv.sim.feature.keyspaces;
+
+import io.apexkv.sim.plan.Cluster;
+import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedKeyspace;
+import io.apexkv.sim.plan.Planner;
+import java.util.List;
+
+/** Makes a plan fit for quorum keyspaces. */
+final class KeyspacePlans {
+
+  /** The map with two keyspaces that move fits into a value of this length. */
+  private static final int LEAST_VALUE_BYTES = 4096;
+
+  /** The least memory has no room for the tables and keys of the map and of the local group. */
+  private static final int MORE_CHUNKS = 4;
+
+  /** A small memory replays its log slowly: without snapshots, that took 12 s in seed 6. */
+  private static final long MOST_KEPT_LOG_BYTES = 1 << 20;
+
+  /** The other clients think so many times as long. */
+  private static final int SLOWER = 8;
+
+  private KeyspacePlans() {}
+
+  /** All its nodes are healed in the end, because copies become equal only then. */
+  static Plan addTo(Plan usual) {
+    int clients = 3 + (int) Planner.section(usual, 31).below(3);
+    Plan plan =
+        usual
+            .with(withRoom(usual.cluster()), usual.workload().withKeyspaceClients(clients, SLOWER))
+            .withWholeCore()
+            .withoutTransactions()
+            .withPhases(usual.safetyNanos(), usual.livenessNanos() / 2);
+    // Like the only voter of a group, such a copy answers before anybody can tell it of its disk.
+    boolean servesAlone = plan.keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);
+    return servesAlone ? plan.without(List.of(FaultKind.OLD_DISK)) : plan;
+  }
+
+  private static Cluster withRoom(Cluster usual) {
+    int valueBytes = Math.max(LEAST_VALUE_BYTES, usual.limits().maxValueBytes());
+    long keptLogBytes =
+        Math.min(
+            usual.limits().keptLogBytes(),
+            usual.hasFewChunks() ? MOST_KEPT_LOG_BYTES : Long.MAX_VALUE);
+    return new Cluster(
+        usual.nodes(),
+        usual.groups(),
+        usual.timing(),
+        usual.limits().but().maxValueBytes(valueBytes).keptLogBytes(keptLogBytes).build(),
+        usual.chunkBytes(),
+        usual.memoryChunks() + (usual.hasFewChunks() ? MORE_CHUNKS : 0),
+        usual.durability(),
+        usual.spares(),
+        usual.level());
+  }
+}

@@ -1,0 +1,91 @@
+package io.apexkv.sim.feature.raft;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.oracle.Oracles;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.Violation;
+import java.util.List;
+
+/**
+ * The healed core elects leaders, and in the end has applied the same. The other checks that it
+ * names watch every world, as part of {@link Oracles}.
+ */
+public final class RaftFeature implements Feature {
+
+  private static final long MILLI = 1_000_000L;
+
+  /** Time for the healed core to elect, in election timeouts, besides a constant for recovery. */
+  private static final int ELECTION_TIMEOUTS = 15;
+
+  private static final long RECOVERY_NANOS = 1_500 * MILLI;
+  private static final long APPLY_NANOS = 6_000 * MILLI;
+
+  public static final FeatureKind KIND =
+      new FeatureKind(
+          Needs.NOTHING,
+          RaftFeature::new,
+          "canonical-history",
+          "convergence",
+          "durability",
+          "leader-completeness",
+          "log-matching",
+          "never-back",
+          "one-leader-a-term",
+          "snapshot-image",
+          "state-digest");
+
+  private final Scene scene;
+
+  private RaftFeature(Scene scene) {
+    this.scene = scene;
+    scene.oracles().onLoss(() -> scene.world().mark(RarePath.COMMITTED_ENTRIES_LOST));
+  }
+
+  /** Within a bound, every group has exactly one leader in the core. */
+  @Override
+  public void recover() {
+    long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
+    long bound = scene.plan().safetyNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
+    scene.await(bound - scene.world().nowNanos(), 10 * MILLI, this::unelected);
+  }
+
+  private @Nullable Violation unelected() {
+    Violation found = null;
+    for (int group = 1; found == null && group <= scene.plan().cluster().groups(); group++) {
+      List<ReplicaView> core = scene.core(group);
+      long term = core.stream().mapToLong(ReplicaView::term).max().orElse(0);
+      long leaders = core.stream().filter(each -> each.term() == term && each.leads()).count();
+      found = scene.convergence().unelected(group, leaders, term);
+    }
+    return found;
+  }
+
+  /** In the end all of the core have applied the same. */
+  @Override
+  public void settle() {
+    scene.await(APPLY_NANOS, 50 * MILLI, this::divergence);
+  }
+
+  private @Nullable Violation divergence() {
+    Violation found = null;
+    for (int group = 0; group <= scene.plan().cluster().groups(); group++) {
+      List<ReplicaView> core = scene.core(group);
+      core.removeIf(replica -> replica.replica() == 0);
+      for (int i = 0; found == null && i < core.size(); i++) {
+        found = scene.convergence().inDoubt(group, core.get(i).isInDoubt());
+      }
+      for (int i = 1; found == null && i < core.size(); i++) {
+        found =
+            scene
+                .convergence()
+                .unequal(group, core.get(0).appliedIndex(), core.get(i).appliedIndex());
+      }
+    }
+    return found;
+  }
+}

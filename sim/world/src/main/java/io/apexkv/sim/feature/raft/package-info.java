@@ -1,0 +1,2 @@
+/** What every run demands of Raft and of the log. */
+package io.apexkv.sim.feature.raft;

@@ -1,0 +1,38 @@
+package io.apexkv.sim.feature.scans;
+
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
+
+/** Scans of keys that change meanwhile. */
+public final class ScanFeature implements Feature {
+
+  public static final FeatureKind KIND =
+      new FeatureKind(Needs.TRANSACTIONS, ScanFeature::new, "scan-pages");
+
+  static final Mark SCAN_CONTINUED =
+      KIND.mark("scan continued", "a scan went on where its last page ended");
+  static final Mark SCAN_PAGE_FULL =
+      KIND.mark("scan page full", "a page ended at its bound of bytes, before its limit");
+  static final Mark SCAN_OF_MANY_KEYS =
+      KIND.mark(
+          "scan of many keys",
+          "a scan read a group whose ordered keys take several pages of their tree");
+
+  private final Scene scene;
+  private final ScanPages pages = new ScanPages();
+
+  private ScanFeature(Scene scene) {
+    this.scene = scene;
+    scene.add(new ScanClient(scene.world(), pages, scene.transactions()));
+  }
+
+  @Override
+  public void judge() {
+    if (scene.judgesHistory(pages)) {
+      pages.check();
+    }
+  }
+}

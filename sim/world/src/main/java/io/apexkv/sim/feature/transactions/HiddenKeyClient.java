@@ -1,0 +1,232 @@
+package io.apexkv.sim.feature.transactions;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apexkv.client.core.ClientRequest;
+import io.apexkv.client.core.Completion;
+import io.apexkv.client.core.OperationResult;
+import io.apexkv.client.core.Outcome;
+import io.apexkv.client.core.Transaction;
+import io.apexkv.client.core.TransactionResult;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.LongTxn;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.sim.client.CoreDriver;
+import io.apexkv.sim.client.RawFrames;
+import io.apexkv.sim.client.SimClient;
+import io.apexkv.sim.client.TransactionJournal;
+import io.apexkv.sim.event.Purpose;
+import io.apexkv.sim.world.World;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Does what a Redis port does with {@link HiddenKeys}, on the keys of the {@link
+ * TransactionClient}s: it sends transactions as LONG_TXN, and guards writes by marks. The journal
+ * gets what that means for the visible keys.
+ */
+final class HiddenKeyClient extends SimClient {
+
+  private static final long MEAN_THINK_NANOS = 60_000_000;
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+  private static final int MOST_PART_BYTES = 1024;
+
+  private final TransactionJournal journal;
+  private final Prng prng;
+  private final TransactionGenerator generator;
+  private final CoreDriver core;
+  private final Placement placement;
+  private final int partBytes;
+
+  private long nextPart;
+  private int written;
+
+  HiddenKeyClient(World world, TransactionJournal journal) {
+    super(world);
+    this.journal = journal;
+    int number = world.plan().workload().transactionClients();
+    int maxValueBytes = world.plan().cluster().limits().maxValueBytes();
+    prng = new Prng(world.luck().draw(Purpose.TRANSACTIONS, number, 0, 0));
+    generator = new TransactionGenerator(prng, number, maxValueBytes);
+    core = CoreDriver.withoutSessions(world, 0);
+    placement = Placement.dealt(world.plan().cluster().groups());
+    partBytes = Math.min(MOST_PART_BYTES, maxValueBytes);
+  }
+
+  @Override
+  public void start() {
+    world.after(1 + prng.below(2 * MEAN_THINK_NANOS), this::act);
+  }
+
+  private void act() {
+    if (world.newestMap().level() < ClusterLevel.TWO && !isStopped()) {
+      start();
+    } else if (prng.chance(1, 2)) {
+      runLong(generator.next().meaning());
+    } else {
+      int family = 2 * (int) prng.below(2); // its keys never expire, which removes no mark
+      watch(TransactionGenerator.family(family).getFirst().getBytes(UTF_8));
+    }
+  }
+
+  private void runLong(Transaction transaction) {
+    ByteBuffer text = clausesOf(transaction);
+    long paddedBytes = text.capacity() + LongTxn.roomOf(text.capacity() + 256);
+    int parts = (int) Math.ceilDiv(paddedBytes, partBytes);
+    HiddenKeys names = namesBeside(transaction.clauses().getFirst().key());
+    ByteBuffer order = ByteBuffer.allocate(LongTxn.BYTES);
+    RawFrames.string(order, copyOf(names.name(HiddenKeys.PART, nextPart)));
+    order.putInt(parts).putInt(text.capacity());
+    Completion ended =
+        outcome -> {
+          generator.saw(transaction, outcome);
+          if (outcome instanceof TransactionResult) {
+            world.mark(TransactionFeature.LONG_TRANSACTION);
+          }
+          start();
+        };
+    stage(
+        names,
+        text,
+        parts,
+        () -> {
+          core.sendAsLong(order.array());
+          invoke(transaction, ended);
+        });
+  }
+
+  private void stage(HiddenKeys names, ByteBuffer text, int parts, Runnable then) {
+    if (parts == 0) {
+      then.run();
+      return;
+    }
+    byte[] part = new byte[partBytes];
+    text.get(part, 0, Math.min(partBytes, text.remaining()));
+    byte[] key = copyOf(names.name(HiddenKeys.PART, nextPart++));
+    prepare(
+        new Transaction().put(key, part, TIME_TO_LIVE),
+        result -> stage(names, text, parts - 1, then));
+  }
+
+  private static ByteBuffer clausesOf(Transaction transaction) {
+    int bytes = 0;
+    for (Transaction.Clause clause : transaction.clauses()) {
+      bytes += Clauses.FIXED_BYTES + clause.key().length + clause.value().length;
+    }
+    ByteBuffer text = ByteBuffer.allocate(bytes);
+    for (Transaction.Clause clause : transaction.clauses()) {
+      RawFrames.string(text, clause.key());
+      text.put((byte) clause.section()).put((byte) clause.kind().code()).putLong(clause.number());
+      RawFrames.string(text, clause.value());
+    }
+    return text.flip();
+  }
+
+  /** Then it mostly leaves the key to the others. If it touches the key, no write may follow. */
+  private void watch(byte[] key) {
+    byte[] mark = copyOf(namesBeside(key).markOf(ByteBuffer.wrap(key), 0, key.length));
+    prepare(
+        new Transaction().put(mark, new byte[0], TIME_TO_LIVE).get(key),
+        seen -> {
+          Transaction guard = new Transaction().ifVersion(mark, seen.get(0).version());
+          if (prng.chance(2, 3)) {
+            exec(key, guard, asSeen(key, seen.get(1)));
+            return;
+          }
+          invoke(
+              new Transaction().put(key, newValue()),
+              outcome -> {
+                if (outcome instanceof TransactionResult) {
+                  Transaction never = new Transaction().ifAbsent(key).ifPresent(key);
+                  invoke(new Transaction().delete(key), deleted -> exec(key, guard, never));
+                } else {
+                  start();
+                }
+              });
+        });
+  }
+
+  private static Transaction asSeen(byte[] key, OperationResult seen) {
+    return seen.found()
+        ? new Transaction().ifVersion(key, seen.version())
+        : new Transaction().ifAbsent(key);
+  }
+
+  /** A mark may go for no reason. So a write that it has stopped says nothing of the key. */
+  private void exec(byte[] key, Transaction guard, Transaction meaning) {
+    byte[] value = newValue();
+    meaning.put(key, value);
+    if (isStopped()) {
+      return;
+    }
+    int number = journal.invoked(meaning);
+    transact(
+        guard.put(key, value),
+        outcome -> {
+          boolean isGone = outcome instanceof TransactionResult result && !result.succeeded();
+          journal.ended(number, isGone ? new Outcome.Failed("the mark is gone") : outcome);
+          if (outcome instanceof TransactionResult) {
+            world.mark(
+                isGone ? TransactionFeature.KEY_MARK_GONE : TransactionFeature.KEY_MARK_KEPT);
+          }
+          start();
+        });
+  }
+
+  /** Sends what changes no visible key. After a failure it begins something else. */
+  private void prepare(Transaction transaction, Consumer<TransactionResult> then) {
+    if (isStopped()) {
+      return;
+    }
+    transact(
+        transaction,
+        outcome -> {
+          if (outcome instanceof TransactionResult result) {
+            then.accept(result);
+          } else {
+            start();
+          }
+        });
+  }
+
+  private void invoke(Transaction transaction, Completion then) {
+    if (isStopped()) {
+      return;
+    }
+    int number = journal.invoked(transaction);
+    transact(
+        transaction,
+        outcome -> {
+          journal.ended(number, outcome);
+          then.completed(outcome);
+        });
+  }
+
+  private void transact(Transaction transaction, Completion then) {
+    submit(
+        core,
+        ClientRequest.transact(transaction),
+        outcome -> {
+          core.sendAsLong(null);
+          then.completed(outcome);
+        });
+  }
+
+  private HiddenKeys namesBeside(byte[] key) {
+    return new HiddenKeys(placement, placement.groupOf(ByteBuffer.wrap(key), 0, key.length));
+  }
+
+  private byte[] newValue() {
+    return ("w-" + ++written).getBytes(UTF_8);
+  }
+
+  private static byte[] copyOf(ByteBuffer name) {
+    byte[] key = new byte[HiddenKeys.BYTES];
+    name.get(0, key);
+    return key;
+  }
+}

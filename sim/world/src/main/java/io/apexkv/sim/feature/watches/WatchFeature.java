@@ -1,0 +1,99 @@
+package io.apexkv.sim.feature.watches;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.Needs;
+import io.apexkv.sim.oracle.SessionsInUse;
+import io.apexkv.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Watches of the keys that other clients change. */
+public final class WatchFeature implements Feature {
+
+  static final int CLIENTS = 3;
+
+  /** Time to get the last changes: for a slow reader's last pause, and a client's patience. */
+  private static final long CATCH_UP_NANOS = 10_000_000_000L;
+
+  private static final long STEP_NANOS = 50_000_000;
+
+  public static final FeatureKind KIND =
+      new FeatureKind(Needs.TRANSACTIONS, WatchFeature::new, "watches");
+
+  static final Mark WATCH_RESUMED_IN_ENTRY =
+      KIND.mark("watch resumed in entry", "a watch went on between two changes of one entry");
+  static final Mark WATCH_REFUSED =
+      KIND.mark(
+          "watch refused", "a node lacked the history for a watch, so the client asked the others");
+  static final Mark WATCH_FELL_BEHIND =
+      KIND.mark("watch fell behind", "a node overwrote changes that a slow watch had not got yet");
+  static final Mark WATCH_HISTORY_GONE =
+      KIND.mark(
+          "watch history gone", "no node had the history for a watch, and its reader was told so");
+  static final Mark WATCH_LEFT_LAGGING_NODE =
+      KIND.mark(
+          "watch left lagging node",
+          "a client moved its watch away from a node that lagged or was cut off",
+          Needs.CHANGES);
+
+  private final World world;
+  private final WatchedChanges oracle;
+  private final List<WatchClient> clients = new ArrayList<>();
+
+  private WatchFeature(Scene scene) {
+    world = scene.world();
+    oracle = new WatchedChanges(scene.plan().cluster().groups());
+    boolean judges = scene.isOn(oracle.name());
+    if (!judges) {
+      oracle.stopJudging();
+    }
+    scene.oracles().onLoss(oracle::stopJudging);
+    world.observe(new WatchObserver(world, oracle, judges));
+    SessionsInUse sessions = scene.oracles().sessions();
+    for (int i = 0; i < CLIENTS; i++) {
+      clients.add(scene.add(new WatchClient(world, oracle, sessions, i, scene.endpoint(i))));
+    }
+  }
+
+  /**
+   * Within a bound, each has a watch that has got all changes so far. Then they end. Time in which
+   * they get events does not count: a small window can be megabytes behind (seed 323).
+   */
+  @Override
+  public void settle() {
+    long[] versions = oracle.lastVersions();
+    long bound = world.nowNanos() + CATCH_UP_NANOS;
+    String lack = lack(versions);
+    while (lack != null && world.nowNanos() < bound) {
+      long before = eventsOfThoseBehind(versions);
+      world.runUntil(world.nowNanos() + STEP_NANOS);
+      bound += eventsOfThoseBehind(versions) > before ? STEP_NANOS : 0;
+      lack = lack(versions);
+    }
+    if (lack != null) {
+      oracle.owed(lack + ", although the cluster is healed");
+    }
+    clients.forEach(WatchClient::close);
+  }
+
+  private long eventsOfThoseBehind(long[] versions) {
+    return clients.stream()
+        .filter(client -> client.lack(versions) != null)
+        .mapToLong(WatchClient::events)
+        .sum();
+  }
+
+  private @Nullable String lack(long[] versions) {
+    for (WatchClient client : clients) {
+      String lack = client.lack(versions);
+      if (lack != null) {
+        return lack;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,81 @@
+package io.apexkv.sim.run;
+
+import io.apexkv.sim.feature.Feature;
+import io.apexkv.sim.feature.FeatureKind;
+import io.apexkv.sim.feature.Scene;
+import io.apexkv.sim.feature.downtimes.DowntimeFeature;
+import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
+import io.apexkv.sim.feature.locks.LockFeature;
+import io.apexkv.sim.feature.membership.MembershipFeature;
+import io.apexkv.sim.feature.plain.PlainFeature;
+import io.apexkv.sim.feature.raft.RaftFeature;
+import io.apexkv.sim.feature.restores.RestoreFeature;
+import io.apexkv.sim.feature.scans.ScanFeature;
+import io.apexkv.sim.feature.transactions.TransactionFeature;
+import io.apexkv.sim.feature.watches.WatchFeature;
+import io.apexkv.sim.marks.Mark;
+import io.apexkv.sim.marks.RarePath;
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.Planner;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** All features of the simulator, and what follows from them: plans, checks and marks. */
+public final class Features {
+
+  /**
+   * In the order in which a run calls them. Whatever writes while it settles comes before {@link
+   * RaftFeature}, which waits until all is applied. The last two judge by letting the world go on.
+   */
+  private static final List<FeatureKind> ALL =
+      List.of(
+          PlainFeature.KIND,
+          TransactionFeature.KIND,
+          LockFeature.KIND,
+          ScanFeature.KIND,
+          DowntimeFeature.KIND,
+          KeyspaceFeature.KIND,
+          RaftFeature.KIND,
+          WatchFeature.KIND,
+          RestoreFeature.KIND,
+          MembershipFeature.KIND);
+
+  /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
+  public static final List<String> CHECKS =
+      Stream.concat(Stream.of("determinism"), ALL.stream().flatMap(kind -> kind.checks().stream()))
+          .distinct()
+          .sorted()
+          .toList();
+
+  /** All marks. */
+  public static final List<Mark> MARKS =
+      Stream.concat(
+              Stream.of(RarePath.values()), ALL.stream().flatMap(kind -> kind.marks().stream()))
+          .toList();
+
+  private Features() {}
+
+  /** The plan of a seed. Every fifth seed, those that end in 4 or 9, changes its cluster. */
+  public static Plan plan(long seed) {
+    return plan(seed, Math.floorMod(seed, 5) == 4);
+  }
+
+  /** The plan of a seed with or without changes of its cluster. */
+  public static Plan plan(long seed, boolean changesCluster) {
+    Plan plan = Planner.base(seed, changesCluster);
+    for (FeatureKind kind : ALL) {
+      plan = kind.draw(plan);
+    }
+    return plan;
+  }
+
+  /** The plan of a seed with {@code --keyspaces}, and no other option. */
+  public static Plan planWithKeyspaces(long seed) {
+    return KeyspaceFeature.addTo(plan(seed));
+  }
+
+  /** Makes those that the plan of a scene has. */
+  static List<Feature> in(Scene scene) {
+    return ALL.stream().flatMap(kind -> kind.make(scene).stream()).toList();
+  }
+}

@@ -1,0 +1,58 @@
+package io.apexkv.sim.feature.keyspaces;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.run.Features;
+import io.apexkv.sim.run.KernelSubject;
+import io.apexkv.sim.run.Run;
+import io.apexkv.sim.run.RunResult;
+import io.apexkv.sim.scenario.ScenarioReader;
+import io.apexkv.sim.scenario.ScenarioWriter;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("full")
+class KeyspaceRunTest {
+
+  private static void assertPassesThrough(long seed, String... marks) {
+    RunResult result =
+        new Run(Features.planWithKeyspaces(seed), KernelSubject.FACTORY, Set.of()).run();
+    assertNull(result.failure());
+    for (String mark : marks) {
+      assertTrue(result.marks().containsKey(mark), mark);
+    }
+  }
+
+  @Test
+  void aSloppyKeyspaceKeepsItsPromises() {
+    assertPassesThrough(2, "sloppy answer", "hints delivered", "tombstones forgotten");
+  }
+
+  @Test
+  void soDoesOneThatMoves() {
+    assertPassesThrough(4, "copies moved", "epoch refused", "read repair");
+  }
+
+  /** It was taken for dead, left group 0, and came back before it was gone. */
+  @Test
+  void aServerThatLeavesAndGetsNoMoreMapsIsNotWaitedFor() {
+    Plan plan = KeyspaceFeature.addTo(Features.plan(485, true));
+    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
+  @Test
+  void onlyTheOptionGivesASeedKeyspacesAndItsScenarioKeepsThem() {
+    for (long seed = 1; seed <= 30; seed++) {
+      assertEquals(List.of(), Features.plan(seed).keyspaces());
+      Plan plan = Features.planWithKeyspaces(seed);
+      plan.keyspaces().forEach(keyspace -> assertEquals("", keyspace.settings().problem()));
+      String scenario = ScenarioWriter.write("A seed.", plan);
+      assertEquals(plan, ScenarioReader.read("seed.scenario", scenario).plan());
+    }
+  }
+}
