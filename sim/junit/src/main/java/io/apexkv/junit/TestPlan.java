@@ -87,7 +87,9 @@ final class TestPlan {
             0,
             KeyShape.UNIFORM,
             Arrival.values()[0],
-            ValueShape.values()[0]);
+            ValueShape.values()[0],
+            /* transactionClients= */ 0,
+            /* keyspaceClients= */ 0);
     return new Plan(
         seed,
         cluster,

@@ -34,7 +34,6 @@ public class IdleClusterBenchmark {
 
   /** Attaches the checks; there is a leader before anything is measured. */
   public IdleClusterBenchmark() {
-
     world.observe(new Oracles(world, Set.of()));
     world.queue().bound(Long.MAX_VALUE);
     world.runUntil(5 * SECOND_NANOS);

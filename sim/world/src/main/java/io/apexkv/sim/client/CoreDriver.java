@@ -56,13 +56,7 @@ public final class CoreDriver implements ClientPort, Transport {
 
   /** The same with a window of its own. */
   public CoreDriver(World world, SessionsInUse oracle, int client, int window) {
-    this(
-        world,
-        oracle,
-        client,
-        usual(world, client)
-            .withSessionWindow(window)
-            .withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI));
+    this(world, oracle, client, impatient(world, client).withSessionWindow(window));
   }
 
   /** A core with settings of its own, for a client with a number from 0; nobody judges it. */
@@ -93,9 +87,11 @@ public final class CoreDriver implements ClientPort, Transport {
 
   /** A core that is as impatient as the others, but sends each write only once. */
   public static CoreDriver withoutSessions(World world, int client) {
-    ClientSettings settings = usual(world, client).withSessions(false);
-    return new CoreDriver(
-        world, client, settings.withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI));
+    return new CoreDriver(world, client, impatient(world, client).withSessions(false));
+  }
+
+  private static ClientSettings impatient(World world, int client) {
+    return usual(world, client).withTimeouts(3_000 * MILLI, 400 * MILLI, 200 * MILLI);
   }
 
   /** The settings that an application has by default, with the addresses of all nodes. */

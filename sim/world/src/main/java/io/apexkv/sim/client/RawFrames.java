@@ -39,7 +39,6 @@ public final class RawFrames {
               case PUT -> 4 + value.length;
               case CAS -> 1 + (expects ? 4 + expected.length : 0) + 4 + value.length;
             };
-
     int flags = (ordered ? 0 : ClientFrame.FLAG_REDIRECT) | (sequence & 1) | moreFlags;
     ByteBuffer payload = ByteBuffer.allocate(bytes);
     string(payload, key);
@@ -64,7 +63,6 @@ public final class RawFrames {
 
   /** A LONG_TXN with the flags and the sequence of another request. */
   static byte[] asLong(ByteBuffer other, byte[] payload) {
-
     int flags = ClientFrame.flags(other, 0);
     int sequence = ClientFrame.sequence(other, 0);
     return frame(ClientCommand.LONG_TXN, flags, sequence, payload);

@@ -40,7 +40,7 @@ public abstract class SimClient {
   public void readAll() {}
 
   /** Reads of {@link #readAll} that were not served. */
-  public int unread() {
+  public int unserved() {
     return 0;
   }
 

@@ -282,7 +282,6 @@ public final class PeerNetwork {
       hears.peerFrame(link.nodes[from], link.nodes[to], delivery.sentNanos, delivery.frame, fate);
     }
     if (arrives) {
-
       port(link, to).message(link.nodes[from], delivery.frame);
     }
   }

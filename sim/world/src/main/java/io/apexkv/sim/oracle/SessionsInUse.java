@@ -86,7 +86,6 @@ public final class SessionsInUse extends Oracle {
   /** A command found no session. */
   public void gone(int group, long session, long nowNanos) {
     long idleNanos = nowNanos - use(group, session).usedNanos;
-
     if (idleNanos < safeNanos && !isOff && !writesWereLost) {
       throw violation(
           "session "

@@ -35,7 +35,9 @@ public final class ChosenKeys {
         usual.forwardPerMillion(),
         KeyShape.UNIFORM,
         Arrival.STEADY,
-        usual.valueShape());
+        usual.valueShape(),
+        usual.transactionClients(),
+        usual.keyspaceClients());
   }
 
   /** Whether a workload is such an attack. */

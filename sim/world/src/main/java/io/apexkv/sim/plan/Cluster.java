@@ -32,23 +32,10 @@ public record Cluster(
     int spares,
     int level) {
 
-  /** A cluster that stays at level 0. */
-  public Cluster(
-      int nodes,
-      int groups,
-      Timing timing,
-      Limits limits,
-      int chunkBytes,
-      int memoryChunks,
-      DurabilityMode durability,
-      int spares) {
-    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, 0);
-  }
-
-  /** A cluster of founders with the usual durability. */
+  /** A cluster of founders with the usual durability, which stays at level 0. */
   public Cluster(
       int nodes, int groups, Timing timing, Limits limits, int chunkBytes, int memoryChunks) {
-    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE, 0);
+    this(nodes, groups, timing, limits, chunkBytes, memoryChunks, DurabilityMode.DURABLE, 0, 0);
   }
 
   /** The same cluster with another durability. */

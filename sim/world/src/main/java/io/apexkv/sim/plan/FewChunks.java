@@ -82,6 +82,8 @@ final class FewChunks {
         usual.forwardPerMillion(),
         KeyShape.UNIFORM, // what a crowd does to one key takes long to judge
         usual.arrival() == Arrival.TOGETHER ? Arrival.TRAINS : usual.arrival(),
-        usual.valueShape());
+        usual.valueShape(),
+        usual.transactionClients(),
+        usual.keyspaceClients());
   }
 }

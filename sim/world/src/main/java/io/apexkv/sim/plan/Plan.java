@@ -64,6 +64,7 @@ public record Plan(
   /** The same plan but for these. */
   private Plan with(
       Shapes newShapes,
+      List<FaultKind> newEnabled,
       List<Fault> newFaults,
       long newSafetyNanos,
       long newLivenessNanos,
@@ -74,7 +75,7 @@ public record Plan(
         cluster,
         newShapes,
         workload,
-        enabled,
+        newEnabled,
         newFaults,
         newSafetyNanos,
         newLivenessNanos,
@@ -85,25 +86,14 @@ public record Plan(
 
   /** The same plan with other faults, for tests and shrinking. */
   public Plan withFaults(List<Fault> others) {
-    return with(shapes, others, safetyNanos, livenessNanos, core, strikes);
+    return with(shapes, enabled, others, safetyNanos, livenessNanos, core, strikes);
   }
 
   /** The same plan with other faults, of which some may be of a kind that was not enabled. */
   public Plan withFaults(List<Fault> others, FaultKind kind) {
     List<FaultKind> kinds =
         Stream.concat(enabled.stream(), Stream.of(kind)).distinct().sorted().toList();
-    return new Plan(
-        seed,
-        cluster,
-        shapes,
-        workload,
-        kinds,
-        others,
-        safetyNanos,
-        livenessNanos,
-        core,
-        outsiders,
-        strikes);
+    return with(shapes, kinds, others, safetyNanos, livenessNanos, core, strikes);
   }
 
   /** The same plan with another fault in a place. */
@@ -115,12 +105,12 @@ public record Plan(
 
   /** The same plan with other frames that suffer. */
   public Plan withStrikes(List<Strike> others) {
-    return with(shapes, faults, safetyNanos, livenessNanos, core, others);
+    return with(shapes, enabled, faults, safetyNanos, livenessNanos, core, others);
   }
 
   /** The same plan with phases of other lengths. */
   public Plan withPhases(long newSafetyNanos, long newLivenessNanos) {
-    return with(shapes, faults, newSafetyNanos, newLivenessNanos, core, strikes);
+    return with(shapes, enabled, faults, newSafetyNanos, newLivenessNanos, core, strikes);
   }
 
   /** The same plan without the faults of some kinds. */
@@ -136,7 +126,7 @@ public record Plan(
 
   /** The same plan, where ordinary delays have no tails: calm weather, besides no storms. */
   public Plan withoutTails() {
-    return with(shapes.withoutTails(), faults, safetyNanos, livenessNanos, core, strikes);
+    return with(shapes.withoutTails(), enabled, faults, safetyNanos, livenessNanos, core, strikes);
   }
 
   /** The same plan without clients of transactions. */
@@ -162,7 +152,7 @@ public record Plan(
 
   /** The same plan with all nodes in the core, so that nothing is wrong with any in the end. */
   public Plan withWholeCore() {
-    return with(shapes, faults, safetyNanos, livenessNanos, cluster.everyNode(), strikes);
+    return with(shapes, enabled, faults, safetyNanos, livenessNanos, cluster.everyNode(), strikes);
   }
 
   /** The whole plan as lines for a person. */

@@ -81,7 +81,6 @@ public final class Planner {
     if (!cluster.hasFewChunks() && cluster.groups() == 1 && section(luck, 13).chance(1, 8)) {
       workload = ChosenKeys.workload(section(luck, 14), workload);
     }
-
     Prng messages = section(luck, 15);
     if (messages.chance(1, 8)) {
       // One entry a message, and mostly one message at a time: who falls, falls in between.
@@ -136,7 +135,6 @@ public final class Planner {
     if (section(luck, 8).chance(1, 3)) {
       faults = inTurn(faults, 2 * cluster.timing().electionTimeoutNanos());
     }
-
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
     return new Plan(
@@ -325,7 +323,9 @@ public final class Planner {
         oneOf(prng, new Integer[] {0, 500_000, 1_000_000}),
         keyShape,
         crowd && arrival == Arrival.TOGETHER ? Arrival.TRAINS : arrival,
-        oneOf(prng, ValueShape.values()));
+        oneOf(prng, ValueShape.values()),
+        /* transactionClients= */ 0,
+        /* keyspaceClients= */ 0);
   }
 
   /** What clients mostly do; what is left to a hundred are CAS. */

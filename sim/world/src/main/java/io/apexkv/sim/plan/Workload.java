@@ -41,43 +41,6 @@ public record Workload(
     int transactionClients,
     int keyspaceClients) {
 
-  /** A workload without transactions and keyspaces. */
-  public Workload(
-      int sessionClients,
-      int rawClients,
-      int readers,
-      int window,
-      int keys,
-      long thinkNanos,
-      int getPercent,
-      int putPercent,
-      int delPercent,
-      int valueBytes,
-      int largePerMillion,
-      int forwardPerMillion,
-      KeyShape keyShape,
-      Arrival arrival,
-      ValueShape valueShape) {
-    this(
-        sessionClients,
-        rawClients,
-        readers,
-        window,
-        keys,
-        thinkNanos,
-        getPercent,
-        putPercent,
-        delPercent,
-        valueBytes,
-        largePerMillion,
-        forwardPerMillion,
-        keyShape,
-        arrival,
-        valueShape,
-        0,
-        0);
-  }
-
   /** The same with so many clients of transactions. */
   public Workload withTransactionClients(int count) {
     return with(thinkNanos, count, keyspaceClients);

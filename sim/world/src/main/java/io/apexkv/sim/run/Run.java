@@ -106,7 +106,7 @@ public final class Run {
     features.forEach(Feature::steady);
     scene.clients().forEach(SimClient::readAll);
     scene.rest(READ_ALL_NANOS);
-    scene.convergence().readable(scene.sum(SimClient::unread));
+    scene.convergence().readable(scene.sum(SimClient::unserved));
     if (scene.isMemoryFull()) {
       scene.clients().forEach(SimClient::deleteAll);
       scene.rest(DELETE_ALL_NANOS);

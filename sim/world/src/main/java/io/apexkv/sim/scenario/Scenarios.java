@@ -21,8 +21,8 @@ public final class Scenarios {
   /**
    * Runs one.
    *
-   * @param off names of checks that don't judge, those of {@link io.apexkv.sim.oracle.Checks} or
-   *     {@link #EXPECTATIONS}
+   * @param off names of checks that don't judge, those of {@link io.apexkv.sim.run.Features#CHECKS}
+   *     or {@link #EXPECTATIONS}
    */
   public static ScenarioResult run(Scenario scenario, SubjectFactory factory, Set<String> off) {
     if (scenario.isScript()) {

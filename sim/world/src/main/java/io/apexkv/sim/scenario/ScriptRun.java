@@ -40,7 +40,6 @@ final class ScriptRun {
   private static final int ELECTION_TIMEOUTS = 40;
 
   private final Scenario scenario;
-
   private final World world;
   private final Scene scene;
   private final RestoreFeature restores;
@@ -56,9 +55,7 @@ final class ScriptRun {
    */
   ScriptRun(Scenario scenario, SubjectFactory factory, Set<String> off) {
     this.scenario = scenario;
-
     this.world = World.idle(scenario.plan(), factory);
-
     this.scene = new Scene(world, off);
     this.restores = new RestoreFeature(scene, text::state);
     this.tracer = new Tracer(world, text);

@@ -28,7 +28,6 @@ public final class AdministratorLink implements ClientPort {
   private static final long PATIENCE_NANOS = 500 * MILLI;
 
   private final World world;
-
   private byte[] request = {};
   private Predicate<ByteBuffer> ends = answer -> true;
   private @Nullable ClientConnection connection;

@@ -320,7 +320,6 @@ public final class World {
       return;
     }
     traces[event.ordinal()]++;
-
     node.needsRoom &= event != Trace.RECOVERED;
     if (event == Trace.SERVER_GONE) {
       node.learnsGone((int) first);

@@ -76,7 +76,6 @@ final class DeadlineClient extends SimClient {
   }
 
   private void act() {
-
     start();
     watchNodes();
     if (pending() > 0) {
@@ -110,9 +109,7 @@ final class DeadlineClient extends SimClient {
     submit(
         core,
         ClientRequest.transact(new Transaction().grant(LEASE, Duration.ofMillis(SHORT_MILLIS))),
-        outcome -> {
-          hasLease = outcome instanceof TransactionResult;
-        });
+        outcome -> hasLease = outcome instanceof TransactionResult);
   }
 
   private static Transaction makeOrLook() {

@@ -12,7 +12,6 @@ final class KeyspaceSteward {
 
   private final World world;
   private final PlannedKeyspace planned;
-
   private final AdministratorLink link;
   private int id;
   private boolean isDropping;
@@ -20,7 +19,6 @@ final class KeyspaceSteward {
   KeyspaceSteward(World world, PlannedKeyspace planned) {
     this.world = world;
     this.planned = planned;
-
     link = new AdministratorLink(world);
   }
 

@@ -53,7 +53,6 @@ final class StampedClient extends SimClient {
   }
 
   private void act() {
-
     StampedLink present = link;
     if (present == null || present.isClosed()) {
       connect();

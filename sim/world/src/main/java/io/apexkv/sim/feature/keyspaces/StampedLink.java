@@ -88,7 +88,6 @@ final class StampedLink implements ClientPort {
   private byte[] frame(String name, Wish wish, int sequence) {
     boolean isPut = wish.verb() == Verb.PUT;
     int bytes = 9 + name.length() + wish.key().length() + (isPut ? 4 + wish.value().length() : 0);
-
     int flags = isOrdered ? 0 : ClientFrame.FLAG_REDIRECT;
     ByteBuffer payload = ByteBuffer.allocate(bytes);
     RawFrames.string(payload, name.getBytes(ISO_8859_1));

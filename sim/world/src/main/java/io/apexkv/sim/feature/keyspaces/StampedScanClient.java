@@ -75,7 +75,6 @@ final class StampedScanClient extends SimClient implements ClientPort {
 
   private void act() {
     ClientConnection present = connection;
-
     if (present == null) {
       node = 1 + (int) prng.below(world.size());
       waitsSinceNanos = world.nowNanos();

@@ -54,8 +54,9 @@ final class LastClient extends SimClient {
     make(IntStream.range(0, keys).mapToObj(SimRequest::get).toList(), AT_ONCE + keys / 128);
   }
 
+  /** Of the requests made last: how many were not served, or not tried any more. */
   @Override
-  public int unread() {
+  public int unserved() {
     return unserved;
   }
 
@@ -79,15 +80,9 @@ final class LastClient extends SimClient {
     }
   }
 
-  /** Of the requests made last: how many were not served, or not tried any more. */
-  int unserved() {
-    return unserved;
-  }
-
   private void next(int slot) {
     SimRequest request = waiting.poll();
     if (request != null) {
-
       attempt(slot, request, 1);
     }
   }
@@ -118,7 +113,6 @@ final class LastClient extends SimClient {
       unserved += 1 + waiting.size();
       waiting.clear();
     }
-
     next(slot);
   }
 }

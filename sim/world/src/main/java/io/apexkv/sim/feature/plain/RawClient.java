@@ -326,7 +326,6 @@ final class RawClient extends SimClient implements ClientPort {
       world.mark(PlainFeature.READ_WAITED_FOR_DEPOSED_LEADER);
     }
     if (!word.failed()) {
-
       order.unknown(pending.request.key(), pending.operation);
       return;
     }

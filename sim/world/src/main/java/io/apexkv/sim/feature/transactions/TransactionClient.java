@@ -72,7 +72,7 @@ final class TransactionClient extends SimClient {
   }
 
   @Override
-  public int unread() {
+  public int unserved() {
     return unread;
   }
 

@@ -25,7 +25,8 @@ class RequestGeneratorTest {
   private static RequestGenerator requests(KeyShape keys, Arrival arrival, ValueShape values) {
     Plan plan = Features.plan(1);
     Workload workload =
-        new Workload(1, 1, 0, 1, KEYS, 10 * MILLI, 0, 100, 0, 40, 0, 0, keys, arrival, values);
+        new Workload(
+            1, 1, 0, 1, KEYS, 10 * MILLI, 0, 100, 0, 40, 0, 0, keys, arrival, values, 0, 0);
     return new RequestGenerator(plan.with(plan.cluster(), workload), new Luck(1), 0);
   }
 
@@ -97,7 +98,9 @@ class RequestGeneratorTest {
             0,
             KeyShape.UNIFORM,
             Arrival.STEADY,
-            ValueShape.FIXED);
+            ValueShape.FIXED,
+            0,
+            0);
     Plan shaped = plan.with(plan.cluster(), oneWrites);
     RequestGenerator writer = new RequestGenerator(shaped, new Luck(1), 0);
     RequestGenerator reader = new RequestGenerator(shaped, new Luck(1), 1);
