@@ -26,13 +26,13 @@ public final class BootId {
    * @param bootCounter how often its data directory was booted, this time included
    * @param seed the process's own
    */
-  static long first(long bootCounter, long seed) {
+  public static long first(long bootCounter, long seed) {
     return withoutBits(bootCounter)
         | (Streams.draw(seed, PURPOSE, bootCounter, 0, 0) >>> (Long.SIZE - RANDOM_BITS));
   }
 
   /** Makes the id of any process on the directory that had a {@link #first} one. */
-  static long of(long bootCounter, long seed, long firstBootId) {
+  public static long of(long bootCounter, long seed, long firstBootId) {
     return (first(bootCounter, seed) & ~DIRECTORY_MASK) | (firstBootId & DIRECTORY_MASK);
   }
 

@@ -1,7 +1,6 @@
 package io.apexkv.kernel;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.Identity;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ public record Claim(
   public record Heard(int node, long bootId) {}
 
   /** Most other servers that a claim names. */
-  static final int MOST_OTHERS = 80;
+  public static final int MOST_OTHERS = 80;
 
   private static final int HEAD_BYTES = 28;
   private static final int ROW_BYTES = 10;
@@ -103,7 +102,7 @@ public record Claim(
   }
 
   /** Whether this server has heard a boot of the other that a readmitted directory never had. */
-  boolean knowsLostBoot(Claim other) {
+  public boolean knowsLostBoot(Claim other) {
     return other.refusedBootId != 0 && BootId.isSkipped(heard(other.node), other.refusedBootId);
   }
 
@@ -111,7 +110,7 @@ public record Claim(
    * Whether the other server's directory can't be the one that this server has heard. Other bits in
    * an earlier boot id do not show that, because a release draws all of them at each boot.
    */
-  boolean knowsAnotherDirectory(Claim other) {
+  public boolean knowsAnotherDirectory(Claim other) {
     long heard = heard(other.node);
     return heard != 0
         && !BootId.isOfSameDirectory(heard, other.bootId)
@@ -119,7 +118,7 @@ public record Claim(
   }
 
   /** Whether all that this server remembers under the other's id is about the other. */
-  boolean isWitnessOf(Claim other) {
+  public boolean isWitnessOf(Claim other) {
     if (lineage() != 0 && other.lineage() != 0) {
       return lineage() == other.lineage();
     }

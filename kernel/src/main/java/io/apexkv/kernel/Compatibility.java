@@ -1,16 +1,27 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.wire.ClusterLevel;
+
 /**
  * What a node does for the programs of earlier releases.
  *
- * @param heldLevel the cluster's {@linkplain Levels level} does not rise above this one, so that
- *     servers can go back to an older program
+ * @param heldLevel the cluster's level does not rise above this one, so that servers can go back to
+ *     an older program
  * @param oldClients whether the node serves clients that read only version 1 of DESCRIPTION
  */
 public record Compatibility(int heldLevel, boolean oldClients) {
 
-  /** The level of this program. */
-  public static final int PROGRAM_LEVEL = Levels.PROGRAM;
+  /**
+   * The level of this program. Add 1 when servers begin to write what older ones can't read. A node
+   * reads its log before it has the map. So a level with new kinds of entries must also raise the
+   * disk format's version, before it logs the first one.
+   *
+   * <pre>
+   *   1  scans of quorum keyspaces
+   *   2  disk format 5; docs/guides/upgrading.md lists the rest
+   * </pre>
+   */
+  public static final int PROGRAM_LEVEL = ClusterLevel.TWO;
 
   /** The level rises as far as the programs allow, and clients are not old. */
   public static final Compatibility DEFAULT = new Compatibility(Integer.MAX_VALUE, false);

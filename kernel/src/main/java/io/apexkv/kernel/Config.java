@@ -1,7 +1,5 @@
 package io.apexkv.kernel;
 
-import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Placement;
 import java.util.List;
@@ -43,6 +41,9 @@ public record Config(
    * its own, and is its only voter. It begins with the cluster's first keyspace.
    */
   public static final long LOCAL_GROUP = MAX_GROUPS + 1;
+
+  /** Most servers of a cluster, including those that leave. */
+  public static final int MAX_SERVERS = 32;
 
   /** Most founders of a cluster. */
   public static final int MAX_FOUNDERS = 9;
@@ -100,7 +101,7 @@ public record Config(
     if (!listed) {
       throw new IllegalArgumentException("node " + node + " is not one of the members " + members);
     }
-    int most = joined ? ClusterMap.MAX_SERVERS : MAX_FOUNDERS;
+    int most = joined ? MAX_SERVERS : MAX_FOUNDERS;
     if (members.size() > most) {
       throw new IllegalArgumentException("at most " + most + " members, but got " + members.size());
     }
@@ -133,10 +134,10 @@ public record Config(
               + " and "
               + limits.walSegmentBytes());
     }
-    if (SessionTable.mostBytes(limits.sessionWindow()) > memory.chunkBytes()) {
+    if (MemoryPools.mostSessionBytes(limits) > memory.chunkBytes()) {
       throw new IllegalArgumentException(
           "a chunk of memory holds a session with all the answers of its window ("
-              + SessionTable.mostBytes(limits.sessionWindow())
+              + MemoryPools.mostSessionBytes(limits)
               + " bytes), but has "
               + memory.chunkBytes());
     }
@@ -191,7 +192,7 @@ public record Config(
 
   /** Whether a group holds linearizable keys: it is neither the map's nor the local one. */
   public static boolean isPartition(long group) {
-    return group != ClusterMap.GROUP && group != LOCAL_GROUP;
+    return group >= 1 && group <= MAX_GROUPS;
   }
 
   /** When an entry of a group counts as stored. Only partitions can be unsafe. */
@@ -222,7 +223,7 @@ public record Config(
   }
 
   /** The same with another view of its memory. */
-  Config with(Memory other) {
+  public Config with(Memory other) {
     return new Config(
         cluster,
         node,

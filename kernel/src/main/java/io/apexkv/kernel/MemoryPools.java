@@ -1,8 +1,5 @@
 package io.apexkv.kernel;
 
-import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.store.Slabs;
-
 /**
  * How a node's memory is divided: into three pools, whose sizes do not change. A server that joins
  * takes nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its
@@ -28,6 +25,18 @@ import io.apexkv.kernel.store.Slabs;
  * ({@link SpareMemory}).
  */
 public final class MemoryPools {
+
+  /** Bytes of a table's page; every table that holds anything has one at least. */
+  public static final int PAGE_BYTES = 16 << 10;
+
+  /** Bytes of a page of the ordered keys; every engine that holds anything has one at least. */
+  public static final int KEY_PAGE_BYTES = 4096;
+
+  /** Bytes of a session without its answers. */
+  public static final int SESSION_BYTES = 56;
+
+  /** Bytes of an answer that a session keeps. */
+  public static final int KEPT_ANSWER_BYTES = 9;
 
   private static final int LOG_BUFFERS = 6;
   private static final int LEAST_TAIL = 2;
@@ -80,7 +89,7 @@ public final class MemoryPools {
    *
    * @return the chunks that their messages need besides, if that is more servers than ever
    */
-  int connect(int servers) {
+  public int connect(int servers) {
     int more = Math.max(0, servers - others);
     others += more;
     acceptedBytes = acceptedBytes(others, limits);
@@ -107,9 +116,15 @@ public final class MemoryPools {
   public static int leastChunks(int groups, int members, Limits limits, int chunkBytes) {
     int others = members - 1;
     // Each group has a table of keys and one of sessions, and a page of ordered keys.
-    int tables = Math.ceilDiv(groups * (2 * Slabs.PAGE_BYTES + Slabs.KEY_PAGE_BYTES), chunkBytes);
+    int tables = Math.ceilDiv(groups * (2 * PAGE_BYTES + KEY_PAGE_BYTES), chunkBytes);
     int values = LEAST_VALUES + tables + sharedChunks(others, limits, chunkBytes);
     return LOG_BUFFERS + LEAST_TAIL + messageChunks(others) + LEAST_KEPT + values;
+  }
+
+  /** Bytes of a session all of whose window is in use. It has room for a power of two. */
+  static int mostSessionBytes(Limits limits) {
+    int answerBits = Integer.SIZE - Integer.numberOfLeadingZeros(limits.sessionWindow() - 1);
+    return SESSION_BYTES + (KEPT_ANSWER_BYTES << answerBits);
   }
 
   private static int messageChunks(int others) {
@@ -123,10 +138,7 @@ public final class MemoryPools {
 
   /** One entry can always be accepted, however many nodes share the reserve. */
   private static long acceptedBytes(int others, Limits limits) {
-    int largest =
-        Limits.MAX_KEY_BYTES
-            + limits.maxValueBytes()
-            + SessionTable.mostBytes(limits.sessionWindow());
+    int largest = Limits.MAX_KEY_BYTES + limits.maxValueBytes() + mostSessionBytes(limits);
     return others == 0 ? Long.MAX_VALUE : Math.max(limits.pendingBytes() / others, largest);
   }
 

@@ -38,7 +38,7 @@ public record RecentBoots(List<Boot> boots) {
    * Why this directory is not what became of one that was heard in a boot, with a log of some
    * length. Empty if it may be.
    */
-  String contradiction(long heardBootId, long heardPosition) {
+  public String contradiction(long heardBootId, long heardPosition) {
     long heard = BootId.counter(heardBootId);
     for (Boot boot : boots) {
       long counter = BootId.counter(boot.bootId);

@@ -18,7 +18,7 @@ public final class TraceQueue {
   }
 
   /** Tells the host everything, in order. */
-  void emit(Host host) {
+  public void emit(Host host) {
     while (!rows.isEmpty()) {
       int event = (int) rows.removeFirst();
       host.trace(EVENTS[event], rows.removeFirst(), rows.removeFirst(), rows.removeFirst());

@@ -3,7 +3,6 @@ package io.apexkv.kernel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.map.Identity;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.map;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
@@ -47,11 +49,8 @@ public record ClusterMap(
   /** The group that holds the map. */
   public static final long GROUP = 0;
 
-  /** Most servers of a cluster, including those that leave. */
-  public static final int MAX_SERVERS = 32;
-
   /** Most other servers that a node deals with at once: some that are gone may still greet it. */
-  public static final int MAX_PEERS = MAX_SERVERS + 8;
+  public static final int MAX_PEERS = Config.MAX_SERVERS + 8;
 
   /** What a server that has joined knows until it gets the map. */
   public static final ClusterMap UNKNOWN =

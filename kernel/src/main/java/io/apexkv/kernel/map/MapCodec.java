@@ -3,6 +3,7 @@ package io.apexkv.kernel.map;
 import static io.apexkv.kernel.map.FieldReader.require;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.swim.Opinion;
@@ -250,7 +251,7 @@ public final class MapCodec {
     for (FieldReader table = in.row(); table.hasMore(); ) {
       ServerRow server = server(table.row());
       require(server.id() > lastId && server.id() <= highestServer);
-      require(servers.size() < ClusterMap.MAX_SERVERS);
+      require(servers.size() < Config.MAX_SERVERS);
       lastId = server.id();
       servers.add(server);
     }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.map;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.ServerRow.State;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -125,8 +126,8 @@ public final class MapRules {
             + "' if that server is lost";
       }
     }
-    if (map.servers().size() >= ClusterMap.MAX_SERVERS) {
-      return "the cluster has " + ClusterMap.MAX_SERVERS + " servers, the most; remove one first";
+    if (map.servers().size() >= Config.MAX_SERVERS) {
+      return "the cluster has " + Config.MAX_SERVERS + " servers, the most; remove one first";
     }
     if (map.highestServer() >= MAX_SERVER_ID) {
       return "the server ids up to 65535 are used up; restore a backup into a new cluster";

@@ -127,6 +127,11 @@ public final class Groups implements PeerReceiver {
     return groups.at(place);
   }
 
+  /** Whether a group was {@linkplain #vacate vacated}, and another has its place. */
+  public boolean isDropped(Group group) {
+    return groups.at(group.place()) != group;
+  }
+
   /** The places of all groups; not to be changed. */
   public GroupSet all() {
     return groups.all();

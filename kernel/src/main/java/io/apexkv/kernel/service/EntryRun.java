@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
  * old ones even of those that are committed in memory. So a read is good for the entries only that
  * were durable and committed when it was asked for. Those stay.
  */
-final class EntryRun {
+final class EntryRun implements Service.LogView.Run {
 
   private final Service.LogView log;
 
@@ -51,7 +51,7 @@ final class EntryRun {
     if (!asked) {
       release(); // it is of before a snapshot
       asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));
-      log.readForApply(group.view().group(), index);
+      log.readForApply(group, index, this);
     }
     return false;
   }
@@ -71,8 +71,8 @@ final class EntryRun {
     lastAsked = lastIndex;
   }
 
-  /** Takes over what was read. */
-  void answer(long newFirstIndex, int newCount, ByteBuffer buffer, int offset) {
+  @Override
+  public void answer(long newFirstIndex, int newCount, ByteBuffer buffer, int offset) {
     asked = false;
     entries = buffer;
     firstIndex = newFirstIndex;

@@ -307,11 +307,6 @@ final class GroupService implements Applier.Results {
     }
   }
 
-  void onReadBack(long firstIndex, int count, ByteBuffer entries, int offset) {
-    entryRun.answer(firstIndex, count, entries, offset);
-    raft.visitAgain();
-  }
-
   /**
    * This node drops its replica of the group: settles what is pending. The keys are left, for
    * {@link Engine#clear}.

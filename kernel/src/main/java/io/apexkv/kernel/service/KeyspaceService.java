@@ -17,7 +17,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Joins the quorum keyspaces to the rest of a node. Until the map has the first one, there is no
@@ -76,10 +75,6 @@ public final class KeyspaceService {
     if (local != null) {
       local.node().booted(context.bootCounter);
     }
-  }
-
-  void onReadBack(long firstIndex, int count, ByteBuffer entries, int offset) {
-    Objects.requireNonNull(local).onReadBack(firstIndex, count, entries, offset);
   }
 
   /** Handles IN_KEYSPACE and GET_KEYSPACES. */

@@ -200,11 +200,6 @@ final class LocalGroup implements LocalLog, GroupState {
     return true;
   }
 
-  void onReadBack(long firstIndex, int count, ByteBuffer entries, int offset) {
-    entryRun.answer(firstIndex, count, entries, offset);
-    raft.visitAgain();
-  }
-
   // What snapshots save and load.
 
   @Override

@@ -24,10 +24,10 @@ public final class LogEntry {
   static final int OPERATION = 24;
 
   /** Where the parts of a command's operation begin. */
-  static final int OPERATION_PARTS = OPERATION + 1;
+  public static final int OPERATION_PARTS = OPERATION + 1;
 
   /** Bytes of an OPEN_SESSION. */
-  static final int OPEN_BYTES = 24;
+  public static final int OPEN_BYTES = 24;
 
   /** Bytes of a CLOSE_SESSION. */
   static final int CLOSE_BYTES = 8;
@@ -70,7 +70,7 @@ public final class LogEntry {
    *
    * @param length of the payload
    */
-  static long sessionOpened(long index, ByteBuffer payload, int offset, int length) {
+  public static long sessionOpened(long index, ByteBuffer payload, int offset, int length) {
     return length < OPEN_BYTES ? index : Mix.mix64(index ^ payload.getLong(offset + 16)) >>> 1;
   }
 
@@ -97,14 +97,14 @@ public final class LogEntry {
   }
 
   /** Writes the head of a command that belongs to no session. */
-  static void putSessionless(ByteBuffer payload, int offset, int operation) {
+  public static void putSessionless(ByteBuffer payload, int offset, int operation) {
     payload.putLong(offset, 0);
     payload.putLong(offset + 8, 0);
     payload.putLong(offset + 16, 0);
     payload.put(offset + OPERATION, (byte) operation);
   }
 
-  static void putOpen(
+  public static void putOpen(
       ByteBuffer payload,
       int offset,
       int window,

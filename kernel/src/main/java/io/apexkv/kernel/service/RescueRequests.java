@@ -1,5 +1,6 @@
 package io.apexkv.kernel.service;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -35,9 +36,7 @@ final class RescueRequests {
     boolean isValid =
         isGet
             ? bytes == Long.BYTES
-            : bytes % Long.BYTES == 0
-                && bytes >= REFOUND_BYTES
-                && lostCount <= ClusterMap.MAX_SERVERS;
+            : bytes % Long.BYTES == 0 && bytes >= REFOUND_BYTES && lostCount <= Config.MAX_SERVERS;
     long id = isValid ? frame.getLong(payload) : 0;
     if (!isValid) {
       context.answers.error(

@@ -70,8 +70,13 @@ public final class Service implements PeerReceiver {
     /** The version up to which the disk notes that a group's log is committed; 0 if it does not. */
     long committedVersion(long group);
 
-    /** Reads entries of a group from this index on, for {@link Service#onReadBack}. */
-    void readForApply(long group, long index);
+    /** Takes entries that were read. They stay where they are until {@link #endRead}. */
+    interface Run {
+      void answer(long firstIndex, int count, ByteBuffer buffer, int offset);
+    }
+
+    /** Reads entries of a group from this index on. Then the next flush visits the group. */
+    void readForApply(Group group, long index, Run run);
 
     /** What was read last is not needed any more; until then nothing else is read. */
     void endRead();
@@ -293,18 +298,6 @@ public final class Service implements PeerReceiver {
   public void leadershipLost(long group) {
     if (group != Config.LOCAL_GROUP) {
       groups.get(group).leadershipLost();
-    }
-  }
-
-  /**
-   * Entries that were read for {@link LogView#readForApply}. They stay where they are until {@link
-   * LogView#endRead}.
-   */
-  public void onReadBack(long group, long firstIndex, int count, ByteBuffer entries, int offset) {
-    if (group == Config.LOCAL_GROUP) {
-      keyspaces.onReadBack(firstIndex, count, entries, offset);
-    } else {
-      groups.get(group).onReadBack(firstIndex, count, entries, offset);
     }
   }
 

@@ -18,10 +18,10 @@ import java.nio.ByteBuffer;
  * and from nothing else (no clock, no settings of this node), so that replicas are equal at equal
  * index.
  */
-final class StateMachine {
+public final class StateMachine {
 
   /** What an applied entry answers to whoever waits for it. */
-  enum Outcome {
+  public enum Outcome {
     /** Nothing to say: a NOOP or a configuration. */
     NONE,
     /** Versions have jumped. Nobody waits for that. */
@@ -66,7 +66,7 @@ final class StateMachine {
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
 
-  StateMachine(Engine engine, SessionTable sessions) {
+  public StateMachine(Engine engine, SessionTable sessions) {
     this.engine = engine;
     this.sessions = sessions;
     dueKeys = new DueKeys(engine);
@@ -107,7 +107,7 @@ final class StateMachine {
    * anything of the entry takes effect: a replica without room waits before it and stays equal to
    * the others at this index.
    */
-  boolean hasRoom(int kind, ByteBuffer payload, int offset, int length) {
+  public boolean hasRoom(int kind, ByteBuffer payload, int offset, int length) {
     askedKind = kind;
     if (kind == EntryCodec.COMMAND) {
       askedSession = LogEntry.session(payload, offset);
@@ -140,7 +140,7 @@ final class StateMachine {
    *
    * @return {@link Engine#READY}, or a ticket to wait for before {@link #apply}
    */
-  long prefetch(int kind, ByteBuffer payload, int offset, int length) {
+  public long prefetch(int kind, ByteBuffer payload, int offset, int length) {
     if (kind != EntryCodec.COMMAND) {
       return Engine.READY;
     }
@@ -161,7 +161,7 @@ final class StateMachine {
   }
 
   /** Applies a committed entry that {@link #hasRoom} and whose key is resident. */
-  Outcome apply(
+  public Outcome apply(
       long index, int kind, long logTimeMillis, ByteBuffer payload, int offset, int length) {
     duplicate = false;
     sessions.expire(logTimeMillis);

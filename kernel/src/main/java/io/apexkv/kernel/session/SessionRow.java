@@ -1,5 +1,6 @@
 package io.apexkv.kernel.session;
 
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.store.Records;
 import java.nio.ByteBuffer;
 
@@ -27,10 +28,10 @@ final class SessionRow {
   private static final int WINDOW = 48;
   private static final int ANSWER_BITS = 52;
   private static final int HAS_WORKED = 53;
-  private static final int ANSWERS = 56;
+  private static final int ANSWERS = MemoryPools.SESSION_BYTES;
 
   /** Bytes of an answer with its result. */
-  static final int ANSWER_BYTES = 9;
+  static final int ANSWER_BYTES = MemoryPools.KEPT_ANSWER_BYTES;
 
   private static final int RESULT = 1;
   private static final ByteBuffer NO_ANSWER = ByteBuffer.allocate(ANSWER_BYTES);

@@ -79,11 +79,6 @@ public final class SessionTable {
     this.worked = new UseOrder(records);
   }
 
-  /** Bytes of a session all of whose window is in use; they have to fit in one chunk of memory. */
-  public static int mostBytes(int window) {
-    return SessionRow.bytes(Integer.SIZE - Integer.numberOfLeadingZeros(window - 1));
-  }
-
   /** How long a session is safe before its first command. */
   public static long freshMillis(long timeToLiveMillis) {
     return timeToLiveMillis / FRESH_PARTS;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
@@ -26,7 +27,7 @@ final class Blocks {
   static final long NONE = 0;
 
   /** Size of the smallest block. */
-  static final int BLOCK_BYTES = 16 << 10;
+  static final int BLOCK_BYTES = MemoryPools.PAGE_BYTES;
 
   private static final int BLOCK_SHIFT = Integer.numberOfTrailingZeros(BLOCK_BYTES);
   private static final byte NOT_FREE = -1;

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
@@ -22,7 +23,7 @@ import java.nio.ByteBuffer;
  */
 final class KeyPages {
 
-  static final int PAGE_BYTES = Slabs.KEY_PAGE_BYTES;
+  static final int PAGE_BYTES = MemoryPools.KEY_PAGE_BYTES;
 
   private static final int PREFIX_LENGTH = 2;
   private static final int LEVEL = 4;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -25,12 +26,6 @@ import java.util.Arrays;
  * logs, whoever admitted them. {@link #hasRoom} says whether the next one can be.
  */
 public final class Slabs {
-
-  /** Bytes of a table's page; every table that holds anything has one at least. */
-  public static final int PAGE_BYTES = Blocks.BLOCK_BYTES;
-
-  /** Bytes of a page of the ordered keys; every engine that holds anything has one at least. */
-  public static final int KEY_PAGE_BYTES = 4096;
 
   /** Offset in a slab's list of free slots: there are no more. */
   private static final int NO_SLOT = -1;
@@ -319,22 +314,23 @@ public final class Slabs {
 
   /** Whether a page for ordered keys may be allocated that no committed entry needs yet. */
   boolean hasKeyPageToSpare() {
-    boolean isPromised = promise(KEY_PAGE_BYTES);
+    boolean isPromised = promise(MemoryPools.KEY_PAGE_BYTES);
     if (isPromised) {
-      withdraw(KEY_PAGE_BYTES);
+      withdraw(MemoryPools.KEY_PAGE_BYTES);
     }
     return isPromised;
   }
 
   /**
-   * Allocates a slot of {@link #KEY_PAGE_BYTES}, or answers {@link Blocks#NONE}. It takes a larger
-   * slot only if it finds no other, because it may keep that for as long as its group lives.
+   * Allocates a slot of {@link MemoryPools#KEY_PAGE_BYTES}, or answers {@link Blocks#NONE}. It
+   * takes a larger slot only if it finds no other, because it may keep that for as long as its
+   * group lives.
    */
   long allocateKeyPage() {
-    int sizeClass = SizeClasses.classOf(KEY_PAGE_BYTES);
+    int sizeClass = SizeClasses.classOf(MemoryPools.KEY_PAGE_BYTES);
     return freeSlots[sizeClass] > 0 || addSlab(sizeClass)
         ? takeSlot(partialHead[sizeClass], sizeClass)
-        : allocate(KEY_PAGE_BYTES);
+        : allocate(MemoryPools.KEY_PAGE_BYTES);
   }
 
   /** Gives a page back. */

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Check;
 import java.nio.ByteBuffer;
 
@@ -105,7 +106,7 @@ final class Sweep {
       nextHash = (nextHash | -1L >>> table.pageDepth(page)) + 1;
       inOverflow = nextHash == 0;
     }
-    return left - Slabs.PAGE_BYTES;
+    return left - MemoryPools.PAGE_BYTES;
   }
 
   /** Walks all overflow pages: there are hardly ever any, and their order changes. */

@@ -1,11 +1,11 @@
 package io.apexkv.kernel.swim;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Streams;
-import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +46,7 @@ final class Beliefs {
         next.add(known == null ? new Belief(server) : known);
       }
     }
-    Check.that(next.size() < ClusterMap.MAX_SERVERS, "a datagram holds all servers", next.size());
+    Check.that(next.size() < Config.MAX_SERVERS, "a datagram holds all servers", next.size());
     next.sort(Comparator.comparingLong(b -> Streams.draw(seed, PURPOSE_ORDER, b.server(), 0, 0)));
     others = next;
   }

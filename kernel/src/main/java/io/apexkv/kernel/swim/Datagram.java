@@ -1,7 +1,7 @@
 package io.apexkv.kernel.swim;
 
 import io.apexkv.kernel.ClusterId;
-import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.Config;
 import java.nio.ByteBuffer;
 
 /**
@@ -32,7 +32,7 @@ final class Datagram {
 
   static final int HEAD_BYTES = 32;
   static final int ROW_BYTES = 32;
-  static final int MAX_BYTES = HEAD_BYTES + ClusterMap.MAX_SERVERS * ROW_BYTES;
+  static final int MAX_BYTES = HEAD_BYTES + Config.MAX_SERVERS * ROW_BYTES;
 
   /** Far above what boots and refutations reach, and far below an overflow. */
   static final long MAX_INCARNATION = 1L << 62;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.MapChange.Join;
@@ -139,7 +140,7 @@ class MapRulesTest {
 
   @Test
   void serversAndTheirIdsAreLimited() {
-    for (int port = 4; port <= ClusterMap.MAX_SERVERS; port++) {
+    for (int port = 4; port <= Config.MAX_SERVERS; port++) {
       granted(join(port));
     }
     refused(join(99), "remove one first");

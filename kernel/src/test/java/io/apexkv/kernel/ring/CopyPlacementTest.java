@@ -3,7 +3,7 @@ package io.apexkv.kernel.ring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.ServerRow;
@@ -35,7 +35,7 @@ class CopyPlacementTest {
 
   @Test
   void noServerHasMoreThanOneCopyAboveItsShare() {
-    for (int count = 3; count <= ClusterMap.MAX_SERVERS; count++) {
+    for (int count = 3; count <= Config.MAX_SERVERS; count++) {
       List<List<Integer>> table = CopyPlacement.of(keyspace(count), servers(count));
       for (int id = 1; id <= count; id++) {
         assertTrue(copiesOn(table, id) <= Math.ceilDiv(192, count) + 1, id + " of " + count);

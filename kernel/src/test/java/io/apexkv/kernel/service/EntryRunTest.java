@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.raft.EntryRef;
+import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class EntryRunTest {
     }
 
     @Override
-    public void readForApply(long group, long index) {}
+    public void readForApply(Group group, long index, Run run) {}
 
     @Override
     public void endRead() {

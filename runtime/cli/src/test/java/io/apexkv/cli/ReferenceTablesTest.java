@@ -99,7 +99,7 @@ class ReferenceTablesTest {
 
   @Test
   void theLimits() throws IOException {
-    assertLimit("servers", ClusterMap.MAX_SERVERS);
+    assertLimit("servers", Config.MAX_SERVERS);
     assertLimit("connected servers", ClusterMap.MAX_PEERS);
     assertLimit("founders", Config.MAX_FOUNDERS);
     assertLimit("copies of a partition", ClusterMap.Policy.MAX_COPIES);

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /** Chunks outside the heap, as a real node has them. */
-public final class DirectChunks implements Memory {
+final class DirectChunks implements Memory {
 
   private final int chunkBytes;
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
@@ -15,7 +15,7 @@ public final class DirectChunks implements Memory {
    * @param chunkBytes length of each
    * @param chunks how many there are at most
    */
-  public DirectChunks(int chunkBytes, int chunks) {
+  DirectChunks(int chunkBytes, int chunks) {
     this.chunkBytes = chunkBytes;
     this.unallocated = chunks;
   }

@@ -3,7 +3,6 @@ package io.apexkv.bench.parts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.service.ApplyBenchmark;
 import io.apexkv.kernel.store.wal.WalBatchBenchmark;
 import io.apexkv.sim.event.EventQueue;
 import java.util.Set;

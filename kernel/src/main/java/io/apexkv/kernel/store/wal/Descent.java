@@ -1,8 +1,8 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.RecentBoots;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.Identity;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

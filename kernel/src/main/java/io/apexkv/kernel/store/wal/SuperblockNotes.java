@@ -1,7 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.RecentBoots;
-import io.apexkv.kernel.map.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;

@@ -6,8 +6,8 @@ import io.apexkv.cli.config.LabelOptions;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.status.ClusterView;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.map.ClusterMap;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -55,7 +55,7 @@ final class AddOptions {
       }
       return;
     }
-    OptionRange.require("--add", count, 1, ClusterMap.MAX_SERVERS - 1);
+    OptionRange.require("--add", count, 1, Config.MAX_SERVERS - 1);
     labels.requireValid();
     if (port != null) {
       OptionRange.require("--port", port, 1, LAST_PORT);

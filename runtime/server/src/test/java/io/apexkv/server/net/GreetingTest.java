@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.RecentBoots;
-import io.apexkv.kernel.map.Identity;
 import io.apexkv.kernel.wire.Layout;
 import java.nio.ByteBuffer;
 import java.util.List;

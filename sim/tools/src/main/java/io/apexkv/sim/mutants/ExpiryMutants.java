@@ -77,7 +77,8 @@ final class ExpiryMutants {
               "downtime-stands-still",
               "Log time stands still while all nodes are down, as it does below level 2.",
               "A time to live runs through every downtime (expiry.md).",
-              List.of(new Edit("io.apexkv.kernel.ClockNotes", "&& !skipsDowntime", "&& false")),
+              List.of(
+                  new Edit("io.apexkv.kernel.node.ClockNotes", "&& !skipsDowntime", "&& false")),
               Set.of(FaultFamily.POWER_LOSS),
               Checker.TIME_TO_LIVE)
           .alsoIn("keys-expire-in-a-downtime");

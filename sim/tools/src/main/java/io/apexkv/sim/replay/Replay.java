@@ -1,8 +1,8 @@
 package io.apexkv.sim.replay;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.Kernel;
 import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.record.EffectHash;
 import io.apexkv.kernel.record.InputDecoder;
 import io.apexkv.kernel.record.InputEncoder;

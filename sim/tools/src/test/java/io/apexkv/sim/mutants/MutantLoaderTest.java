@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apexkv.kernel.Kernel;
+import io.apexkv.kernel.node.Kernel;
 import io.apexkv.sim.run.Run;
 import java.util.List;
 import java.util.Map;

@@ -204,7 +204,7 @@ final class PlantedBugs {
 
   static final List<Edit> FORWARDS_NOTHING = ofMutant(41);
 
-  static final List<Edit> TIMES_ONLY_WRITES = edit("DiskWatch", "!wal.idle()", "false");
+  static final List<Edit> TIMES_ONLY_WRITES = edit("node.DiskWatch", "!wal.idle()", "false");
 
   static final List<Edit> LOG_HAS_NO_BUDGET =
       List.of(
@@ -213,7 +213,7 @@ final class PlantedBugs {
               "full = usedBytes >= budgetBytes &&",
               "full = false &&"),
           new Edit(KERNEL + "service.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
-          new Edit(KERNEL + "DiskWatch", "wal.usedBytes() >= budgetBytes + 8 * eighth", "false"));
+          new Edit(KERNEL + "node.DiskWatch", "wal.usedBytes() >= mostLogBytes()", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =
@@ -222,7 +222,7 @@ final class PlantedBugs {
               KERNEL + "service.Service",
               " && admission.isIdle() && forwardAnswers.isIdle();",
               ";"),
-          new Edit(KERNEL + "Kernel", " && !groups.isAnyHandingOver()", ""));
+          new Edit(KERNEL + "node.Kernel", " && !groups.isAnyHandingOver()", ""));
 
   // The disk.
 
@@ -250,7 +250,7 @@ final class PlantedBugs {
           "case INVALID -> Verdict.TORN;");
 
   static final List<Edit> ASKS_NO_GOSSIP =
-      edit("MapKeeper", " && !kernel.gossip().mayBeAlive(server)", "");
+      edit("node.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
 
   static final List<Edit> NOBODY_IS_DEAD =
       edit("swim.Belief", "? State.DEAD : State.SUSPECT", "? State.SUSPECT : State.SUSPECT");
@@ -291,13 +291,13 @@ final class PlantedBugs {
 
   static final List<Edit> HALTS_WITHOUT_MEMORY =
       edit(
-          "Kernel",
+          "node.Kernel",
           "    hasMore = service.flush(host);",
           """
               hasMore = service.flush(host);
               for (int group = 1; group <= config.groups(); group++) {
                 if (view(group).isStalled()) {
-                  halt(HaltReason.OUT_OF_MEMORY, "a committed entry found no memory");
+                  news.halt(HaltReason.OUT_OF_MEMORY, "a committed entry found no memory");
                 }
               }\
           """);
@@ -306,13 +306,17 @@ final class PlantedBugs {
       List.of(new Edit(KERNEL + "raft.Standing", "newest > log.commitIndex()", "false"));
 
   static final List<Edit> DROPS_WITH_AN_UNSAVED_TERM =
-      List.of(new Edit(KERNEL + "Hosting", "isSaved && ", ""));
+      List.of(new Edit(KERNEL + "node.Hosting", "isSaved && ", ""));
 
   static final List<Edit> RELEASES_WHILE_IT_WRITES =
       edit("transfer.SnapshotFetch", "owesRelease && !writer.isWriting()", "owesRelease");
 
   static final List<Edit> HEARS_GONE_SERVERS =
-      List.of(new Edit(KERNEL + "Membership", "!map.isGone(peer) && !guard.isGone(peer)", "true"));
+      List.of(
+          new Edit(
+              KERNEL + "node.RollbackGuard",
+              "map.isGone(peer) || (known != null && known.isGone)",
+              "false"));
 
   /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
   static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
@@ -376,7 +380,7 @@ final class PlantedBugs {
 
   /** What the kernel did until seed 8720 was looked at. */
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
-      edit("PeerRefusals", "PeerFrame.term(buffer, offset) != kernel.bootId()", "false");
+      edit("node.PeerRefusals", "PeerFrame.term(buffer, offset) != life.bootId()", "false");
 
   /** A group that remembers that it was full, and refuses under a condition that knows it. */
   private static List<Edit> onceFull(String refuses) {

@@ -1,0 +1,190 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.raft.DiskRoom;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.RoomLevel;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Wal;
+import java.util.function.Supplier;
+
+/**
+ * Notices when the disk under the log is full or hangs, and tells Raft's groups and the host.
+ *
+ * <p>If there is no file for the next segment of the log, the rest of the last one has to do. With
+ * every part of it that is used up, less may be written:
+ *
+ * <pre>
+ * the first half    all
+ * two eighths more  leaders take from clients only what has no value, such as DEL
+ * an eighth more    followers take what leaders took before they heard of the full disk
+ * the last eighth   votes and the first entries of terms, so that reads go on
+ * </pre>
+ *
+ * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
+ * used up its budget, it takes only what a new leader needs to serve reads, overdue entries, and
+ * changes of the cluster.
+ */
+final class DiskWatch implements DiskRoom {
+
+  /** A disk hangs if the log waits for it so long: many thousand times the usual. */
+  private static final long HANG_NANOS = 1_000_000_000L;
+
+  private final Limits limits;
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final Snapshots snapshots;
+  private final Supplier<Groups> groups;
+  private final Wal wal;
+  private final long eighth;
+  private int level = RoomLevel.ENOUGH;
+  private boolean hangs;
+
+  /** Whether the log has used up its budget. */
+  private boolean wasUsedUp;
+
+  /** The same, and no snapshot advances that will free it. */
+  private boolean isOverBudget;
+
+  /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
+  private boolean staysOverBudget;
+
+  /**
+   * The last moment at which the log did not wait; a write begins in a flush, behind {@link #time}.
+   */
+  private long idleNanos;
+
+  /**
+   * @param groups are made later, on top of this
+   */
+  DiskWatch(
+      Limits limits,
+      Lifecycle life,
+      TraceQueue traces,
+      Wal wal,
+      Snapshots snapshots,
+      Supplier<Groups> groups) {
+    this.life = life;
+    this.traces = traces;
+    this.wal = wal;
+    this.snapshots = snapshots;
+    this.groups = groups;
+    this.limits = limits;
+    eighth = limits.walSegmentBytes() / 8;
+  }
+
+  @Override
+  public int level() {
+    return staysOverBudget ? RoomLevel.NONE : diskLevel();
+  }
+
+  /** The room on the disk, whatever the log's budget says. */
+  int diskLevel() {
+    if (!wal.isFull()) {
+      return RoomLevel.ENOUGH;
+    }
+    long left = leftBytes();
+    return left > 4 * eighth
+        ? RoomLevel.ENOUGH
+        : left > 2 * eighth ? RoomLevel.SHORT : RoomLevel.NONE;
+  }
+
+  @Override
+  public boolean takes(int entryBytes) {
+    return !wal.isFull() || leftBytes() - entryBytes >= eighth;
+  }
+
+  @Override
+  public boolean isOverBudget() {
+    return isOverBudget;
+  }
+
+  /** Leaders hold uncommitted entries in memory, so that much more room is enough for them. */
+  @Override
+  public boolean takesOverdue() {
+
+    return !staysOverBudget && wal.usedBytes() < mostLogBytes() + limits.tailBytes();
+  }
+
+  /** The log's budget, and a segment more for deletions. */
+  private long mostLogBytes() {
+    return limits.logBudgetBytes() + 8 * eighth;
+  }
+
+  private long leftBytes() {
+    return wal.roomBytes() - groups.get().unstagedBytes();
+  }
+
+  @Override
+  public boolean hangs() {
+    return hangs;
+  }
+
+  /** Looks at the disk; part of every flush, before the log gets a new batch. */
+  void time(long nowNanos) {
+    watchBudget(nowNanos);
+    int newLevel = diskLevel();
+    if (newLevel != level) {
+      boolean wasFull = level != RoomLevel.ENOUGH;
+      boolean isFull = newLevel != RoomLevel.ENOUGH;
+      level = newLevel;
+      if (isFull != wasFull) {
+        trace(isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM, 8 * eighth);
+      }
+      tellGroups(nowNanos);
+    }
+    long waitedNanos = nowNanos - idleNanos;
+    if ((logWaits() && waitedNanos >= HANG_NANOS) != hangs) {
+      hangs = !hangs;
+      trace(hangs ? Trace.DISK_HANGS : Trace.DISK_GOES_ON, waitedNanos / 1_000_000);
+      tellGroups(nowNanos);
+    }
+    if (!logWaits()) {
+      idleNanos = nowNanos;
+    }
+  }
+
+  /** The node did not run for so long. A write may have begun only at the end of that time. */
+  void missed(long missedNanos) {
+    idleNanos += hangs ? 0 : missedNanos;
+  }
+
+  /** For a write, or for the file of its next segment. A full disk has answered. */
+  private boolean logWaits() {
+    return wal.isWriting() || (life.isRecovered() && !wal.idle() && !wal.isFull());
+  }
+
+  private void watchBudget(long nowNanos) {
+
+    boolean isUsedUp = wal.usedBytes() >= mostLogBytes();
+    if (isUsedUp && !wasUsedUp) {
+      trace(Trace.LOG_FULL, limits.logBudgetBytes());
+    }
+    wasUsedUp = isUsedUp;
+    isOverBudget = isUsedUp && !snapshots.willFreeLog(nowNanos);
+    if ((isOverBudget && groups.get().isAny(GroupView::isStalled)) != staysOverBudget) {
+      staysOverBudget = !staysOverBudget;
+      tellGroups(nowNanos);
+    }
+  }
+
+  /** When {@link #time} has something to notice though nothing happens until then. */
+  long nextDeadlineNanos() {
+    return logWaits() && !hangs ? idleNanos + HANG_NANOS : TimerQueue.NONE;
+  }
+
+  private void trace(Trace event, long second) {
+    traces.add(event, 0, wal.usedBytes(), second);
+  }
+
+  private void tellGroups(long nowNanos) {
+    if (life.isRecovered()) {
+      groups.get().onDisk(nowNanos);
+    }
+  }
+}

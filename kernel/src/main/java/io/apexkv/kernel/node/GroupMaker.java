@@ -1,0 +1,81 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.service.Service;
+import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.Slabs;
+
+/** Makes the groups of a node, each with an empty engine, and drops their replicas. */
+final class GroupMaker {
+
+  private static final int PURPOSE_TABLES = 0x7AB1E;
+
+  private final long seed;
+  private final KernelClock clock;
+  private final Slabs slabs;
+  private final EngineFactory engines;
+  private final Groups groups;
+  private final Service service;
+  private final int maxValueBytes;
+  private boolean hasVacated;
+
+  GroupMaker(
+      Limits limits,
+      long seed,
+      KernelClock clock,
+      Slabs slabs,
+      EngineFactory engines,
+      Groups groups,
+      Service service) {
+    this.seed = seed;
+    this.clock = clock;
+    this.slabs = slabs;
+    this.engines = engines;
+    this.groups = groups;
+    this.service = service;
+    maxValueBytes = limits.maxValueBytes();
+  }
+
+  /** A group, which is made if this is its first use. */
+  Group group(long id) {
+    Group group = groups.find(id);
+    return group == null ? fill(groups.create(clock.nowNanos(), id)) : group;
+  }
+
+  /** Drops this node's replica of a group, with all that it holds; who waits for it is answered. */
+  void vacate(Group group) {
+    group.drain(clock.nowNanos());
+    service.drop(group);
+    fill(groups.vacate(clock.nowNanos(), group));
+    hasVacated = true;
+  }
+
+  /** Whether that has happened since this was last asked. */
+  boolean takeVacated() {
+    boolean had = hasVacated;
+    hasVacated = false;
+    return had;
+  }
+
+  /** The map and the quorum keyspaces are read at any moment, so they are always in memory. */
+  private Group fill(Group group) {
+    long id = group.view().group();
+    long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
+    if (id == Config.LOCAL_GROUP) {
+      int storedBytes = RegisterOp.ORIGIN_BYTES + maxValueBytes;
+      service.createLocal(group, engines.createInMemory(id, slabs, storedBytes, hashSeed));
+    } else if (id == ClusterMap.GROUP) {
+      service.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
+    } else {
+      service.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
+    }
+    return group;
+  }
+}

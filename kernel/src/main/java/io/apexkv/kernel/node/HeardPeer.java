@@ -1,0 +1,145 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.RecentBoots;
+import io.apexkv.kernel.store.wal.Superblock;
+
+/**
+ * What this node has heard of another one: its last boot, and how far its log was durable. Neither
+ * goes back on a sound disk.
+ */
+final class HeardPeer {
+
+  private final int node;
+  private final boolean cameLater;
+
+  /** Whether it has left the cluster. */
+  boolean isGone;
+
+  private long heardBootId;
+  private long heardPosition;
+
+  /** What the disk said when this process began. */
+  private final long savedBootId;
+
+  /** The last stranger that came under its id since its last connection; 0 if none did. */
+  long strangerBootId;
+
+  /** Whether that one says that this node must halt. */
+  boolean accuses;
+
+  // Of the present connection.
+
+  private long bootId;
+
+  /** What was heard before this connection. Frames within one may overtake each other. */
+  private long leastPosition;
+
+  private long earlierBootId;
+  private String loss = "";
+  private boolean isIgnored;
+
+  /**
+   * Whether the peer is known to mean this node when it refuses it. A release makes no {@link
+   * Claim}, so it is only if it still runs as the process that this node's disk remembers.
+   */
+  boolean isWitness;
+
+  /** The log position of this node that the peer was told in a frame of its own; -1 if none. */
+  long toldPosition = -1;
+
+  HeardPeer(Superblock.Voter saved) {
+    node = (int) saved.node();
+    cameLater = saved.cameLater();
+    isGone = saved.isGone();
+    heardBootId = saved.heardBootId();
+    heardPosition = saved.heardPosition();
+    savedBootId = heardBootId;
+  }
+
+  int node() {
+    return node;
+  }
+
+  /** Whether it is not one of the servers that this node began with. */
+  boolean cameLater() {
+    return cameLater;
+  }
+
+  /** The {@link BootId} of the process that is connected. */
+  long bootId() {
+    return bootId;
+  }
+
+  /** Which start of the peer is connected. */
+  long bootCounter() {
+    return BootId.counter(bootId);
+  }
+
+  /** What was heard and the connected peer lacks, in words; empty if it lacks nothing. */
+  String loss() {
+    return loss;
+  }
+
+  /** A connection came up. */
+  void connected(long newBootId) {
+    bootId = newBootId;
+    leastPosition = heardPosition;
+    earlierBootId = heardBootId;
+    loss = "";
+    toldPosition = -1;
+    isIgnored = false;
+    isWitness = newBootId == savedBootId;
+    strangerBootId = 0;
+    accuses = false;
+  }
+
+  /**
+   * Whether the peer's last boots show a {@link #loss}, which later boots and writes have hidden.
+   */
+  boolean isAnotherCopy(RecentBoots boots) {
+    loss = boots.contradiction(earlierBootId, leastPosition);
+    return !loss.isEmpty();
+  }
+
+  /** The peer may be a stranger. What it has said must not count against the real server. */
+  void disbelieve() {
+    isIgnored = true;
+    heardBootId = earlierBootId;
+    heardPosition = leastPosition;
+  }
+
+  /** Whether the frames of this connection are dropped, because the peer may be a stranger. */
+  boolean isIgnored() {
+    return isIgnored;
+  }
+
+  /**
+   * Takes note of a frame, unless it shows a {@link #loss}. So the peer's right disk is still
+   * welcome here after this node has refused an older one.
+   *
+   * @return whether it is the first frame of a later boot
+   */
+  boolean hear(long position) {
+    boolean isOtherBoot = bootId != heardBootId;
+    long heardCounter = BootId.counter(heardBootId);
+    if (isOtherBoot && bootCounter() <= heardCounter) {
+      String which = bootCounter() == heardCounter ? "another" : "its";
+      loss = "its boot " + heardCounter + ", but this is " + which + " boot " + bootCounter();
+      return false;
+    }
+    if (position < leastPosition) {
+      loss = "that its log had " + leastPosition + " blocks, but now it has " + position;
+      return false;
+    }
+    heardBootId = bootId;
+    heardPosition = Math.max(heardPosition, position);
+    return isOtherBoot;
+  }
+
+  /** What the superblock keeps. */
+  Superblock.Voter row() {
+    return new Superblock.Voter(node, heardBootId, heardPosition, cameLater, isGone);
+  }
+}

@@ -1,0 +1,149 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.SuperblockNotes;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * Lets servers be upgraded one by one. A program's <em>level</em> says which entries, frames and
+ * fields it understands. The cluster's level is in the map, and no server uses anything above it.
+ *
+ * <p>The cluster's level rises when all servers run a program of a higher one, and none {@linkplain
+ * Compatibility#heldLevel holds} it back. Until then each can go back to the old program. It never
+ * falls: a server with an older program halts. A new cluster rises with a majority of its founders.
+ */
+final class Levels implements PeerReceiver {
+
+  private static final int UNKNOWN = -1;
+
+  private final Config config;
+  private final Wal wal;
+  private final Outbox outbox;
+  private final int own;
+
+  /** What this node tells others: its own level, or the one at which the operator holds it. */
+  private final int offered;
+
+  /** By peer: what it has told on the present connection. */
+  private final LongLongMap told = new LongLongMap(UNKNOWN);
+
+  /** The lowest level of all servers of a map; that map is null if there is news. */
+  private int lowest;
+
+  private @Nullable ClusterMap lowestOf;
+
+  Levels(Config config, int own, Wal wal, Outbox outbox) {
+    this.config = config;
+    this.own = own;
+    this.wal = wal;
+    this.outbox = outbox;
+    offered = Math.min(own, config.compatibility().heldLevel());
+  }
+
+  int offered() {
+    return offered;
+  }
+
+  /** Takes POSITION, which has the level in place of a term. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    long level = PeerFrame.term(buffer, offset);
+    if (level < 0 || level > Integer.MAX_VALUE) {
+      return FrameError.TERM;
+    }
+    told.put(peer, level);
+    lowestOf = null;
+    return null;
+  }
+
+  /** The peer may come back with another program. */
+  void peerDown(int peer) {
+    told.remove(peer);
+    lowestOf = null;
+  }
+
+  /** Sends POSITION; false if there is no room for it. */
+  boolean tell(int peer) {
+    if (outbox.begin(peer, PeerFrame.POSITION, 0, config.node(), peer, offered, 0) < 0) {
+      return false;
+    }
+    outbox.end(0);
+    return true;
+  }
+
+  /** Why this program must halt in a cluster with this map; empty if it may go on. */
+  String problem(ClusterMap map) {
+    return map.level() <= own
+        ? ""
+        : "the cluster is at level "
+            + map.level()
+            + ", but this program knows only level "
+            + own
+            + ". Start this server with the version of ApexKV that the others run";
+  }
+
+  /** The level that the cluster shall have: that of its map, or a higher one if all allow it. */
+  int due(ClusterMap map) {
+    if (map.level() >= own || map.servers().isEmpty()) {
+      return map.level();
+    }
+    // A restored cluster has data of level 2 from its start. So no server can hold it below, and
+    // none of a release may get in.
+    int ofData = wal.notes().isAtLevel2() ? Math.min(own, ClusterLevel.TWO) : 0;
+    return Math.max(map.level(), Math.max(ofData, lowest(map)));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a map never changes
+  private int lowest(ClusterMap map) {
+    if (lowestOf != map) {
+      lowestOf = map;
+      lowest = offered;
+      int absent = 0;
+      for (ServerRow server : map.servers()) {
+        if (server.id() == config.node() || server.state() == ServerRow.State.LOST) {
+          continue;
+        }
+        if (told.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {
+          absent++;
+        } else {
+          lowest = (int) Math.min(lowest, told.get(server.id()));
+        }
+      }
+      if (absent > 0 && (lowest < ClusterLevel.TWO || 2 * absent >= map.servers().size())) {
+        lowest = UNKNOWN;
+      }
+    }
+    return lowest;
+  }
+
+  /**
+   * Whether a server is a founder that this node has never heard, in a cluster that this program
+   * has founded. A majority does not wait for it, because the cluster needs its identity at once.
+   */
+  private boolean isLateFounder(int server) {
+    SuperblockNotes notes = wal.notes();
+    if (config.joined() || BootId.counter(notes.own().firstBootId()) != 1) {
+      return false;
+    }
+    for (Superblock.Voter voter : notes.voters()) {
+      if (voter.node() == server) {
+        return !voter.cameLater() && voter.heardBootId() == 0;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,127 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.LogReads;
+import io.apexkv.kernel.raft.LogSink;
+import io.apexkv.kernel.raft.RoomLevel;
+import io.apexkv.kernel.service.LogEntry;
+import io.apexkv.kernel.service.Service;
+import io.apexkv.kernel.store.wal.ReadHandler;
+import io.apexkv.kernel.store.wal.Wal;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+
+/**
+ * The log as Raft and the service know it: records to stage, and entries that left memory to read
+ * back, for a peer that lags or for an applier that is behind.
+ */
+final class LogAccess implements LogSink, LogReads, Service.LogView {
+
+  /** How much an applier that is behind asks for at once. */
+  private static final int APPLY_READ_BYTES = 1 << 20;
+
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final DiskWatch diskWatch;
+  private final Supplier<Groups> groups;
+  private final Wal wal;
+  private final int applyReadBytes;
+
+  /**
+   * @param groups are made later, on top of this
+   */
+  LogAccess(
+      Config config,
+      KernelClock clock,
+      TraceQueue traces,
+      Wal wal,
+      DiskWatch diskWatch,
+      Supplier<Groups> groups) {
+    this.clock = clock;
+    this.traces = traces;
+    this.wal = wal;
+    this.diskWatch = diskWatch;
+    this.groups = groups;
+    applyReadBytes = Math.min(APPLY_READ_BYTES, config.memory().chunkBytes() / 2);
+  }
+
+  @Override
+  public boolean hardState(long group, long term, long votedFor) {
+    return wal.hardState(group, term, votedFor);
+  }
+
+  @Override
+  public boolean start(long group, long index, long term) {
+    return wal.start(group, index, term);
+  }
+
+  @Override
+  public boolean truncate(long group, long fromIndex) {
+    return wal.truncate(group, fromIndex);
+  }
+
+  /** Entries of level 2 wait until the superblock keeps older programs from reading them. */
+  @Override
+  public int entries(
+      long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
+    if (!wal.notes().isDurablyAtLevel2() && LogEntry.needLevel2(buffer, offset, count)) {
+      wal.notes().atLevel2();
+      return 0;
+    }
+    return wal.entries(group, firstIndex, count, buffer, offset, length);
+  }
+
+  @Override
+  public boolean read(long group, long index, int maxBytes, int peer) {
+    Group reader = groups.get().group(group);
+    ReadHandler handler =
+        (first, count, buffer, offset, length) -> {
+          if (!groups.get().isDropped(reader)) {
+            reader.onLogRead(clock.nowNanos(), peer, first, count, buffer, offset);
+          }
+        };
+    wal.read(group, index, maxBytes, handler);
+    return true;
+  }
+
+  @Override
+  public void readForApply(Group reader, long index, Run run) {
+    long group = reader.view().group();
+    ReadHandler handler =
+        (first, count, buffer, offset, length) -> {
+          if (groups.get().isDropped(reader)) {
+            return;
+          }
+          traces.add(Trace.LOG_READ_BACK, group, first, length);
+          wal.keepRead();
+          run.answer(first, count, buffer, offset);
+          reader.visitAgain();
+        };
+    wal.read(group, index, applyReadBytes, handler);
+  }
+
+  @Override
+  public void endRead() {
+    wal.endRead();
+  }
+
+  @Override
+  public long committedVersion(long group) {
+    return wal.notes().committedVersion(group);
+  }
+
+  @Override
+  public long usedBytes() {
+    return wal.usedBytes();
+  }
+
+  @Override
+  public boolean isFull() {
+    return diskWatch.diskLevel() != RoomLevel.ENOUGH;
+  }
+}

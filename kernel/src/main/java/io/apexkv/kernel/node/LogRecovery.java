@@ -1,0 +1,194 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.LogStart;
+import io.apexkv.kernel.service.ReplayOrder;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.wal.RecoverySink;
+import java.nio.ByteBuffer;
+
+/** At boot: what the log holds, given to Raft's groups. */
+final class LogRecovery implements RecoverySink {
+
+  /** Hears how recovery ends. */
+  interface Owner extends Halt {
+    void tornTailCut(long file, long offset);
+
+    /** The groups have all that the log and the snapshots hold. */
+    void recovered(long bootCounter, long entries);
+  }
+
+  private final Config config;
+  private final KernelClock clock;
+  private final GroupMaker maker;
+  private final Snapshots snapshots;
+  private final ReplayOrder replayOrder;
+  private final Owner owner;
+  private final Groups groups;
+  private final long seed;
+
+  LogRecovery(
+      Config config,
+      long seed,
+      KernelClock clock,
+      Groups groups,
+      GroupMaker maker,
+      Snapshots snapshots,
+      ReplayOrder replayOrder,
+      Owner owner) {
+    this.config = config;
+    this.seed = seed;
+    this.clock = clock;
+    this.groups = groups;
+    this.maker = maker;
+    this.snapshots = snapshots;
+    this.replayOrder = replayOrder;
+    this.owner = owner;
+  }
+
+  @Override
+  public long firstBootId(long bootCounter) {
+    return BootId.first(bootCounter, seed);
+  }
+
+  private int place(long group) {
+    return maker.group(group).place();
+  }
+
+  @Override
+  public void files(ByteBuffer rows, int length, Runnable then) {
+    snapshots.find(
+        rows,
+        length,
+        () -> {
+          for (SnapshotHeader newest : snapshots.found()) {
+            int place = place(newest.group());
+            long bytes = newest.payloadBytes();
+            replayOrder.snapshot(place, newest.index(), bytes);
+            groups.at(place).recovery().expectSnapshot(newest.index());
+          }
+          then.run();
+        });
+  }
+
+  @Override
+  public long coveredIndex(long group) {
+    SnapshotHeader newest = snapshots.newest(group);
+    return newest == null ? 0 : newest.index();
+  }
+
+  @Override
+  public void hardState(long group, long term, long votedFor) {
+    groups.recoverHardState(group, term, votedFor);
+  }
+
+  @Override
+  public void life(long group, long life) {
+    groups.group(group).become(Life.replica(life, config.firstReplica(group)));
+  }
+
+  @Override
+  public void start(long group, long firstIndex, long termBefore) {
+    replayOrder.begins(place(group), firstIndex);
+    groups.recoverStart(group, firstIndex, termBefore);
+  }
+
+  @Override
+  public void truncate(long group, long fromIndex) {
+    groups.recoverTruncate(group, fromIndex);
+    replayOrder.truncate(place(group), fromIndex);
+  }
+
+  @Override
+  public void entries(
+      long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
+    if (!groups.recoverEntries(group, count, buffer, offset)) {
+      owner.halt(
+          HaltReason.OUT_OF_MEMORY,
+          "the log's tail does not fit into memory; give the node more memory");
+    }
+    replayOrder.entries(place(group), firstIndex + count - 1, length);
+  }
+
+  @Override
+  public void tornTailCut(long file, long offset) {
+    owner.tornTailCut(file, offset);
+  }
+
+  @Override
+  public void recovered(long bootCounter, long entries) {
+    for (int group = 1; group <= config.groups(); group++) {
+      if (groups.group(group).view().replica() == 0) {
+        snapshots.forget(group); // a crash came before the files were deleted
+        replayOrder.remove(place(group));
+      }
+    }
+    for (SnapshotHeader newest : snapshots.found()) {
+      recovered(newest);
+    }
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      GroupView view = groups.at(place).view();
+      if (view.firstIndex() > 1 && snapshots.newest(view.group()) == null) {
+        lostBeginning(view.group(), view.firstIndex());
+      }
+    }
+
+    owner.recovered(bootCounter, entries);
+  }
+
+  private void recovered(SnapshotHeader newest) {
+    long group = newest.group();
+    long index = newest.index();
+    long term = newest.term();
+    if (newest.isRestored()) {
+      groups.group(group).recovery().restoredAt(index);
+    }
+    LogStart start =
+        groups.recoverSnapshot(group, index, term, newest.logTimeMillis(), newest.configuration());
+    if (start == LogStart.VOID && newest.isFetched()) {
+      groups.snapshotArrived(
+          clock.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
+      replayOrder.begins(place(group), index + 1);
+    } else if (start == LogStart.GAP) {
+      lostBeginning(group, groups.group(group).view().firstIndex());
+    } else if (start != LogStart.STAYS) {
+      lostEnd(newest);
+    }
+  }
+
+  private void lostBeginning(long group, long firstIndex) {
+    owner.halt(
+        HaltReason.DAMAGE,
+        "the log of group "
+            + group
+            + " begins at index "
+            + firstIndex
+            + ", but there is no snapshot of what was before. "
+            + Damage.ADVICE);
+  }
+
+  /** An own snapshot gets its header only when the log is durable up to its index. */
+  private void lostEnd(SnapshotHeader newest) {
+    owner.halt(
+        HaltReason.DAMAGE,
+        "the log of group "
+            + newest.group()
+            + " ends at index "
+            + groups.group(newest.group()).view().lastIndex()
+            + ", but it was durable up to index "
+            + newest.index()
+            + ", of which there is a snapshot. "
+            + Damage.ADVICE);
+  }
+}

@@ -1,0 +1,159 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.Assignment;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.Reconfiguration;
+import io.apexkv.kernel.ring.Rebalancer;
+import io.apexkv.kernel.service.KeyspaceService;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * What leaders do for the map by themselves. Each steers its group toward the map's target, and
+ * reports. The leader of group 0 takes the reports in, lets the {@link Rebalancer} mend what is
+ * wrong, and raises the cluster's level.
+ */
+final class MapKeeper implements PeerReceiver {
+
+  private final Config config;
+  private final KernelClock clock;
+  private final Groups groups;
+  private final GroupMaker maker;
+  private final MapService maps;
+  private final KeyspaceService keyspaces;
+  private final Liveness.Seen seen;
+  private final Outbox outbox;
+
+  /** By group: the newest configuration that was reported since the last tick. */
+  private final LongMap<Configuration> reports = new LongMap<>();
+
+  MapKeeper(
+      Config config,
+      KernelClock clock,
+      Groups groups,
+      GroupMaker maker,
+      Outbox outbox,
+      MapService maps,
+      KeyspaceService keyspaces,
+      Liveness.Seen seen) {
+    this.config = config;
+    this.clock = clock;
+    this.groups = groups;
+    this.maker = maker;
+    this.outbox = outbox;
+    this.maps = maps;
+    this.keyspaces = keyspaces;
+    this.seen = seen;
+  }
+
+  /** Tells the leader of group 0 a committed configuration. The caller repeats it if it is lost. */
+  private void report(long group, Configuration configuration) {
+    int node = config.node();
+    int leader = mapGroup().leaderNode();
+    if (leader == node) {
+      take(group, configuration);
+      return;
+    }
+    int bytes = Long.BYTES + configuration.bytes();
+    int body = outbox.begin(leader, PeerFrame.REPORT, 0, node, leader, 0, bytes);
+    if (body >= 0) {
+      outbox.buffer().putLong(body, group);
+      configuration.encode(outbox.buffer(), body + Long.BYTES);
+      outbox.end(bytes);
+    }
+  }
+
+  /** Takes REPORT. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    int body = offset + PeerFrame.HEADER_BYTES;
+    int bytes = length - PeerFrame.HEADER_BYTES - Long.BYTES;
+    Configuration configuration = Configuration.decode(buffer, body + Long.BYTES, bytes);
+    if (configuration == null || configuration.bytes() != bytes || configuration.rows().isEmpty()) {
+      return FrameError.BODY;
+    }
+    long group = buffer.getLong(body);
+    if (group < 0 || group > config.groups()) {
+      return FrameError.GROUP;
+    }
+    take(group, configuration);
+    return null;
+  }
+
+  private void take(long group, Configuration configuration) {
+    Configuration known = reports.get(group);
+    if (known == null || known.index() < configuration.index()) {
+      reports.put(group, configuration);
+    }
+  }
+
+  /** Writes the next map, if this node leads group 0 and there is news. */
+  void tick() {
+    if (!mapGroup().isLeader()) {
+      reports.clear(); // much later one could undo a refounding
+    }
+    if (!maps.isIdleLeader()) {
+      return;
+    }
+    ClusterMap next = maps.map();
+    for (int i = reports.first(); i >= 0; i = reports.next(i)) {
+      Assignment assignment = next.assignment(reports.keyAt(i));
+      if (reports.valueAt(i).index() > LostMajority.shownIndex(assignment)) {
+        next = next.with(assignment.withReported(reports.valueAt(i)));
+      }
+    }
+    reports.clear();
+    next = keyspaces.plan(Rebalancer.next(next, seen), seen);
+    if (!next.equals(maps.map())) {
+      maps.write(next);
+    }
+  }
+
+  /** Begins group 0. If this node leads it, it writes a map of a higher level. */
+  void raiseLevel(int level) {
+    if (groups.find(ClusterMap.GROUP) == null && level >= ClusterLevel.TWO) {
+      // So a new cluster has its level before a partition takes a key with a time to live.
+      maker.group(ClusterMap.GROUP).recovery().hurry(clock.nowNanos());
+    }
+    maker.group(ClusterMap.GROUP);
+    if (maps.isIdleLeader()) {
+      ClusterMap risen = maps.map().withLevel(level);
+      maps.write(risen.incarnation() == 0 ? maps.renewed(risen) : risen);
+    }
+  }
+
+  /** Moves the groups that this node leads toward their targets, and reports how far they are. */
+  void steer(long nowNanos, ClusterMap map) {
+    GroupSet led = groups.led();
+    for (int place = led.first(); place >= 0; place = led.next(place)) {
+      GroupView view = groups.at(place).view();
+      Reconfiguration change = groups.at(place).reconfiguration();
+      Assignment assignment = map.assignment(view.group());
+      long shownIndex = LostMajority.shownIndex(assignment);
+      if (change.steer(nowNanos, clock.wallMillis(), assignment.target(), shownIndex)) {
+        report(view.group(), view.configuration());
+      }
+    }
+  }
+
+  private Group mapGroup() {
+    return groups.group(ClusterMap.GROUP);
+  }
+}

@@ -1,0 +1,155 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.swim.Gossip;
+import io.apexkv.kernel.wire.ClusterLevel;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How a node follows the cluster's map: it hosts what the map gives it, steers the groups that it
+ * leads toward their targets, and refuses servers that are gone. In a cluster that was never
+ * changed it moves nothing.
+ */
+final class Membership {
+
+  private final Config config;
+  private final Groups groups;
+  private final MapService maps;
+  private final Gossip gossip;
+  private final Wal wal;
+  private final RollbackGuard guard;
+  private final Hosting hosting;
+  private final MapKeeper keeper;
+  private final Levels levels;
+
+  /** The map as of the last flush, and its version. */
+  private ClusterMap map = ClusterMap.UNKNOWN;
+
+  private long version;
+  private boolean isSettled;
+  private boolean isAsFounded;
+  private long tickAtNanos = TimerQueue.NONE;
+
+  Membership(
+      Config config,
+      Groups groups,
+      Wal wal,
+      MapService maps,
+      Gossip gossip,
+      RollbackGuard guard,
+      Levels levels,
+      Hosting hosting,
+      MapKeeper keeper) {
+    this.config = config;
+    this.groups = groups;
+    this.wal = wal;
+    this.maps = maps;
+    this.gossip = gossip;
+    this.guard = guard;
+    this.levels = levels;
+    this.hosting = hosting;
+    this.keeper = keeper;
+  }
+
+  /** Gossip begins. */
+  void recovered(long nowNanos, long bootCounter) {
+    tellGossip();
+    gossip.begin(nowNanos, bootCounter);
+  }
+
+  private void tellGossip() {
+    List<Integer> servers = new ArrayList<>();
+    for (Member member : maps.members()) {
+      servers.add(member.node());
+    }
+    gossip.setServers(servers);
+  }
+
+  /**
+   * Why this node must halt; empty if it may {@link #flush}. A program that knows only half of the
+   * map would write it without the rest.
+   */
+  String problem() {
+    return maps.restoreProblem().isEmpty() ? levels.problem(maps.map()) : maps.restoreProblem();
+  }
+
+  /** Acts on a new map, and on time. Entries were applied, and the log is not staged yet. */
+  void flush(long nowNanos) {
+    int level = levels.due(maps.map());
+    if (level > maps.map().level()) {
+      keeper.raiseLevel(level);
+    }
+    if (maps.version() != version) {
+      changed();
+      tickAtNanos = nowNanos;
+    }
+    saveIdentity();
+    if (nowNanos >= tickAtNanos) {
+      Timing timing = config.timing();
+      tickAtNanos =
+          nowNanos + (isSettled ? timing.electionTimeoutNanos() : timing.heartbeatNanos());
+      tick(nowNanos);
+    }
+    if (wal.notes().isMapCommitDurable()) {
+      maps.kept(wal.notes().mapCommitIndex());
+    }
+    if (hosting.isPending() && wal.idle()) {
+      hosting.stage(map);
+    }
+  }
+
+  /**
+   * With unsafe durability, a map that is not on disk may still be lost, and another one drawn. And
+   * a node that reads the log of group 0 meets earlier identities than the one that it has saved.
+   */
+  private void saveIdentity() {
+    Identity identity = map.identity();
+    Identity saved = wal.notes().identity();
+    boolean isNews =
+        identity.lineage() != saved.lineage() || identity.succeeds(saved, config.node());
+    if (identity.lineage() != 0
+        && isNews
+        && groups.group(ClusterMap.GROUP).view().durableIndex() >= version) {
+      wal.notes().belongsTo(identity);
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return tickAtNanos;
+  }
+
+  private void changed() {
+
+    map = maps.map();
+    version = maps.version();
+    isSettled = map.isSettled();
+    isAsFounded = map.isAsFounded();
+    if (map.level() >= ClusterLevel.TWO) {
+      wal.notes().atLevel2();
+    }
+    hosting.mapChanged();
+    guard.mapChanged(map, version);
+    tellGossip();
+  }
+
+  private void tick(long nowNanos) {
+    GroupView ofMap = groups.group(ClusterMap.GROUP).view();
+    wal.notes().mapCommitted(Math.min(version, ofMap.durableIndex()));
+    if (isAsFounded) {
+      return;
+    }
+    keeper.steer(nowNanos, map);
+    keeper.tick();
+    guard.tellGoneServers();
+  }
+}

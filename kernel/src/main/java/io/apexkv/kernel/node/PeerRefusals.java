@@ -1,0 +1,175 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.wal.OwnRow;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.Refusal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What this node does when another one refuses it. The other may be a stranger: a server of another
+ * cluster with the same id, which means another node than this one.
+ *
+ * <pre>
+ *   who refuses                        this node
+ *   one proven witness                 halts; an older copy marks its directory
+ *   one without proof                  ignores that connection
+ *   a majority, each without proof     halts and marks nothing, unless it knows its lineage
+ * </pre>
+ */
+final class PeerRefusals implements PeerReceiver {
+
+  private final Config config;
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final MapService maps;
+  private final OrderlyEnd ending;
+  private final Wal wal;
+  private final RollbackGuard guard;
+  private final Levels levels;
+  private final Crc crc = new Crc();
+
+  PeerRefusals(
+      Config config,
+      Lifecycle life,
+      TraceQueue traces,
+      Wal wal,
+      MapService maps,
+      RollbackGuard guard,
+      Levels levels,
+      OrderlyEnd ending) {
+    this.config = config;
+    this.life = life;
+    this.traces = traces;
+    this.wal = wal;
+    this.maps = maps;
+    this.guard = guard;
+    this.levels = levels;
+    this.ending = ending;
+  }
+
+  /** What this node says of itself in a handshake. */
+  Claim claim() {
+    int node = config.node();
+    List<Claim.Heard> others = new ArrayList<>();
+    for (HeardPeer peer : guard.peers()) {
+      if (peer.node() != node && others.size() < Claim.MOST_OTHERS) {
+        others.add(new Claim.Heard(peer.node(), peer.row().heardBootId()));
+      }
+    }
+    OwnRow own = wal.notes().own();
+    long sinceBoot = BootId.counter(own.firstBootId());
+    return new Claim(
+        node,
+        life.bootId(),
+        sinceBoot,
+        wal.notes().identity(),
+        own.refusedBootId(),
+        others,
+        wal.notes().boots());
+  }
+
+  /** A handshake has ended, with a connection or without. */
+  void greeted(Claim other) {
+    HeardPeer peer = guard.find(other.node());
+    if (peer == null) {
+      return;
+    }
+    Claim own = claim();
+    String objection = own.objection(other);
+    if (objection.isEmpty()) {
+      if (peer.bootId() == other.bootId()) {
+        peer.isWitness = other.isWitnessOf(own);
+        guard.greeted(peer, other.boots());
+      }
+    } else if (other.knowsLostBoot(own) && other.isWitnessOf(own)) {
+      endAsOlderCopy(objection, own.refusedBootId());
+    } else {
+      traceStranger(peer, other.bootId());
+      if (other.knowsLostBoot(own) || other.knowsAnotherDirectory(own)) {
+        suspected(peer, HaltReason.DAMAGE, objection);
+      }
+    }
+  }
+
+  /** Takes REFUSED. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int sender, ByteBuffer buffer, int offset, int length) {
+    Refusal refusal = Refusal.read(buffer, offset, length, crc);
+    boolean isRemoved = refusal != null && refusal.code() == Refusal.REMOVED;
+    if (refusal == null || (!isRemoved && refusal.code() != Refusal.OLDER_DISK)) {
+      return FrameError.BODY;
+    }
+    if (!isRemoved && PeerFrame.term(buffer, offset) != life.bootId()) {
+      return null; // it is about an earlier process, and this one may have the right disk
+    }
+    HeardPeer peer = guard.voter(sender);
+    if (isRemoved && (peer.isWitness || expectsRemoval())) {
+      ending.begin(HaltReason.REMOVED, refusal.sentence());
+    } else if (peer.isWitness) {
+      peer.disbelieve(); // if it is a copy, a readmitted directory must still know the original
+      endAsOlderCopy(refusal.sentence(), life.bootId());
+    } else {
+      peer.disbelieve();
+      guard.save();
+      levels.peerDown(sender);
+      traceStranger(peer, peer.bootId());
+      suspected(peer, isRemoved ? HaltReason.REMOVED : HaltReason.DAMAGE, refusal.sentence());
+    }
+    return null;
+  }
+
+  private boolean expectsRemoval() {
+    int node = config.node();
+    ServerRow row = maps.map().server(node);
+    return row == null ? maps.map().isGone(node) : row.state() != ServerRow.State.MEMBER;
+  }
+
+  private void endAsOlderCopy(String sentence, long bootId) {
+    wal.notes().refused(bootId); // later boots have higher numbers, and might be let in
+    ending.begin(HaltReason.DAMAGE, sentence + ". " + Damage.ADVICE + " " + Damage.WAY_BACK);
+  }
+
+  private void traceStranger(HeardPeer peer, long bootId) {
+    if (peer.strangerBootId != bootId) {
+      peer.strangerBootId = bootId;
+      traces.add(Trace.STRANGER, 0, peer.node(), BootId.counter(bootId));
+    }
+  }
+
+  /** A peer says without proof that this node must halt. */
+  private void suspected(HeardPeer peer, HaltReason kind, String sentence) {
+    peer.accuses = true;
+    List<Member> servers = maps.members();
+    int accusers = 0;
+    for (Member server : servers) {
+      HeardPeer known = guard.find(server.node());
+      accusers += known != null && known.accuses ? 1 : 0;
+    }
+    if (accusers > 1 && 2 * accusers > servers.size() && wal.notes().identity().lineage() == 0) {
+      String doubt =
+          ". Most servers refuse this node. If they may be of another cluster, correct --peers and"
+              + " start it again: its directory is not marked.";
+      String advice = kind == HaltReason.DAMAGE ? " Otherwise: " + Damage.ADVICE : "";
+      ending.begin(kind, sentence + doubt + advice);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.raft.DiskRoom;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.Reconfiguration;
+import io.apexkv.kernel.raft.RoomLevel;
+import io.apexkv.kernel.service.KeyspaceService;
+import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.swim.Gossip;
+
+/** How the servers seem to the leader of group 0. */
+final class ServerLiveness implements Liveness.Seen {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  private final int node;
+  private final KernelClock clock;
+  private final Groups groups;
+  private final MapService maps;
+  private final KeyspaceService keyspaces;
+  private final Gossip gossip;
+  private final Slabs slabs;
+  private final DiskRoom disk;
+
+  ServerLiveness(
+      int node,
+      KernelClock clock,
+      Groups groups,
+      MapService maps,
+      KeyspaceService keyspaces,
+      Gossip gossip,
+      Slabs slabs,
+      DiskRoom disk) {
+    this.node = node;
+    this.clock = clock;
+    this.groups = groups;
+    this.maps = maps;
+    this.keyspaces = keyspaces;
+    this.gossip = gossip;
+    this.slabs = slabs;
+    this.disk = disk;
+  }
+
+  /** All servers answer the heartbeats of group 0. */
+  @Override
+  public Liveness of(int server) {
+    if (server == node) {
+      boolean hasRoom = !slabs.isShort() && disk.level() == RoomLevel.ENOUGH;
+      return hasRoom ? Liveness.READY : Liveness.FULL;
+    }
+    Reconfiguration leader = groups.group(ClusterMap.GROUP).reconfiguration();
+    if (leader.answers(clock.nowNanos(), server)) {
+      return leader.hasRoom(server) ? Liveness.READY : Liveness.FULL;
+    }
+    long silentMillis = leader.silentNanos(clock.nowNanos(), server) / NANOS_PER_MILLI;
+    boolean isOverdue = silentMillis >= maps.map().policy().deadAfterMillis();
+    return isOverdue && !gossip.mayBeAlive(server) ? Liveness.DEAD : Liveness.SILENT;
+  }
+
+  /**
+   * A server that leaves is waited for, unless it is dead or lost. Nor is one that has left group 0
+   * while it was dead: it gets no more maps, and so it would never say that it is done.
+   */
+  @Override
+  public boolean mayHaveHints(int server) {
+    ServerRow row = maps.map().server(server);
+    return row != null
+        && row.state() == ServerRow.State.LEAVING
+        && of(server) != Liveness.DEAD
+        && maps.map().assignment(ClusterMap.GROUP).hasServer(server)
+        && keyspaces.mayHaveHints(server);
+  }
+}

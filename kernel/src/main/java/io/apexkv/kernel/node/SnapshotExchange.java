@@ -1,0 +1,79 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.transfer.TransferOwner;
+import java.util.function.Supplier;
+
+/** Transfers as Raft and the snapshots of this node know them. */
+final class SnapshotExchange implements TransferOwner {
+
+  private final KernelClock clock;
+  private final Snapshots snapshots;
+  private final Supplier<Groups> groups;
+
+  /**
+   * @param groups are made later, on top of this
+   */
+  SnapshotExchange(KernelClock clock, Snapshots snapshots, Supplier<Groups> groups) {
+    this.clock = clock;
+    this.snapshots = snapshots;
+    this.groups = groups;
+  }
+
+  @Override
+  public boolean has(long group) {
+    Group found = groups.get().find(group);
+    return found != null && found.view().replica() != 0;
+  }
+
+  @Override
+  public void servesPeer(long group, boolean isLast) {
+    snapshots.keepForPeer(clock.nowNanos(), group, isLast);
+  }
+
+  @Override
+  public void servesClient(long group) {
+    snapshots.keep(clock.nowNanos(), group);
+  }
+
+  @Override
+  public boolean lacks(long group, long index, long term) {
+    return groups.get().lacks(group, index, term);
+  }
+
+  @Override
+  public long reserve(long group) {
+    return snapshots.reserve(group);
+  }
+
+  @Override
+  public void release() {
+    snapshots.release();
+  }
+
+  @Override
+  public void arrived(SnapshotHeader header, long sequence) {
+    if (!has(header.group())) {
+      release(); // the group was dropped meanwhile
+      return;
+    }
+    if (header.isRestored()) {
+      groups.get().group(header.group()).recovery().restoredAt(header.index());
+    }
+    boolean isState =
+        groups
+            .get()
+            .snapshotArrived(
+                clock.nowNanos(),
+                header.group(),
+                header.index(),
+                header.term(),
+                header.logTimeMillis(),
+                header.configuration());
+    snapshots.arrived(header, sequence, isState);
+  }
+}

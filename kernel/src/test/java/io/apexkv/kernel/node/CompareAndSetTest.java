@@ -1,0 +1,134 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Operation;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+
+/** CAS writes if, and only if, the key holds exactly what is expected; absence is not emptiness. */
+final class CompareAndSetTest {
+
+  private final MiniCluster cluster = new MiniCluster(1, 1);
+  private final MiniClient client = new MiniClient(cluster, cluster.elect(1), 1);
+
+  private String compareAndSet(@Nullable String expected, String value) {
+    client.compareAndSet("k", expected, value);
+    return client.text();
+  }
+
+  private String value() {
+    client.get("k");
+    return client.text();
+  }
+
+  @Test
+  void absenceIsWhatAnAbsentKeyHolds() {
+    assertEquals("CAS_FAILED", compareAndSet("", "1"), "an empty value is not absence");
+    assertEquals("CAS_FAILED", compareAndSet("x", "1"));
+    assertEquals("NOT_FOUND", value());
+    assertEquals("OK", compareAndSet(null, "1"));
+    assertEquals("1", value());
+    assertEquals("CAS_FAILED", compareAndSet(null, "2"));
+    assertEquals("1", value());
+  }
+
+  @Test
+  void allBytesOfTheValueMustBeEqual() {
+    client.put("k", "abc");
+    assertEquals("OK", client.text());
+    for (String other : new String[] {"", "a", "ab", "abd", "bbc", "abcd", "ABC"}) {
+      assertEquals("CAS_FAILED", compareAndSet(other, "x"), other);
+    }
+    assertEquals("abc", value());
+    assertEquals("OK", compareAndSet("abc", "x"));
+    assertEquals("x", value());
+  }
+
+  @Test
+  void anEmptyValueIsAValue() {
+    assertEquals("OK", compareAndSet(null, ""));
+    assertEquals("", value());
+    assertEquals("CAS_FAILED", compareAndSet(null, "x"));
+    assertEquals("OK", compareAndSet("", "x"));
+    assertEquals("OK", compareAndSet("x", ""));
+    assertEquals("", value());
+  }
+
+  @Test
+  void aDeletedKeyIsAbsentAgain() {
+    assertEquals("OK", compareAndSet(null, "1"));
+    client.delete("k");
+    assertEquals("OK", client.text());
+    assertEquals("CAS_FAILED", compareAndSet("1", "2"));
+    assertEquals("OK", compareAndSet(null, "2"));
+    assertEquals("2", value());
+  }
+
+  /** What a GET_ITEM answers: version and creation. */
+  private long[] history() {
+    client.send(ClientCommand.GET_ITEM, new MiniClient.Payload().string("k"));
+    ByteBuffer item = client.frame();
+    assertEquals(ClientAnswer.ITEM, ClientFrame.command(item, 0));
+    int payload = ClientFrame.HEADER_BYTES;
+    assertEquals(value().length(), item.getInt(payload + 16));
+    return new long[] {item.getLong(payload), item.getLong(payload + 8)};
+  }
+
+  private String setIfVersion(long version, String value) {
+    MiniClient.Payload expected =
+        new MiniClient.Payload().string("k").u8(Operation.EXPECTS_VERSION).u64(version);
+    client.send(ClientCommand.CAS, expected.string(value));
+    return client.text();
+  }
+
+  @Test
+  void eachWriteGivesAHigherVersion() {
+    client.send(ClientCommand.GET_ITEM, new MiniClient.Payload().string("k"));
+    assertEquals("NOT_FOUND", client.text());
+    assertEquals("OK", compareAndSet(null, "1"));
+    long[] first = history();
+    assertEquals(first[0], first[1], "it was created by its last write");
+    client.put("k", "1");
+    assertEquals("OK", client.text());
+    long[] second = history();
+    assertTrue(second[0] > first[0]);
+    assertEquals(first[1], second[1]);
+    client.delete("k");
+    client.put("k", "1");
+    assertEquals("OK", client.text());
+    assertEquals("OK", client.text());
+    long[] third = history();
+    assertTrue(third[0] > second[0]);
+    assertEquals(third[0], third[1], "a deleted key is created anew");
+  }
+
+  @Test
+  void aVersionNoticesAValueThatChangedAndChangedBack() {
+    assertEquals("CAS_FAILED", setIfVersion(1, "1"), "an absent key has no version");
+    assertEquals("OK", compareAndSet(null, "1"));
+    long version = history()[0];
+    assertEquals("OK", compareAndSet("1", "2"));
+    assertEquals("OK", compareAndSet("2", "1"));
+    assertEquals("CAS_FAILED", setIfVersion(version, "3"));
+    assertEquals("OK", setIfVersion(history()[0], "3"));
+    assertEquals("3", value());
+    assertEquals("MALFORMED: a version is 1 or more, not 0", setIfVersion(0, "4"));
+  }
+
+  @Test
+  void ofSeveralThatExpectTheSameTheFirstWins() {
+    client.compareAndSet("k", null, "1");
+    client.compareAndSet("k", null, "2");
+    client.compareAndSet("k", "1", "3");
+    assertEquals("OK", client.text());
+    assertEquals("CAS_FAILED", client.text());
+    assertEquals("OK", client.text());
+    assertEquals("3", value());
+  }
+}

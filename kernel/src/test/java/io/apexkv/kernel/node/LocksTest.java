@@ -1,0 +1,129 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.wire.ResultCodes;
+import org.junit.jupiter.api.Test;
+
+/** A lock has one holder, goes from one to the next in order, and fences off all others. */
+final class LocksTest {
+
+  private MiniCluster cluster = new MiniCluster(3, 1);
+  private MiniServer leader = cluster.elect(1);
+  private MiniClient client = new MiniClient(cluster, leader, 1);
+
+  private void use(MiniCluster other) {
+    cluster = other;
+    leader = cluster.elect(1);
+    client = new MiniClient(cluster, leader, 1);
+  }
+
+  private String run(String text) {
+    return MiniTransaction.run(client, text);
+  }
+
+  private long lastIndex() {
+    return leader.kernel.view(1).lastIndex();
+  }
+
+  /** Takes a ticket, and returns its token. */
+  private long lock(long millis) {
+    assertTrue(run("LOCK l #" + millis).startsWith("THEN #"));
+    return lastIndex();
+  }
+
+  private String write(long token) {
+    return run("FENCE l #" + token + "; INCR n #1");
+  }
+
+  @Test
+  void onlyTheFirstInLineWrites() {
+    long first = lock(9000);
+    long second = lock(9000);
+    long third = lock(9000);
+    long fourth = lock(9000);
+    assertEquals("FENCED 0", write(second));
+    assertEquals("THEN #1", write(first));
+    assertEquals("THEN done", run("UNLOCK l #" + second), "it gives up");
+    assertEquals("THEN done", run("UNLOCK l #" + first));
+    assertEquals("THEN absent", run("UNLOCK l #" + first));
+    assertEquals("FENCED 0FENCED 0FENCED 0", write(first) + write(second) + write(fourth));
+    assertEquals("THEN #2", write(third));
+    run("UNLOCK l #" + third + "; UNLOCK l #" + fourth);
+    assertEquals("THEN absent", run("GET l"), "a free lock takes no memory");
+  }
+
+  @Test
+  void aHolderThatDoesNotRenewLosesTheLockForGood() {
+    long first = lock(100);
+    long second = lock(9000);
+    cluster.run(60);
+    assertEquals("THEN #0", run("RENEW_LOCK l #" + first));
+    assertEquals("THEN", run("VERSION l #" + lastIndex()), "another value has another version");
+    cluster.run(60);
+    assertEquals("THEN #1", write(first));
+    cluster.run(60);
+    assertEquals("FENCED 0", write(first));
+    assertEquals("THEN absent", run("RENEW_LOCK l #" + first));
+    assertEquals("THEN #2", write(second));
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aWaiterIsToldWhenAllBeforeItExpire() {
+    assertEquals("THEN #0", run("LOCK l #5000"));
+    long waitMillis = Long.parseLong(run("LOCK l #9000").substring("THEN #".length()));
+    assertTrue(waitMillis > 4900 && waitMillis <= 5000, waitMillis + " ms");
+  }
+
+  @Test
+  void aGuardStopsBothBranchesWhereverItStands() {
+    long token = lock(9000);
+    assertEquals("FENCED 1", run("PRESENT a; FENCE l #" + (token + 1) + "; ELSE; PUT a 1"));
+    assertEquals("ELSE absent", run("PRESENT a; FENCE l #" + token + "; ELSE; GET a"));
+  }
+
+  @Test
+  void aGuardBehindAComparisonOfItsKeyDoesNotDependOnTheLastTransaction() {
+    assertEquals("LEASE_ENDED 1", run("PRESENT l; LEASE l"));
+    long token = lock(9000);
+    run("DEL other");
+    assertEquals("THEN", run("PRESENT l; FENCE l #" + token));
+    run("LOCK other #9000");
+    assertEquals("FENCED 1", run("PRESENT l; FENCE l #" + lastIndex()));
+  }
+
+  @Test
+  void theNextLeaderKnowsTheQueueAndGivesHigherTokens() {
+    long first = lock(9000);
+    cluster.restart(leader);
+    use(cluster);
+    long second = lock(9000);
+    assertTrue(second > first);
+    assertEquals("THEN #1FENCED 0", write(first) + write(second));
+  }
+
+  @Test
+  void otherValuesAreNoLocksHoweverTheyLook() {
+    for (String value :
+        new String[] {"1", "lock" + "~".repeat(24), "lock" + "x".repeat(24 * 300)}) {
+      run("PUT l " + value);
+      assertEquals("NOT_A_LOCK 0", run("LOCK l #100"));
+      assertEquals("NOT_A_LOCK 0", run("UNLOCK l #1"));
+      assertEquals("FENCED 0", write(1));
+      assertEquals("THEN " + value, run("GET l"));
+    }
+  }
+
+  @Test
+  void aQueueIsBounded() {
+    long first = lock(90_000);
+    for (int i = 1; i < ResultCodes.LOCK_TICKETS; i++) {
+      lock(90_000);
+    }
+    assertEquals("LOCK_FULL 0", run("LOCK l #100"));
+    run("UNLOCK l #" + first);
+    lock(100);
+  }
+}

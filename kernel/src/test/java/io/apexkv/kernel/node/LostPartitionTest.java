@@ -1,0 +1,128 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.wire.Configuration.Row;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Of five servers two die. One partition loses its majority, with writes in its log that can't be
+ * committed. Its survivor leads group 0, and shares its log with healthy partitions.
+ */
+@Tag("full")
+final class LostPartitionTest {
+
+  private static final int GROUPS = 10;
+  private static final int MORE_THAN_A_BATCH = 7;
+  private static final String VALUE = "v".repeat(8_000);
+  private static final Limits LIMITS =
+      Configs.SMALL
+          .but()
+          .logBudgetBytes(2 << 20)
+          .tailBytes(128 << 10)
+          .keptLogBytes(64 << 10)
+          .build();
+
+  private final MiniCluster cluster = new MiniCluster(3, GROUPS, LIMITS);
+  private final MiniOperator operator = new MiniOperator(cluster);
+  private MiniServer survivor = cluster.server(1);
+  private List<Integer> lost = List.of();
+  private int stuck;
+  private int healthy;
+
+  private void loseAMajorityDuringWrites(int writes) {
+    operator.join(1);
+    operator.join(1);
+    operator.settle(1);
+    cluster.run(25_000); // the leaders find their places
+    survivor = Objects.requireNonNull(cluster.leader(0));
+    List<Integer> led =
+        IntStream.rangeClosed(1, GROUPS)
+            .filter(group -> cluster.leader(group) == survivor)
+            .boxed()
+            .toList();
+    stuck = led.get(0);
+    healthy = led.get(1);
+    lost = others(stuck);
+    assertTrue(!others(healthy).equals(lost));
+    for (int i = 0; i < writes; i++) {
+      operator.client(survivor.node).put(keyOf(stuck), VALUE);
+    }
+    lost.forEach(id -> cluster.kill(cluster.server(id)));
+    cluster.run(2_000);
+    GroupView view = survivor.kernel.view(stuck);
+    assertTrue(view.commitIndex() < view.lastIndex());
+  }
+
+  private List<Integer> others(int group) {
+    return survivor.kernel.map().assignment(group).target().stream()
+        .map(Row::server)
+        .filter(id -> id != survivor.node)
+        .sorted()
+        .toList();
+  }
+
+  private String keyOf(int group) {
+    for (int i = 0; ; i++) {
+      ByteBuffer key = StandardCharsets.UTF_8.encode("key " + i);
+      if (survivor.config.placement().groupOf(key, 0, key.limit()) == group) {
+        return "key " + i;
+      }
+    }
+  }
+
+  private String put(int group) {
+    MiniClient client = operator.client(survivor.node);
+    client.put(keyOf(group), VALUE);
+    return client.text();
+  }
+
+  private String writeUntilRefused() {
+    String answer = "OK";
+    for (int i = 0; i < 1_000 && answer.equals("OK"); i++) {
+      answer = put(healthy);
+    }
+    return answer;
+  }
+
+  @Test
+  void aFewUncommittedEntriesAreRelocatedSoThatTheOtherPartitionsGoOn() {
+    loseAMajorityDuringWrites(1);
+    assertEquals("OK", writeUntilRefused());
+  }
+
+  @Test
+  void withMoreThanABatchOfThemTheOtherPartitionsTakeWritesUntilTheLogIsFull() {
+    loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    String answer = writeUntilRefused();
+    assertTrue(answer.contains("the log reached its budget"), answer);
+  }
+
+  @Test
+  void refoundingFreesTheFullLog() {
+    loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    assertTrue(writeUntilRefused().contains("the log reached its budget"));
+    MiniClient client = operator.client(survivor.node);
+    do { // deletions get more room
+      client.delete(keyOf(healthy));
+    } while (!client.text().contains("the log reached its budget"));
+    assertEquals(survivor, cluster.leader((int) ClusterMap.GROUP));
+    assertEquals("OK", operator.ask(survivor.node, new MapChange.GiveUp(lost, List.of())));
+    assertEquals("OK", operator.refound(survivor.node, stuck, 50));
+    cluster.run(3_000);
+    assertEquals("OK", put(stuck));
+    assertEquals("OK", put(healthy));
+  }
+}

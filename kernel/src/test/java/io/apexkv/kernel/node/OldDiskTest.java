@@ -1,0 +1,161 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.AdminOrder;
+import io.apexkv.kernel.FileId;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Disks that went back in time, or lost the end of their log. */
+class OldDiskTest {
+
+  private final MiniCluster cluster = new MiniCluster(3, 1);
+  private final MiniServer leader = cluster.elect(1);
+  private final MiniServer other = cluster.follower(1);
+
+  private static Map<FileId, byte[]> copy(MiniServer server) {
+    Map<FileId, byte[]> copy = new TreeMap<>();
+    server.files.forEach((file, bytes) -> copy.put(file, bytes.clone()));
+    return copy;
+  }
+
+  /** The server's next process finds other files, and has luck of its own. */
+  private void restartWith(MiniServer server, Map<FileId, byte[]> files) {
+    server.files.clear();
+    server.files.putAll(files);
+    server.seed++;
+    cluster.restart(server);
+  }
+
+  private void put(String value) {
+    MiniClient client = new MiniClient(cluster, cluster.elect(1), 1);
+    client.put("k", value);
+    assertEquals("OK", client.text());
+  }
+
+  @Test
+  void aNodeWithAnOlderCopyOfItsDiskIsRefusedAndHalts() {
+    Map<FileId, byte[]> old = copy(other);
+    cluster.restart(other);
+    cluster.restart(other);
+    put("v");
+    restartWith(other, old);
+    cluster.await(() -> !other.halted.isEmpty(), "it halts");
+    String expected =
+        "DAMAGE: node %d runs on an older copy of its data directory: node %d has heard its boot"
+            + " 3, but this is its boot 2. Leave this node down";
+    assertTrue(other.halted.startsWith(expected.formatted(other.node, 1)), other.halted);
+    assertEquals(1, leader.traced("PEER_OUTDATED 0 " + other.node + " 2"));
+
+    other.halted = "";
+    other.boot();
+    cluster.await(() -> !other.halted.isEmpty(), "it does not begin again with a higher number");
+    expected =
+        "DAMAGE: this data directory is an older copy: another node refused it in boot 2; nothing";
+    assertTrue(other.halted.startsWith(expected), other.halted);
+  }
+
+  @Test
+  void aCopyWhoseBootHasTheSameNumberIsToldApart() {
+    Map<FileId, byte[]> old = copy(other);
+    cluster.restart(other);
+    put("v");
+    restartWith(other, old);
+    cluster.await(() -> !other.halted.isEmpty(), "it halts");
+    assertTrue(other.halted.contains(" has heard its boot 2, but"), other.halted);
+    assertTrue(other.halted.contains(" this is another boot 2. "), other.halted);
+  }
+
+  @Test
+  void aCopyThatWasMadeWhileTheNodeRanIsRefusedEvenIfItLacksOneBatch() {
+    put("before");
+    cluster.run(5);
+    Map<FileId, byte[]> old = copy(other);
+    put("after");
+    cluster.run(5);
+    restartWith(other, old);
+    cluster.await(() -> !other.halted.isEmpty(), "it halts");
+    assertTrue(other.halted.contains(" has heard that its log had "), other.halted);
+  }
+
+  @Test
+  void allNodesRememberALogPositionOnDiskAndStillWelcomeTheRightDisk() {
+    Map<FileId, byte[]> old = copy(other);
+    put("v");
+    cluster.run(12_000);
+    Map<FileId, byte[]> right = copy(other);
+    cluster.fate = (sender, receiver, frame) -> 0;
+    for (MiniServer server : cluster.servers) {
+      restartWith(server, server == other ? old : copy(server));
+    }
+    cluster.fate =
+        (sender, receiver, frame) -> sender == leader.node || receiver == leader.node ? 0 : 1;
+    cluster.await(() -> !other.halted.isEmpty(), "the other follower refuses it");
+
+    other.halted = "";
+    restartWith(other, right);
+    cluster.fate = (sender, receiver, frame) -> 1;
+    put("w");
+    cluster.run(100);
+    assertEquals("", other.halted);
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void whatAnOldDiskAcknowledgesDoesNotCount() {
+    Map<FileId, byte[]> old = copy(other);
+    cluster.restart(other);
+    cluster.run(50);
+    cluster.fate =
+        (sender, receiver, frame) -> sender == other.node || receiver == other.node ? 1 : 0;
+    MiniClient client = new MiniClient(cluster, leader, 1);
+    restartWith(other, old);
+    client.put("k", "v");
+    cluster.run(100);
+    assertFalse(client.hasAnswer(), "besides the leader's only the old disk can have it");
+  }
+
+  @Test
+  void aNodeRemembersWhatItHeardOverARestart() {
+    Map<FileId, byte[]> old = copy(other);
+    cluster.restart(other);
+    cluster.run(5);
+    for (MiniServer server : cluster.servers) {
+      if (server != other) {
+        cluster.restart(server);
+      }
+    }
+    restartWith(other, old);
+    cluster.await(() -> !other.halted.isEmpty(), "it halts");
+  }
+
+  @Test
+  void whoeverConnectsAgainInTheSameBootIsWelcome() {
+    for (int i = 0; i < 3; i++) {
+      cluster.disconnect(leader.node, other.node);
+      cluster.connect(leader.node, other.node);
+      cluster.run(5);
+    }
+    put("v");
+    cluster.assertEqualReplicas(1);
+    assertEquals(0, leader.traced("PEER_OUTDATED"));
+  }
+
+  @Test
+  void afterACleanStopAMissingEndOfTheLogIsNoticed() {
+    FileId log = new FileId(FileId.Kind.WAL, 1);
+    byte[] before = copy(other).get(log);
+    put("v");
+    cluster.run(5);
+    other.kernel.admin(cluster.now, AdminOrder.DRAIN);
+    cluster.await(() -> other.traced("DRAINED") == 1, "it has ended its log");
+    other.files.put(log, before);
+    other.boot();
+    cluster.await(() -> !other.halted.isEmpty(), "it halts");
+    assertTrue(other.halted.startsWith("DAMAGE: the log ends with batch "), other.halted);
+  }
+}

@@ -1,0 +1,183 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Compatibility;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+/** Whole kernels, whose programs are exchanged one by one. */
+final class RollingUpgradeTest {
+
+  private MiniCluster cluster = new MiniCluster(3, 2);
+
+  private void start(int node, int level) {
+    cluster.server(node).level = level;
+    cluster.restart(cluster.server(node));
+    cluster.run(1_000);
+  }
+
+  private void assertLevel(int level) {
+    assertTrue(
+        Arrays.stream(cluster.servers).allMatch(server -> server.kernel.map().level() == level));
+  }
+
+  @Test
+  void theClusterHasTheLevelOfItsOldestProgram() {
+    start(1, 2);
+    start(2, 1);
+    assertLevel(0);
+    assertFalse(cluster.server(1).kernel.hasMapGroup());
+    start(3, 2);
+    assertLevel(1);
+    start(2, 2);
+    assertLevel(2);
+  }
+
+  @Test
+  void levelTwoRaisesTheDiskFormatForGood() {
+    start(1, 2);
+    start(2, 2);
+    start(3, 1);
+    assertEquals(Superblock.VERSION_WITH_MAP, diskFormat(1));
+    start(3, 2);
+    start(1, 2);
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, diskFormat(1));
+  }
+
+  @Test
+  void aFollowerRaisesItsDiskFormatBeforeItLogsAnEntryOfLevelTwo() {
+    cluster = new MiniCluster(3, 1);
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          int kind = PeerFrame.kind(frame, 0);
+          boolean isMap = kind == PeerFrame.APPEND && PeerFrame.group(frame, 0) == 0;
+          return (isMap && receiver == 3) || (kind == PeerFrame.PRE_VOTE && sender == 3) ? 0 : 1;
+        };
+    for (int node = 3; node >= 1; node--) {
+      start(node, 2);
+    }
+    MiniServer leader = cluster.elect(1);
+    assertEquals(2, leader.kernel.map().level());
+    assertTrue(diskFormat(3) < Superblock.VERSION_AT_LEVEL_2);
+    long index = leader.kernel.view(1).lastIndex() + 1;
+    MiniTransaction.send(new MiniClient(cluster, leader, 1), "GRANT lease - #9000");
+    int formatBefore = 0;
+    for (int i = 0; i < 100 && cluster.server(3).kernel.view(1).durableIndex() < index; i++) {
+      formatBefore = diskFormat(3);
+      cluster.step();
+    }
+    assertEquals(index, cluster.server(3).kernel.view(1).durableIndex());
+    assertEquals(Superblock.VERSION_AT_LEVEL_2, formatBefore);
+  }
+
+  @Test
+  void nobodyHoldsARestoredClusterBelowTheLevelOfItsData() {
+    for (MiniServer server : cluster.servers) {
+      cluster.kill(server);
+      Superblock restored =
+          Superblock.formatted(server.config.cluster(), server.node, 2).with(Superblock.AT_LEVEL_2);
+      ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
+      restored.encode(file, Superblock.SLOT_BYTES);
+      restored.withSequence(2).encode(file, 0);
+      server.files.clear();
+      server.files.put(Superblock.FILE, file.array());
+      server.compatibility = new Compatibility(0, false);
+    }
+    start(1, 2);
+    start(2, 2);
+    assertEquals(2, cluster.server(1).kernel.map().level());
+    assertTrue(cluster.server(1).kernel.claim().lineage() != 0, "so it refuses every release");
+  }
+
+  private int diskFormat(int node) {
+    return ByteBuffer.wrap(cluster.server(node).files.get(Superblock.FILE)).getShort(4);
+  }
+
+  @Test
+  void aServerMayGoBackUntilAllAreUpgraded() {
+    start(1, 1);
+    start(2, 1);
+    start(1, 0);
+    start(3, 1);
+    assertLevel(0);
+    assertEquals("", cluster.server(1).halted);
+  }
+
+  @Test
+  void aServerThatIsDownMayComeBackWithAnyProgram() {
+    start(1, 1);
+    cluster.kill(cluster.server(1));
+    start(2, 1);
+    start(3, 1);
+    assertLevel(0);
+  }
+
+  @Test
+  void anOlderProgramHaltsAndTheNewerOneGoesOnWithItsData() {
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    start(2, 0);
+    assertEquals(
+        "WRONG_IDENTITY: the cluster is at level 1, but this program knows only level 0. Start"
+            + " this server with the version of ApexKV that the others run",
+        cluster.server(2).halted);
+    cluster.server(2).halted = "";
+    start(2, 1);
+    MiniClient client = MiniClient.ordered(cluster, cluster.server(2), 1);
+    client.put("key", "value");
+    assertEquals("OK", client.text());
+  }
+
+  @Test
+  void oneServerCanHoldTheLevelAndNoneHaltsForIt() {
+    cluster.server(2).compatibility = new Compatibility(0, false);
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    assertLevel(0);
+    assertFalse(cluster.server(2).kernel.hasMapGroup());
+
+    cluster.server(2).compatibility = Compatibility.DEFAULT;
+    start(2, 1);
+    assertLevel(1);
+
+    cluster.server(2).compatibility = new Compatibility(0, false);
+    start(2, 1);
+    assertLevel(1);
+    assertEquals("", cluster.server(2).halted);
+  }
+
+  @Test
+  void aHigherLevelAloneMovesNoLeader() {
+    for (int node = 1; node <= 3; node++) {
+      start(node, 1);
+    }
+    MiniServer target = cluster.server(3); // the map prefers server 2 for group 1
+    MiniServer first = cluster.elect(1);
+    cluster.run(2_000);
+    MiniClient client = new MiniClient(cluster, first, 1);
+    if (first != target) {
+      client.send(ClientCommand.TRANSFER_LEADER, new Payload().u64(1).u64(target.node));
+      assertEquals("OK", client.text());
+    }
+    cluster.run(30_000);
+    assertLevel(1);
+    assertEquals(target, cluster.leader(1));
+  }
+
+  @Test
+  void aSingleServerRisesByItself() {
+    cluster = new MiniCluster(1, 1);
+    start(1, 1);
+    assertLevel(1);
+  }
+}

@@ -1,0 +1,252 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.store.wal.OwnRow;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.SuperblockFile;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Two clusters with one id, and a server of one at an address of the other. */
+class StrangerTest {
+
+  private static final int HELD = 1;
+  private static final int RISEN = 2;
+
+  /** New directories for three servers, of which the first few run. */
+  private static MiniCluster formatted(long seed, int level, int running) {
+    MiniCluster cluster = new MiniCluster(3, 1);
+    for (MiniServer server : cluster.servers) {
+      cluster.kill(server);
+      server.files.clear();
+      server.files.put(Superblock.FILE, Configs.superblock(server.config));
+      server.seed = 1000 * seed + 100L * server.node;
+      server.level = level;
+    }
+    for (int node = 1; node <= running; node++) {
+      cluster.restart(cluster.server(node));
+    }
+    return cluster;
+  }
+
+  private static MiniCluster founded(long seed, int level, int running) {
+    MiniCluster cluster = formatted(seed, level, running);
+    cluster.run(1_000);
+    return cluster;
+  }
+
+  private static Map<FileId, byte[]> copy(MiniServer server) {
+    Map<FileId, byte[]> copy = new TreeMap<>();
+    server.files.forEach((file, bytes) -> copy.put(file, bytes.clone()));
+    return copy;
+  }
+
+  /** Server 3 of another cluster, with more boots and a longer log than ours. */
+  private static Map<FileId, byte[]> stranger(int level) {
+    MiniCluster other = founded(2, level, 3);
+    for (int boot = 0; boot < 10; boot++) {
+      start(other, 3, copy(other.server(3)));
+    }
+    return copy(other.server(3));
+  }
+
+  private static void start(MiniCluster cluster, int node, Map<FileId, byte[]> files) {
+    MiniServer server = cluster.server(node);
+    server.files.clear();
+    files.forEach((file, bytes) -> server.files.put(file, bytes.clone()));
+    server.seed++;
+    server.halted = "";
+    cluster.restart(server);
+    cluster.run(50);
+  }
+
+  private static SuperblockFile file(MiniServer server) {
+    return SuperblockFile.read(ByteBuffer.wrap(copy(server).get(Superblock.FILE)));
+  }
+
+  private static Superblock superblock(MiniServer server) {
+    return Objects.requireNonNull(file(server).newest());
+  }
+
+  private static void readmit(MiniCluster cluster, MiniServer server) {
+    Superblock next =
+        OwnRow.readmitted(superblock(server)).withSequence(file(server).nextSequence());
+    next.encode(
+        ByteBuffer.wrap(server.files.get(Superblock.FILE)),
+        (int) Superblock.slotOffset(next.sequence()));
+    server.halted = "";
+    server.seed++;
+    cluster.restart(server);
+    cluster.run(50);
+  }
+
+  private static void assertServes(MiniCluster cluster) {
+    cluster.run(1_000);
+    for (int node = 1; node <= 2; node++) {
+      assertEquals("", cluster.server(node).halted);
+      MiniClient client = MiniClient.ordered(cluster, cluster.server(node), 1);
+      client.put("k", "v");
+      assertEquals("OK", client.text());
+    }
+    for (MiniServer server : cluster.servers) {
+      assertFalse(superblock(server).has(Superblock.REFUSED));
+    }
+  }
+
+  @Test
+  void aMajorityDrawsTheIncarnationAndTheLastFounderGetsIt() {
+    MiniCluster cluster = founded(1, RISEN, 2);
+    long incarnation = cluster.server(1).kernel.map().incarnation();
+    assertNotEquals(0, incarnation);
+    assertNotEquals(incarnation, founded(2, RISEN, 2).server(1).kernel.map().incarnation());
+
+    cluster.restart(cluster.server(3));
+    cluster.await(() -> superblock(cluster.server(3)).lineage() == incarnation, "it has saved it");
+  }
+
+  @Test
+  void aStrangerOfAnyLevelHaltsNobodyOfAnyLevel() {
+    for (int theirs = HELD; theirs <= RISEN; theirs++) {
+      Map<FileId, byte[]> stranger = stranger(theirs);
+      for (int ours = HELD; ours <= RISEN; ours++) {
+        for (MiniCluster cluster :
+            new MiniCluster[] {formatted(1, ours, 2), founded(1, ours, 2), founded(1, ours, 3)}) {
+          Map<FileId, byte[]> real = copy(cluster.server(3));
+          start(cluster, 3, stranger);
+          assertFalse(cluster.connected(1, 3));
+          assertServes(cluster);
+          start(cluster, 3, real);
+          cluster.assertEqualReplicas(1);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aStrangerIsToldApartAlthoughBothSidesHaveMoreBootsThanTheOtherHasHeard() {
+    MiniCluster cluster = founded(1, HELD, 3);
+    start(cluster, 1, copy(cluster.server(1)));
+    start(cluster, 3, stranger(HELD));
+    assertFalse(cluster.connected(1, 3));
+    assertServes(cluster);
+  }
+
+  @Test
+  void aStrangerOfAReleaseMarksNothingAndIsForgotten() {
+    MiniCluster cluster = founded(1, HELD, 3);
+    Map<FileId, byte[]> real = copy(cluster.server(3));
+    cluster.server(3).isRelease = true;
+    start(cluster, 3, stranger(HELD));
+    assertEquals(1, cluster.server(1).traced("STRANGER 0 3"));
+    assertServes(cluster);
+    start(cluster, 3, real);
+    assertServes(cluster);
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aReleaseThatStillRunsIsBelieved() {
+    MiniCluster cluster = founded(1, HELD, 3);
+    Map<FileId, byte[]> old = copy(cluster.server(3));
+    cluster.server(3).isRelease = true;
+    start(cluster, 3, old);
+    start(cluster, 3, old);
+    assertTrue(superblock(cluster.server(3)).has(Superblock.REFUSED));
+  }
+
+  @Test
+  void aNewlyFormattedDirectoryNeverGetsIn() {
+    for (int level = HELD; level <= RISEN; level++) {
+      MiniCluster cluster = founded(1, level, 3);
+      MiniServer third = cluster.server(3);
+      third.files.clear();
+      third.files.put(Superblock.FILE, Configs.superblock(third.config));
+      for (int boot = 0; boot < 3; boot++) {
+        start(cluster, 3, copy(third));
+        assertTrue(third.halted.contains("with another data directory"), third.halted);
+        assertFalse(cluster.connected(1, 3));
+      }
+      assertServes(cluster);
+    }
+  }
+
+  @Test
+  void anOlderCopyFromBeforeTheIdentityIsStoppedAlsoAfterAReadmission() {
+    MiniCluster cluster = founded(1, HELD, 3);
+    MiniServer third = cluster.server(3);
+    Map<FileId, byte[]> old = copy(third);
+    for (MiniServer server : cluster.servers) {
+      server.level = RISEN;
+      cluster.restart(server);
+    }
+    cluster.await(() -> superblock(cluster.server(1)).lineage() != 0, "the level has risen");
+    start(cluster, 3, old);
+    assertTrue(third.halted.contains("'apex readmit'"), third.halted);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      readmit(cluster, third);
+      assertTrue(third.halted.contains("which this copy never had"), third.halted);
+      assertTrue(superblock(third).has(Superblock.REFUSED));
+    }
+  }
+
+  /** Copies all directories, and starts the copies elsewhere a few times. */
+  private static MiniCluster twinOf(MiniCluster cluster) {
+    MiniCluster twin = formatted(2, RISEN, 0);
+    for (int boot = 0; boot < 3; boot++) {
+      for (int node = 1; node <= 3; node++) {
+        start(twin, node, copy((boot == 0 ? cluster : twin).server(node)));
+      }
+    }
+    return twin;
+  }
+
+  private static void write(MiniCluster cluster, int count) {
+    MiniClient client = new MiniClient(cluster, cluster.elect(1), 99);
+    for (int i = 0; i < count; i++) {
+      client.put("k", "v");
+      assertEquals("OK", client.text());
+    }
+    cluster.run(1_100);
+  }
+
+  @Test
+  void aCopyOfTheClusterHaltsNobodyWhoHasWrittenSinceHoweverFarItHasCome() {
+    MiniCluster cluster = founded(1, RISEN, 3);
+    MiniCluster twin = twinOf(cluster);
+    write(cluster, 1);
+    write(twin, 30);
+    Map<FileId, byte[]> real = copy(cluster.server(3));
+    start(cluster, 3, copy(twin.server(3)));
+    assertServes(cluster);
+    start(cluster, 3, real);
+    cluster.assertEqualReplicas(1);
+  }
+
+  /** Without a write since, they are exactly what older copies of the twin's directories are. */
+  @Test
+  void goodDirectoriesThatACopyOfTheClusterHasRefusedComeBack() {
+    MiniCluster cluster = founded(1, RISEN, 3);
+    Map<FileId, byte[]> real = copy(cluster.server(3));
+    start(cluster, 3, copy(twinOf(cluster).server(3)));
+    cluster.kill(cluster.server(3));
+    for (int node = 1; node <= 2; node++) {
+      assertTrue(superblock(cluster.server(node)).has(Superblock.REFUSED));
+      cluster.kill(cluster.server(node));
+    }
+    readmit(cluster, cluster.server(1));
+    readmit(cluster, cluster.server(2));
+    assertTrue(superblock(cluster.server(1)).has(Superblock.IN_DOUBT));
+    start(cluster, 3, real);
+    assertServes(cluster);
+    cluster.assertEqualReplicas(1);
+  }
+}
