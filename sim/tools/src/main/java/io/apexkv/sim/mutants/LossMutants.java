@@ -23,7 +23,7 @@ final class LossMutants {
               72,
               "votes-in-doubt",
               "The vote of a replica that may have lost entries counts like any other.",
-              "A majority elects only without replicas in doubt (durability.md).",
+              "A majority elects only without replicas in doubt (memory-and-log.md).",
               List.of(
                   new Edit(
                       "io.apexkv.kernel.raft.VoteCount",
@@ -57,7 +57,7 @@ final class LossMutants {
               "doubt-ended-by-heartbeat",
               "A replica in doubt takes the commit index of a heartbeat for all that it"
                   + " needs.",
-              "A heartbeat commits only what the follower has (durability.md).",
+              "A heartbeat commits only what the follower has (memory-and-log.md).",
               List.of(
                   new Edit(
                       "io.apexkv.kernel.raft.LeaderMessages",
@@ -89,7 +89,7 @@ final class LossMutants {
               76,
               "strict-ignored",
               "With strict durability, a leader commits what its own disk lacks.",
-              "The leader is one of the majority (durability.md).",
+              "The leader is one of the majority (memory-and-log.md).",
               List.of(
                   new Edit(
                       "io.apexkv.kernel.raft.CommitRule",

@@ -73,7 +73,7 @@ final class MachineMutants {
           "hanging-disk-leads",
           "A leader whose disk hangs goes on leading. Its log takes nothing more, so it refuses all"
               + " writes as soon as its memory is full.",
-          "A leader hands over if a write of its log takes a second (architecture.md).",
+          "A leader hands over if a write of its log takes a second (internals/membership.md).",
           List.of(
               new Edit(
                   "io.apexkv.kernel.raft.Reluctance",

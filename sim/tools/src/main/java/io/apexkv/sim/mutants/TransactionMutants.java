@@ -73,7 +73,7 @@ final class TransactionMutants {
           114,
           "snapshot-sees-transaction",
           "A transaction replaces items that a running snapshot has not saved yet.",
-          "A snapshot is the exact state after one log entry (architecture.md).",
+          "A snapshot is the exact state after one log entry (memory-and-log.md).",
           List.of(
               new Edit(TRANSACTIONS, "engine.isSweeping() &&", "false &&"),
               new Edit(

@@ -52,12 +52,22 @@ class RarePathTest {
     }
   }
 
+  /** With {@code -Dapex.updateManual=true} this test writes the table. */
   @Test
-  void everyMarkIsInTheDocumentationWithItsStory() throws IOException {
-    String text = Files.readString(Path.of("..", "..", "docs", "internals", "simulation.md"));
-    for (Mark path : Features.MARKS) {
-      String row = "| " + path.label() + " | " + path.story() + " |";
-      assertTrue(text.contains(row), () -> "docs/internals/simulation.md lacks: " + row);
+  void theTableOfMarksHasExactlyTheMarksWithTheirStories() throws IOException {
+    Path page = Path.of("..", "marks.md");
+    String text = Files.readString(page);
+    StringBuilder expected = new StringBuilder(text.substring(0, text.indexOf("| mark |")));
+    expected.append("| mark | what happened |\n|---|---|\n");
+    for (Mark mark : Features.MARKS) {
+      expected.append("| ").append(mark.label()).append(" | ").append(mark.story()).append(" |\n");
     }
+    if (Boolean.getBoolean("apex.updateManual")) {
+      Files.writeString(page, expected);
+    }
+    assertEquals(
+        expected.toString(),
+        Files.readString(page),
+        "sim/marks.md is out of date. Run this test with -Dapex.updateManual=true.");
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.sim.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apexkv.sim.plan.FaultKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class ChecksTest {
 
   private static final Pattern NAME = Pattern.compile("(?:String NAME = |super\\()\"([a-z-]+)\"");
+  private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
   @Test
   void everyCheckInTheSourcesIsNamedByAFeature() throws IOException {
@@ -25,5 +27,29 @@ class ChecksTest {
       }
     }
     assertEquals(List.copyOf(checks), Features.CHECKS);
+  }
+
+  @Test
+  void theManualListsExactlyTheChecks() throws IOException {
+    assertEquals(Features.CHECKS, namesInTable("Checks", 1));
+  }
+
+  @Test
+  void theManualListsExactlyTheKindsOfFaults() throws IOException {
+    assertEquals(
+        Stream.of(FaultKind.values()).map(FaultKind::label).sorted().toList(),
+        namesInTable("Faults", 2));
+  }
+
+  /** What stands in backticks in a column of a section's table, sorted. Columns count from 1. */
+  private static List<String> namesInTable(String section, int column) throws IOException {
+    return Files.readAllLines(Path.of("..", "..", "docs", "internals", "simulation.md")).stream()
+        .dropWhile(line -> !line.equals("## " + section))
+        .dropWhile(line -> !line.startsWith("|"))
+        .takeWhile(line -> line.startsWith("|"))
+        .flatMap(row -> QUOTED.matcher(row.split("\\|", -1)[column]).results())
+        .map(name -> name.group(1))
+        .sorted()
+        .toList();
   }
 }
