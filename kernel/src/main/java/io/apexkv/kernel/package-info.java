@@ -22,7 +22,11 @@
  *   peer, swim, map, ring        frames between servers, gossip, and who has what
  *   store, session, watch        keys, the log, snapshots, sessions, histories of changes
  *   raft, transfer, quorum       consensus, snapshots between servers, quorum keyspaces
- *   service                      clients' requests
+ *   state                        what an entry does
+ *   clients                      connections and answers
+ *   replica                      one group: admit, append, apply, read
+ *   route                        find the leader, or wait for one
+ *   commands                     understand requests
  *   node                         joins the parts, and orders a flush
  * </pre>
  *

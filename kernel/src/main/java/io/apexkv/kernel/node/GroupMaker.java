@@ -8,7 +8,8 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.quorum.RegisterOp;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.service.Service;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
 
@@ -17,12 +18,13 @@ final class GroupMaker {
 
   private static final int PURPOSE_TABLES = 0x7AB1E;
 
+  private final GroupServices services;
+  private final KeyspaceService keyspaces;
   private final long seed;
   private final KernelClock clock;
   private final Slabs slabs;
   private final EngineFactory engines;
   private final Groups groups;
-  private final Service service;
   private final int maxValueBytes;
   private boolean hasVacated;
 
@@ -33,13 +35,15 @@ final class GroupMaker {
       Slabs slabs,
       EngineFactory engines,
       Groups groups,
-      Service service) {
+      GroupServices services,
+      KeyspaceService keyspaces) {
     this.seed = seed;
     this.clock = clock;
     this.slabs = slabs;
     this.engines = engines;
     this.groups = groups;
-    this.service = service;
+    this.services = services;
+    this.keyspaces = keyspaces;
     maxValueBytes = limits.maxValueBytes();
   }
 
@@ -52,7 +56,7 @@ final class GroupMaker {
   /** Drops this node's replica of a group, with all that it holds; who waits for it is answered. */
   void vacate(Group group) {
     group.drain(clock.nowNanos());
-    service.drop(group);
+    services.drop(group);
     fill(groups.vacate(clock.nowNanos(), group));
     hasVacated = true;
   }
@@ -70,11 +74,11 @@ final class GroupMaker {
     long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
     if (id == Config.LOCAL_GROUP) {
       int storedBytes = RegisterOp.ORIGIN_BYTES + maxValueBytes;
-      service.createLocal(group, engines.createInMemory(id, slabs, storedBytes, hashSeed));
+      keyspaces.began(group, engines.createInMemory(id, slabs, storedBytes, hashSeed));
     } else if (id == ClusterMap.GROUP) {
-      service.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
+      services.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
     } else {
-      service.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
+      services.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
     }
     return group;
   }

@@ -9,16 +9,34 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.KeptFrames;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.AnswerOrder;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.ForwardAnswers;
+import io.apexkv.kernel.clients.ForwardLink;
+import io.apexkv.kernel.clients.Metrics;
+import io.apexkv.kernel.clients.ReplyQueue;
+import io.apexkv.kernel.commands.BackupRequests;
+import io.apexkv.kernel.commands.ClusterRequests;
+import io.apexkv.kernel.commands.CommandHandler;
+import io.apexkv.kernel.commands.Descriptions;
+import io.apexkv.kernel.commands.KeyRequests;
+import io.apexkv.kernel.commands.KeyspaceRequests;
+import io.apexkv.kernel.commands.Requests;
+import io.apexkv.kernel.commands.RescueRequests;
+import io.apexkv.kernel.commands.SessionRequests;
+import io.apexkv.kernel.commands.WatchService;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.KeyspaceReport;
-import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerRouter;
 import io.apexkv.kernel.raft.Group;
@@ -26,10 +44,20 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
-import io.apexkv.kernel.service.KeyspaceService;
-import io.apexkv.kernel.service.MapService;
-import io.apexkv.kernel.service.NodeState;
-import io.apexkv.kernel.service.Service;
+import io.apexkv.kernel.replica.Appliers;
+import io.apexkv.kernel.replica.Budgets;
+import io.apexkv.kernel.replica.Gate;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.Histories;
+import io.apexkv.kernel.replica.KeyspaceService;
+import io.apexkv.kernel.replica.LogPace;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.replica.ReplayOrder;
+import io.apexkv.kernel.route.Forwards;
+import io.apexkv.kernel.route.HeldRequests;
+import io.apexkv.kernel.route.Intake;
+import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -47,49 +75,78 @@ import java.util.List;
  * A whole server as one state machine: Raft groups over one log, their contents, and their clients.
  * It is driven through {@link Inputs} and acts on its {@link Host}, in {@link #flush} alone; it has
  * no thread, clock, file or socket of its own. This class only joins its parts and orders a flush.
+ * The contract, which every host and this class keep, is in {@code docs/internals/contract.md}.
+ *
+ * <p>A write passes these stages, each once and in this order:
  *
  * <pre>
- *   message -> PeerRouter -> Groups, Service
- *   request -> Service -> Group.propose / registerRead
- *   diskDone -> Disk -> Wal -> Groups.batchDurable
- *   flush: timers, apply and answer, follow the map, one log batch, snapshots, messages; then all effects
+ *   stage     when          where           what
+ *   parse     request       KeyRequests     refuses what is malformed, and finds the group
+ *   route     request       Routes          forwards, redirects or holds it, unless it is led here
+ *   admit     request       Gate            refuses it, or promises memory and appends its entry
+ *   store     a flush       Groups, Wal     sends the entry to followers, and writes it to disk
+ *   commit    disk, peers   Groups          a majority has it
+ *   apply     a flush       Applier         lets the StateMachine prepare and apply it
+ *   answer    that flush    GroupWrites     turns the outcome into an answer, for Answers to send
  * </pre>
  *
- * The contract, which every host and this class keep, is in {@code docs/internals/contract.md}.
+ * A write that was forwarded or held begins again with its parse. A write of a quorum keyspace
+ * comes from the {@code QuorumNode} to the gate of the local group, and goes on in the same way.
  */
 public final class Kernel implements Inputs {
 
   private final Host host;
   private final Config config;
   private final long seed;
-  private final Disk disk = new Disk();
-  private final TraceQueue traces = new TraceQueue();
   private final KernelClock.Setter time = new KernelClock.Setter();
   private final KernelClock clock = time.clock();
   private final Lifecycle life = new Lifecycle();
+  private final TraceQueue traces = new TraceQueue();
   private final News news = new News();
-  private final Outbox outbox;
-  private final Wal wal;
-  private final Snapshots snapshots;
-  private final Transfers transfers;
-  private final Groups groups;
+
+  // Memory, disk, peers and Raft.
+  private final MemoryPools pools;
   private final Slabs slabs;
   private final EngineFactory engines;
-  private final GroupMaker maker;
-  private final ServerLiveness liveness;
-  private final Service service;
+  private final Disk disk = new Disk();
+  private final Wal wal;
+  private final Snapshots snapshots;
+  private final DiskWatch diskWatch;
   private final LogAccess log;
+  private final Outbox outbox;
+  private final Transfers transfers;
+  private final Gossip gossip;
+  private final Groups groups;
+
+  // The way of requests.
+  private final ReplyQueue replies;
+  private final ForwardLink link;
+  private final ForwardAnswers forwardAnswers;
+  private final Admission admission;
+  private final AnswerOrder order;
+  private final LogPace pace;
+  private final ReplayOrder replayOrder;
+  private final Appliers appliers;
+  private final GroupServices services;
+  private final MapService maps;
+  private final KeyspaceService keyspaces;
+  private final Forwards forwards;
+  private final HeldRequests held;
+  private final ReplicaReads replicaReads;
+  private final Intake intake;
+  private final WatchService watches;
+  private final Requests requests;
+
+  // The node's own affairs.
+  private final GroupMaker maker;
+  private final Relocation relocation;
+  private final ClockNotes clocks;
+  private final Levels levels;
   private final RollbackGuard rollbackGuard;
   private final PeerRefusals refusals;
   private final OrderlyEnd ending;
-  private final PeerRouter router;
-  private final DiskWatch diskWatch;
-  private final Relocation relocation;
-  private final ClockNotes clocks;
-  private final MemoryPools pools;
   private final Membership membership;
-  private final Levels levels;
-  private final Gossip gossip;
+  private final PeerRouter router;
 
   private boolean hasMore;
 
@@ -128,16 +185,63 @@ public final class Kernel implements Inputs {
     gossip = new Gossip(config.cluster(), config.node(), config.timing().gossip(), seed);
     levels = new Levels(config, level, wal, outbox);
 
-    service =
-        new Service(config, pools, groups, slabs, traces, outbox, log, snapshots, transfers, news);
-    MapService maps = service.maps();
-    KeyspaceService keyspaces = service.keyspaces();
-    maker = new GroupMaker(config.limits(), seed, clock, slabs, engines, groups, service);
-    liveness =
+    // Clients.
+    link = new ForwardLink(config, outbox);
+    replies = new ReplyQueue(config.memory(), pools.replyChunks());
+    admission = new Admission(config, clock, pools, replies);
+    forwardAnswers = new ForwardAnswers(link, config.memory());
+    KeptFrames kept = new KeptFrames(config.memory(), pools.keptChunks());
+    order = new AnswerOrder(clock, admission, replies, kept);
+    Answers answers = new Answers(replies, order, forwardAnswers, config.node());
+    Limits limits = config.limits();
+    ByteBuffer scratch =
+        ByteBuffer.allocate(2 * limits.maxValueBytes() + Limits.MAX_KEY_BYTES + 128);
+    forwards = new Forwards(config, clock, groups, link, kept, scratch, admission, answers);
+
+    // Replicas.
+    Budgets budgets = new Budgets(limits, pools, clock, traces, log, snapshots);
+    pace = budgets.pace();
+    Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
+    replayOrder = new ReplayOrder(slabs, config.timing());
+    appliers = new Appliers(clock, life, traces, groups, log, snapshots, replayOrder);
+    Histories histories = new Histories(config.placement(), clock, pools.memory(), link, outbox);
+    services =
+        new GroupServices(
+            config, clock, traces, slabs, gates, appliers, histories, admission, answers, forwards);
+    maps = new MapService(config, clock, life, traces, outbox, services);
+    keyspaces =
+        new KeyspaceService(config, clock, life, traces, outbox, kept, scratch, services, maps);
+    maker = new GroupMaker(limits, seed, clock, slabs, engines, groups, services, keyspaces);
+    ServerLiveness liveness =
         new ServerLiveness(config.node(), clock, groups, maps, keyspaces, gossip, slabs, diskWatch);
 
+    // Routes.
+    held = new HeldRequests(clock, traces, services, pace, kept, scratch, admission, answers);
+    replicaReads = new ReplicaReads(config.timing(), clock, life, services, link, admission);
+    intake = new Intake(clock, life, pools, admission, forwards, pace);
+    Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
+
+    // Commands.
+    Runnable begin = () -> maker.group(ClusterMap.GROUP);
+    Metrics metrics = admission.metrics();
+    int offered = levels.offered();
+    watches = new WatchService(config, clock, life, answers, replies, routes, histories);
+    KeyRequests keys = new KeyRequests(config, traces, answers, maps, routes, replicaReads);
+    List<CommandHandler> others =
+        List.of(
+            new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
+            new SessionRequests(limits, admission, answers, routes),
+            watches,
+            new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
+            new BackupRequests(clock, life, answers, routes, snapshots, transfers),
+            new ClusterRequests(
+                clock, life, answers, routes, maps, gossip, liveness, offered, begin),
+            new RescueRequests(config, clock, life, traces, answers, services, maps, log, begin));
+    requests = new Requests(clock, life, admission, answers, forwards, replicaReads, keys, others);
+
+    // The node in its cluster.
     rollbackGuard =
-        new RollbackGuard(config, traces, wal, outbox, levels, maps, service::durableVersion);
+        new RollbackGuard(config, traces, wal, outbox, levels, maps, services::durableVersion);
     ending = new OrderlyEnd(clock, traces, groups, wal, rollbackGuard, news);
     refusals = new PeerRefusals(config, life, traces, wal, maps, rollbackGuard, levels, ending);
     Hosting hosting = new Hosting(config, traces, groups, maker, wal, snapshots, transfers);
@@ -146,7 +250,16 @@ public final class Kernel implements Inputs {
     membership =
         new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
     router =
-        new PeerRouter(config, groups, service, transfers, refusals, keeper, levels, rollbackGuard);
+        new PeerRouter(
+            config,
+            groups,
+            requests,
+            keyspaces,
+            transfers,
+            refusals,
+            keeper,
+            levels,
+            rollbackGuard);
     for (int group = 1; group <= config.groups(); group++) {
       maker.group(group);
     }
@@ -155,17 +268,15 @@ public final class Kernel implements Inputs {
   @Override
   public void booted(long nowNanos, long wallMillis) {
     time(nowNanos, wallMillis);
-    service.booted(nowNanos);
-    wal.recover(
-        new LogRecovery(
-            config, seed, clock, groups, maker, snapshots, service.replayOrder(), news));
+    life.booted(nowNanos);
+    wal.recover(new LogRecovery(config, seed, clock, groups, maker, snapshots, replayOrder, news));
   }
 
   @Override
   public void time(long nowNanos, long wallMillis) {
     time.set(nowNanos, wallMillis);
     groups.clock().setWallMillis(wallMillis);
-    service.time(nowNanos, wallMillis);
+    keyspaces.time();
   }
 
   @Override
@@ -181,7 +292,7 @@ public final class Kernel implements Inputs {
     config.memory().extend(pools.connect(outbox.connected().size()));
     slabs.reserve(pools.reservedBytes());
     groups.peerUp(peer, bootId);
-    service.peerUp(peer, BootId.counter(bootId));
+    link.peerUp(peer, BootId.counter(bootId));
     gossip.peerUp(peer);
   }
 
@@ -201,7 +312,10 @@ public final class Kernel implements Inputs {
     levels.peerDown(peer);
     outbox.peerDown(peer);
     groups.peerDown(nowNanos, peer);
-    service.peerDown(peer);
+    link.peerDown(peer);
+    forwardAnswers.peerDown(peer);
+    forwards.peerDown(peer);
+    keyspaces.peerDown(peer);
   }
 
   @Override
@@ -229,17 +343,19 @@ public final class Kernel implements Inputs {
 
   @Override
   public void connectionOpened(long nowNanos, long connection) {
-    service.connectionOpened(connection);
+    admission.opened(connection);
   }
 
   @Override
   public void connectionClosed(long nowNanos, long connection) {
-    service.connectionClosed(connection);
+    order.closed(connection);
+    watches.closed(connection);
+    admission.closed(connection);
   }
 
   @Override
   public void request(long nowNanos, long connection, ByteBuffer buffer, int offset, int length) {
-    service.request(connection, buffer, offset, length);
+    requests.fromClient(connection, buffer, offset, length);
   }
 
   @Override
@@ -252,7 +368,7 @@ public final class Kernel implements Inputs {
   public void admin(long nowNanos, AdminOrder order) {
     switch (order) {
       case DRAIN -> {
-        service.stop();
+        life.stop();
         groups.onStopping(nowNanos);
       }
       case SKIP_DOWNTIME -> clocks.skipDowntime();
@@ -269,7 +385,7 @@ public final class Kernel implements Inputs {
     diskWatch.time(nowNanos);
     if (haltReason == null) {
       if (!life.isRecovered()) {
-        service.flushWhileRecovering();
+        forwards.expire();
       } else {
         act(clock.nowNanos());
       }
@@ -282,7 +398,7 @@ public final class Kernel implements Inputs {
     }
     disk.emit(host);
     outbox.emit(host);
-    service.emit(host);
+    replies.endFlush(host);
     gossip.flush(nowNanos, host);
   }
 
@@ -292,12 +408,14 @@ public final class Kernel implements Inputs {
     }
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
-    hasMore = service.flush(host);
+    hasMore = serve();
     slabs.expect(groups.unpromisedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(slabs.isShort());
     clocks.flush(nowNanos);
-    if (service.drained() && !ending.hasBegun() && !groups.isAnyHandingOver()) {
+    boolean isDrained =
+        life.state() == NodeState.STOPPING && admission.isIdle() && forwardAnswers.isIdle();
+    if (isDrained && !ending.hasBegun() && !groups.isAnyHandingOver()) {
       ending.begin();
     }
     if (!ending.hasBegun()) {
@@ -310,12 +428,43 @@ public final class Kernel implements Inputs {
     }
     ending.flush();
     snapshots.flush(nowNanos);
-    service.maps().refresh(); // group 0 may have been loaded
+    maps.refresh(); // group 0 may have been loaded
     groups.send(nowNanos);
     if (!ending.hasBegun() && wal.notes().isInDoubt() && !groups.isAny(GroupView::isInDoubt)) {
       wal.notes().endDoubt();
     }
     transfers.flush(nowNanos);
+  }
+
+  /** Applies, answers and gives up what is due; returns whether there is more to do at once. */
+  private boolean serve() {
+    replies.beginFlush(host);
+    forwardAnswers.flush();
+    appliers.beginFlush();
+    held.flush(requests);
+    replicaReads.flush(requests);
+    forwards.flush(requests);
+    int usedBytes = appliers.run();
+    if (replicaReads.release()) {
+      usedBytes += appliers.round(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
+    }
+    watches.flush();
+    maps.refresh();
+    serveIfReady();
+    if (keyspaces.wantsGroup()) {
+      maker.group(Config.LOCAL_GROUP);
+    }
+    keyspaces.flush();
+    boolean isClearing = appliers.endFlush();
+    boolean madeRoom = usedBytes > 0 && !held.isEmpty();
+    return usedBytes >= Appliers.FLUSH_BUDGET_BYTES || madeRoom || isClearing;
+  }
+
+  /** A server that has joined needs a map that knows it. */
+  private void serveIfReady() {
+    if (maps.knowsThisServer()) {
+      life.serve();
+    }
   }
 
   private void followMap(long nowNanos) {
@@ -334,12 +483,12 @@ public final class Kernel implements Inputs {
       return Long.MAX_VALUE;
     }
     if (!life.isRecovered()) {
-      return Math.min(service.nextDeadlineNanos(), wal.nextDeadlineNanos());
+      return Math.min(nextServiceNanos(), wal.nextDeadlineNanos());
     }
     if (hasMore) {
       return clock.nowNanos();
     }
-    long deadline = Math.min(groups.nextDeadlineNanos(), service.nextDeadlineNanos());
+    long deadline = Math.min(groups.nextDeadlineNanos(), nextServiceNanos());
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(clock.nowNanos()));
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
@@ -349,9 +498,19 @@ public final class Kernel implements Inputs {
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
 
+  private long nextServiceNanos() {
+    long nowNanos = clock.nowNanos();
+    long deadline = Math.min(forwards.nextDeadlineNanos(nowNanos), held.nextDeadlineNanos());
+    deadline = Math.min(deadline, replicaReads.nextDeadlineNanos());
+    deadline = Math.min(deadline, forwardAnswers.nextDeadlineNanos(nowNanos));
+    deadline = Math.min(deadline, pace.nextDeadlineNanos(nowNanos));
+    deadline = Math.min(deadline, appliers.nextDeadlineNanos());
+    return Math.min(deadline, Math.min(watches.nextDeadlineNanos(), keyspaces.nextDeadlineNanos()));
+  }
+
   @Override
   public boolean takesRequest(long connection, int unreadBytes) {
-    return service.takesRequest(connection, unreadBytes);
+    return intake.takesRequest(connection, unreadBytes);
   }
 
   @Override
@@ -366,12 +525,12 @@ public final class Kernel implements Inputs {
 
   /** The newest map of the cluster that this node has. */
   public ClusterMap map() {
-    return service.maps().map();
+    return maps.map();
   }
 
   /** The index of the entry of group 0 that wrote that map; 0 if none did. */
   public long mapVersion() {
-    return service.maps().version();
+    return maps.version();
   }
 
   /** What can be seen of a group: 1 to the number of groups, or 0 if {@link #hasMapGroup}. */
@@ -381,12 +540,12 @@ public final class Kernel implements Inputs {
 
   /** Digest of a group's sessions: equal on all replicas at equal applied index. */
   public long sessionDigest(long group) {
-    return service.sessions(group).digest();
+    return services.get(group).state().sessions().digest();
   }
 
   /** Open sessions of a group. */
   public int sessions(long group) {
-    return service.sessions(group).size();
+    return services.get(group).state().sessions().size();
   }
 
   /** Which servers seem alive to this node; empty if its gossip is off or does not work. */
@@ -396,12 +555,18 @@ public final class Kernel implements Inputs {
 
   /** What this node has of the quorum keyspaces. */
   public KeyspaceReport keyspaceReport() {
-    return service.keyspaces().report();
+    return keyspaces.report();
   }
 
   /** What the node is doing. */
   public NodeState state() {
-    return service.state();
+    return life.state();
+  }
+
+  // For tests.
+
+  KeyspaceService keyspaces() {
+    return keyspaces;
   }
 
   Groups groups() {
@@ -412,13 +577,8 @@ public final class Kernel implements Inputs {
     return snapshots;
   }
 
-  Service service() {
-    return service;
-  }
-
   /** What the lower parts tell, given to those that act on it. */
-  private final class News
-      implements RaftListener, WalListener, LogRecovery.Owner, MapService.Owner {
+  private final class News implements RaftListener, WalListener, LogRecovery.Owner {
 
     /** Keeps the first reason to stop; the next flush tells the host. */
     @Override
@@ -450,7 +610,11 @@ public final class Kernel implements Inputs {
       snapshots.recovered(bootCounter);
       groups.recovered(clock.nowNanos(), clock.wallMillis());
       clocks.recovered(clock.nowNanos());
-      service.recovered(bootCounter);
+      serveIfReady();
+      link.booted(bootCounter);
+      replayOrder.recovered();
+      maps.recovered();
+      keyspaces.recovered();
       membership.recovered(clock.nowNanos(), bootCounter);
     }
 
@@ -473,7 +637,7 @@ public final class Kernel implements Inputs {
     @Override
     public void roleChanged(Group group, Role from, Role to) {
       if (from == Role.LEADER) {
-        service.leadershipLost(group.view().group());
+        appliers.leadershipLost(group);
       }
     }
 
@@ -487,31 +651,6 @@ public final class Kernel implements Inputs {
       if (group != Config.LOCAL_GROUP) { // its elections are a formality
         traces.add(event, group, first, second);
       }
-    }
-
-    @Override
-    public void beginGroup(long group) {
-      maker.group(group);
-    }
-
-    @Override
-    public Liveness.Seen seen() {
-      return liveness;
-    }
-
-    @Override
-    public List<Opinion> opinions() {
-      return Kernel.this.opinions();
-    }
-
-    @Override
-    public int programLevel() {
-      return levels.offered();
-    }
-
-    @Override
-    public long randomBits() {
-      return Streams.draw(life.bootId(), 0x1CA2, clock.wallMillis(), clock.nowNanos(), 0);
     }
   }
 }

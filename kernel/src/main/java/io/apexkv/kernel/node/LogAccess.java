@@ -9,8 +9,8 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogReads;
 import io.apexkv.kernel.raft.LogSink;
 import io.apexkv.kernel.raft.RoomLevel;
-import io.apexkv.kernel.service.LogEntry;
-import io.apexkv.kernel.service.Service;
+import io.apexkv.kernel.replica.LogView;
+import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.store.wal.ReadHandler;
 import io.apexkv.kernel.store.wal.Wal;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * The log as Raft and the service know it: records to stage, and entries that left memory to read
  * back, for a peer that lags or for an applier that is behind.
  */
-final class LogAccess implements LogSink, LogReads, Service.LogView {
+final class LogAccess implements LogSink, LogReads, LogView {
 
   /** How much an applier that is behind asks for at once. */
   private static final int APPLY_READ_BYTES = 1 << 20;

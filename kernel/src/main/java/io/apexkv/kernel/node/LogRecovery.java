@@ -8,7 +8,7 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogStart;
-import io.apexkv.kernel.service.ReplayOrder;
+import io.apexkv.kernel.replica.ReplayOrder;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;

@@ -8,7 +8,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.swim.Gossip;
 import io.apexkv.kernel.wire.ClusterLevel;

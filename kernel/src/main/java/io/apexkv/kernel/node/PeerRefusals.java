@@ -12,7 +12,7 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.PeerReceiver;
-import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.OwnRow;
 import io.apexkv.kernel.store.wal.Wal;

@@ -11,7 +11,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.peer.PeerGate;
-import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.Refusal;

@@ -8,8 +8,8 @@ import io.apexkv.kernel.raft.DiskRoom;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.Reconfiguration;
 import io.apexkv.kernel.raft.RoomLevel;
-import io.apexkv.kernel.service.KeyspaceService;
-import io.apexkv.kernel.service.MapService;
+import io.apexkv.kernel.replica.KeyspaceService;
+import io.apexkv.kernel.replica.MapService;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.swim.Gossip;
 

@@ -1,6 +1,6 @@
 /**
  * A whole server. {@link io.apexkv.kernel.node.Kernel} makes the parts, gives each input to those
- * that it concerns, and orders a flush. No part knows it.
+ * that it concerns, and orders a flush. No part knows it. Its comment names the stages of a write.
  *
  * <ul>
  *   <li><b>Groups.</b> {@code GroupMaker} makes and drops them. {@code LogRecovery} gives them the

@@ -14,7 +14,8 @@ public final class PeerRouter {
   private final ClusterId cluster;
   private final int node;
   private final PeerReceiver raft;
-  private final PeerReceiver service;
+  private final PeerReceiver forwards;
+  private final PeerReceiver quorum;
   private final PeerReceiver transfers;
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
@@ -24,7 +25,8 @@ public final class PeerRouter {
 
   /**
    * @param raft takes messages of Raft, of one group or of all
-   * @param service takes what is forwarded and its answers, and the frames of quorum keyspaces
+   * @param forwards takes what is forwarded, and its answers
+   * @param quorum takes the frames of quorum keyspaces
    * @param transfers takes pieces of snapshots, and requests for them
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
@@ -34,7 +36,8 @@ public final class PeerRouter {
   public PeerRouter(
       Config config,
       PeerReceiver raft,
-      PeerReceiver service,
+      PeerReceiver forwards,
+      PeerReceiver quorum,
       PeerReceiver transfers,
       PeerReceiver refusals,
       PeerReceiver reports,
@@ -43,7 +46,8 @@ public final class PeerRouter {
     cluster = config.cluster();
     node = config.node();
     this.raft = raft;
-    this.service = service;
+    this.forwards = forwards;
+    this.quorum = quorum;
     this.transfers = transfers;
     this.refusals = refusals;
     this.reports = reports;
@@ -73,16 +77,16 @@ public final class PeerRouter {
           raft.accept(nowNanos, peer, buffer, offset, length);
       case PeerFrame.HEARTBEAT, PeerFrame.HEARTBEAT_ANSWER ->
           acceptForNode(raft, nowNanos, peer, buffer, offset, length);
-      case PeerFrame.FORWARD,
-          PeerFrame.FORWARD_ANSWER,
-          PeerFrame.HOLDINGS,
+      case PeerFrame.FORWARD, PeerFrame.FORWARD_ANSWER ->
+          acceptForNode(forwards, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.HOLDINGS,
           PeerFrame.ASK,
           PeerFrame.ASK_ANSWER,
           PeerFrame.COMPARE,
           PeerFrame.COMPARE_ANSWER,
           PeerFrame.LIST,
           PeerFrame.LIST_ANSWER ->
-          acceptForNode(service, nowNanos, peer, buffer, offset, length);
+          acceptForNode(quorum, nowNanos, peer, buffer, offset, length);
       case PeerFrame.FETCH, PeerFrame.PIECE ->
           acceptForNode(transfers, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);

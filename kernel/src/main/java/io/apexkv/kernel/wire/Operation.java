@@ -73,7 +73,7 @@ public final class Operation {
         return refusal;
       }
     }
-    if (code == ClientCommand.PUT || code == ClientCommand.CAS) {
+    if (stores()) {
       if (!part(buffer)) {
         return "MALFORMED: the value's length runs past the payload";
       }
@@ -148,6 +148,16 @@ public final class Operation {
   /** One of {@link ClientCommand}'s GET, GET_ITEM, PUT, DEL, CAS. */
   public int code() {
     return code;
+  }
+
+  /** Whether an operation may change its key, and so needs an entry in the log. */
+  public static boolean isWrite(int code) {
+    return code == ClientCommand.PUT || code == ClientCommand.DEL || code == ClientCommand.CAS;
+  }
+
+  /** Whether it ends with a value that may be stored. */
+  public boolean stores() {
+    return code == ClientCommand.PUT || code == ClientCommand.CAS;
   }
 
   public int keyOffset() {

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
-import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** One server of a {@link MiniCluster}: a kernel, its files, and what it has done. */
@@ -260,5 +261,10 @@ final class MiniServer extends BareHost {
     ByteBuffer copy = ByteBuffer.allocate(length);
     copy.put(0, source, offset, length);
     return copy;
+  }
+
+  /** Keys, tombstones, hints and notes in this node's memory, also of dropped keyspaces. */
+  long quorumItems() {
+    return Objects.requireNonNull(kernel.keyspaces().node()).engine().size();
   }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.raft.Role;
-import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;

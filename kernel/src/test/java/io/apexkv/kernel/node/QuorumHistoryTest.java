@@ -475,7 +475,7 @@ class QuorumHistoryTest {
     restart(2);
     cluster.run(3000);
     for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.kernel.service().keyspaces().storedItems());
+      assertEquals(0, server.quorumItems());
     }
   }
 }

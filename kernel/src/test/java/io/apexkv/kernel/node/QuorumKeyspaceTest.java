@@ -268,7 +268,7 @@ class QuorumKeyspaceTest {
     cluster.run(1000);
     assertBegins("REFUSED", carts.get(2, "key1"));
     for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.kernel.service().keyspaces().storedItems());
+      assertEquals(0, server.quorumItems());
     }
     assertEquals("-", create(false).get(2, "key1"));
   }

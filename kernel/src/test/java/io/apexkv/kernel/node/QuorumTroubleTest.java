@@ -169,7 +169,7 @@ class QuorumTroubleTest {
       carts.send(operator.client(1), ClientCommand.PUT, "a", "v");
       cluster.run(1000);
       for (MiniServer server : cluster.servers) {
-        assertEquals(0, server.kernel.service().keyspaces().storedItems());
+        assertEquals(0, server.quorumItems());
       }
     }
   }

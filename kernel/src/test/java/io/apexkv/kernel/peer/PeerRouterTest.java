@@ -26,6 +26,7 @@ class PeerRouterTest {
           CONFIG,
           receiver("raft"),
           receiver("forwards"),
+          receiver("quorum"),
           receiver("transfers"),
           receiver("refusals"),
           receiver("reports"),

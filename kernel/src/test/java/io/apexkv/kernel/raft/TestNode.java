@@ -144,7 +144,15 @@ final class TestNode implements RaftListener {
     PeerReceiver nobody = (now, peer, buffer, offset, length) -> null;
     router =
         new PeerRouter(
-            config, this.groups, nobody, nobody, nobody, nobody, nobody, (peer, position) -> true);
+            config,
+            this.groups,
+            nobody,
+            nobody,
+            nobody,
+            nobody,
+            nobody,
+            nobody,
+            (peer, position) -> true);
     for (int group = 1; group <= groups; group++) {
       this.groups.create(nowNanos, group);
     }

@@ -1,14 +1,16 @@
 package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.base.Prng;
-import io.apexkv.kernel.service.LogEntry;
-import io.apexkv.kernel.service.StateMachine;
 import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.state.Drafts;
+import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.Placement;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -46,8 +48,11 @@ public class ApplyBenchmark {
   private final Slabs slabs = new Slabs(new DirectChunks(CHUNK_BYTES, CHUNKS));
   private final StateMachine machine =
       new StateMachine(
+          1,
           new MemoryEngine(slabs, MAX_VALUE_BYTES, 7),
-          new SessionTable(slabs, (session, evicted) -> {}));
+          slabs,
+          new SessionTable(slabs, (session, evicted) -> {}),
+          new Drafts(Placement.dealt(1)));
   private final ByteBuffer put = command(ClientCommand.PUT);
   private final ByteBuffer putOfSession = command(ClientCommand.PUT);
   private final ByteBuffer cas = command(ClientCommand.CAS);
@@ -61,23 +66,23 @@ public class ApplyBenchmark {
   public void fill() {
     ByteBuffer open = entry(EntryCodec.OPEN_SESSION, LogEntry.OPEN_BYTES);
     LogEntry.putOpen(open, EntryCodec.HEADER_BYTES, WINDOW, 1, Long.MAX_VALUE, 0);
-    require(StateMachine.Outcome.OPENED, apply(open));
-    session = LogEntry.sessionOpened(index, open, EntryCodec.HEADER_BYTES, LogEntry.OPEN_BYTES);
+    require(Outcome.OPENED, apply(open));
+    session = LogEntry.sessionOpened(index, open, 0);
     for (long key = 0; key < keys; key++) {
       put.putLong(KEY_AT, key);
-      require(StateMachine.Outcome.OK, apply(put));
+      require(Outcome.OK, apply(put));
     }
   }
 
   /** A PUT without a session. */
   @Benchmark
-  public StateMachine.Outcome put() {
+  public Outcome put() {
     return applyToAnyKey(put);
   }
 
   /** A PUT under a session, the next number each time, all before answered. */
   @Benchmark
-  public StateMachine.Outcome putOfSession() {
+  public Outcome putOfSession() {
     number++;
     int payload = EntryCodec.HEADER_BYTES;
     putOfSession.putLong(payload, session);
@@ -88,30 +93,21 @@ public class ApplyBenchmark {
 
   /** A CAS that finds what it expects, all of the 256 bytes. */
   @Benchmark
-  public StateMachine.Outcome cas() {
+  public Outcome cas() {
     return applyToAnyKey(cas);
   }
 
-  private StateMachine.Outcome applyToAnyKey(ByteBuffer entry) {
+  private Outcome applyToAnyKey(ByteBuffer entry) {
     entry.putLong(KEY_AT, prng.below(keys));
-    return require(StateMachine.Outcome.OK, apply(entry));
+    return require(Outcome.OK, apply(entry));
   }
 
-  private StateMachine.Outcome apply(ByteBuffer entry) {
-    int kind = EntryCodec.kind(entry, 0);
-    int bytes = EntryCodec.payloadBytes(entry, 0);
-    if (!machine.hasRoom(kind, entry, EntryCodec.HEADER_BYTES, bytes)) {
-      throw new IllegalStateException("there is memory for every value");
-    }
-    if (machine.prefetch(kind, entry, EntryCodec.HEADER_BYTES, bytes) != Engine.READY) {
-      throw new IllegalStateException("the memory engine has every key");
-    }
-    long logTimeMillis = EntryCodec.logTimeMillis(entry, 0);
-    return machine.apply(++index, kind, logTimeMillis, entry, EntryCodec.HEADER_BYTES, bytes);
+  private Outcome apply(ByteBuffer entry) {
+    require(Outcome.READY, machine.prepare(++index, entry, 0, 1, () -> true));
+    return machine.apply(index, entry, 0);
   }
 
-  private static StateMachine.Outcome require(
-      StateMachine.Outcome expected, StateMachine.Outcome outcome) {
+  private static Outcome require(Outcome expected, Outcome outcome) {
     if (outcome != expected) {
       throw new IllegalStateException("expected " + expected + ", got " + outcome);
     }

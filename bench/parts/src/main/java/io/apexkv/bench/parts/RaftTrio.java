@@ -104,7 +104,15 @@ final class RaftTrio {
       PeerReceiver nobody = (at, peer, buffer, offset, length) -> null;
       router =
           new PeerRouter(
-              config, groups, nobody, nobody, nobody, nobody, nobody, (peer, position) -> true);
+              config,
+              groups,
+              nobody,
+              nobody,
+              nobody,
+              nobody,
+              nobody,
+              nobody,
+              (peer, position) -> true);
       groups.create(now, 1);
       groups.recovered(now, 0);
       for (int peer = 1; peer <= BenchConfigs.NODES; peer++) {

@@ -1,10 +1,10 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.DurabilityMode;
+import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.node.Kernel;
-import io.apexkv.kernel.service.NodeState;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.meter.NodeMeters;

@@ -6,10 +6,10 @@ import java.util.Set;
 /** Bugs of keys that have a time to live: they go too early, too late, or not for everybody. */
 final class ExpiryMutants {
 
-  private static final String TICKS = "io.apexkv.kernel.service.ExpiryTicks";
+  private static final String TICKS = "io.apexkv.kernel.replica.ExpiryTicks";
   private static final String REAL_TIME = "io.apexkv.kernel.raft.RealTime";
-  private static final String DUE = "io.apexkv.kernel.service.DueKeys";
-  private static final String DRAFT = "io.apexkv.kernel.service.Draft";
+  private static final String DUE = "io.apexkv.kernel.state.DueKeys";
+  private static final String DRAFT = "io.apexkv.kernel.state.Draft";
 
   private static final Mutant READ_WAITS_FOR_NO_TICK =
       new Mutant(
@@ -28,7 +28,7 @@ final class ExpiryMutants {
           "replica-reads-due-key",
           "A leader gives a replica a read index at which due keys have not expired yet.",
           "A read at a replica is as fresh as one at the leader (expiry.md).",
-          List.of(new Edit(TICKS, "ReplicaReads.isQuestion(read) ? nowMillis : 0", "0")),
+          List.of(new Edit(TICKS, "read.isQuestion() ? nowMillis : 0", "0")),
           Set.of(),
           Checker.SERIALIZABLE);
 
@@ -65,7 +65,7 @@ final class ExpiryMutants {
           "No key expires before its time (expiry.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.StateMachine",
+                  "io.apexkv.kernel.state.StateMachine",
                   "removeSome(logTimeMillis)",
                   "removeSome(logTimeMillis + 1000)")),
           Set.of(),
@@ -119,7 +119,7 @@ final class ExpiryMutants {
               "Leases and locks get fresh time after an outage (leases.md).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.service.FreshTime",
+                      "io.apexkv.kernel.state.FreshTime",
                       "item.expiresAtMillis() <= beforeMillis",
                       "true")),
               Set.of(FaultFamily.POWER_LOSS),

@@ -12,7 +12,7 @@ package io.apexkv.sim.mutants;
 final class Leases {
 
   private static final String GROUP = "io.apexkv.kernel.raft.Group";
-  private static final String SERVICE = "io.apexkv.kernel.service.GroupService";
+  private static final String READS = "io.apexkv.kernel.replica.GroupReads";
   private static final String READ_INDEX = "io.apexkv.kernel.raft.ReadIndex";
   private static final String STANDING = "io.apexkv.kernel.raft.Standing";
 
@@ -82,9 +82,15 @@ final class Leases {
 
   private static final Edit TELLS_WHEN_A_READ_COMES =
       new Edit(
-          SERVICE,
+          READS,
           "writes.lastIndexOf(request.origin)), slot);",
-          "writes.lastIndexOf(request.origin)), slot, context.nowNanos);");
+          "writes.lastIndexOf(request.origin)), slot, ticks.nowNanos());");
+
+  private static final Edit HAS_A_CLOCK =
+      new Edit(
+          "io.apexkv.kernel.replica.ExpiryTicks",
+          "private void sleep(",
+          "long nowNanos() { return clock.nowNanos(); } private void sleep(");
 
   private static final Edit PASSES_ON_WHEN_IT_CAME =
       new Edit(
@@ -165,6 +171,7 @@ final class Leases {
   static final Edit[] ALL = {
     NEVER_HURRIES,
     ENDS_WITH_A_TRANSFER,
+    HAS_A_CLOCK,
     TELLS_WHEN_A_READ_COMES,
     PASSES_ON_WHEN_IT_CAME,
     AND_ASKS,

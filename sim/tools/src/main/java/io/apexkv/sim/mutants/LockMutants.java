@@ -6,8 +6,8 @@ import java.util.Set;
 /** Bugs of locks and leases. Their clients are careless by themselves, so none needs a fault. */
 final class LockMutants {
 
-  private static final String DRAFT = "io.apexkv.kernel.service.Draft";
-  private static final String LEASE = "io.apexkv.kernel.service.LeaseKeys";
+  private static final String DRAFT = "io.apexkv.kernel.state.Draft";
+  private static final String LEASE = "io.apexkv.kernel.state.LeaseKeys";
   private static final String QUEUE = "io.apexkv.kernel.wire.LockQueue";
 
   private static final Mutant WAITER_PASSES_THE_FENCE =

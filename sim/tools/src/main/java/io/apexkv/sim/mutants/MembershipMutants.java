@@ -110,14 +110,20 @@ final class MembershipMutants {
           "Every replica applies the same entries in the same order (Raft, figure 3).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.Applier",
-                  "int kind = EntryCodec.kind(buffer, entry.offset());",
+                  "io.apexkv.kernel.replica.Applier",
+                  "    touchNext();",
                   """
                   long self = group.view().replica();
                   boolean isPast = self >= io.apexkv.kernel.wire.Configuration.FIRST_GIVEN_ID
                       && io.apexkv.kernel.wire.Configuration.ofReplica(
                           group.view().configurationAt(applied + 1).rows(), self) == null;
-                  int kind = isPast ? EntryCodec.NOOP : EntryCodec.kind(buffer, entry.offset());\
+                  if (isPast) {
+                    applied = index;
+                    group.applied(index);
+                    entryRun.next();
+                    return true;
+                  }
+                  touchNext();\
                   """)),
           CHANGES,
           Checker.LINEARIZABLE);

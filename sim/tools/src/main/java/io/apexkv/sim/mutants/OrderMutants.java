@@ -22,7 +22,7 @@ final class OrderMutants {
           RULE,
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.Routes",
+                  "io.apexkv.kernel.route.Routes",
                   "} else if (request.ordered()) {",
                   "} else if (request.ordered()\n"
                       + "        && (group.raft().isLeader() || group.raft().leaderNode() == 0))"
@@ -39,7 +39,7 @@ final class OrderMutants {
           RULE,
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.Answers",
+                  "io.apexkv.kernel.clients.Answers",
                   "} else if (to.ordered()) {",
                   "} else if (to.ordered() && to.answerNumber < 0) {")),
           Set.of(),

@@ -17,7 +17,7 @@ final class OutcomeMutants {
               + " command that is retried.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.StateMachine",
+                  "io.apexkv.kernel.state.StateMachine",
                   "case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;",
                   """
                   case EntryCodec.CONFIGURATION -> Outcome.NONE; case EntryCodec.NOOP -> {
@@ -53,7 +53,7 @@ final class OutcomeMutants {
           "An answer that says FAILED promises that the command never takes effect.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.GroupService",
+                  "io.apexkv.kernel.replica.GroupWrites",
                   "\"UNKNOWN: leadership was lost before",
                   "\"NO_LEADER: leadership was lost before")),
           WHAT_CHANGES_LEADERS,
@@ -68,7 +68,7 @@ final class OutcomeMutants {
               "An answer that says FAILED promises that the command never takes effect.",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.service.GroupService",
+                      "io.apexkv.kernel.replica.GroupWrites",
                       "      writes.removeFirst(answering);\n      if (answering.ordered()) {",
 """
 writes.removeFirst(answering);

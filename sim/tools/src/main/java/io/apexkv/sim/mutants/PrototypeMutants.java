@@ -39,9 +39,9 @@ final class PrototypeMutants {
               + " not at all.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.GroupService",
-                  "      failRead(slot);",
-                  "      serve(slot);")),
+                  "io.apexkv.kernel.replica.GroupReads",
+                  "      failRead(slot, heirs);",
+                  "      turns.serve(slot);")),
           WHAT_CHANGES_LEADERS,
           Checker.LINEARIZABLE);
 

@@ -120,7 +120,7 @@ final class ReadMutants {
           "Thesis, 6.4: a follower asks the leader for a current read index.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.ReplicaReadLine",
+                  "io.apexkv.kernel.route.ReplicaReadLine",
                   "for (int i = 0; i < asked; i++) {",
                   "while (indexes.size() < slots.size()) {")),
           Set.of(),
@@ -135,7 +135,7 @@ final class ReadMutants {
           "Thesis, 6.4, step 4: a read waits until the state has reached the read index.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.ReplicaReads",
+                  "io.apexkv.kernel.route.ReplicaReads",
                   "line.firstIndex() <= group.applied()",
                   "line.firstIndex() < Long.MAX_VALUE")),
           Set.of(),

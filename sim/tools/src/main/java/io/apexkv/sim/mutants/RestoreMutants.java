@@ -29,7 +29,7 @@ final class RestoreMutants {
               "jump-ignores-the-clock",
               "After a restore, versions jump by a fixed amount.",
               "Two restores of one backup give different numbers (backup.md).",
-              List.of(new Edit("io.apexkv.kernel.service.Versions", "millis * PER_MILLI;", "0;")),
+              List.of(new Edit("io.apexkv.kernel.state.Versions", "millis * PER_MILLI;", "0;")),
               Set.of(FaultFamily.BACKUP),
               Checker.NEW_NUMBERS)
           .alsoIn(SCENARIO);

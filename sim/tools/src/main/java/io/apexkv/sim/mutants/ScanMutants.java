@@ -14,18 +14,9 @@ final class ScanMutants {
           "A page shows the state after the entry that it names (scan.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.GroupService",
-                  "  public int serve(int slot) {",
-                  """
-                    public int serve(int slot) {
-                      context.reads.request(slot).copyTo(answering);
-                      if (answering.command == io.apexkv.kernel.wire.ClientCommand.SCAN) {
-                        finish(answering);
-                        context.onScan.accept(number);
-                        return context.scans.answer(
-                            answering, slot, engine, raft.view().lastIndex(), sessions.logTimeMillis());
-                      }\
-                  """)),
+                  "io.apexkv.kernel.replica.ReadAnswers",
+                  "applier.version(), logTimeMillis",
+                  "applier.raft().view().lastIndex(), logTimeMillis")),
           Set.of(),
           Checker.SCAN_PAGES);
 
@@ -37,7 +28,7 @@ final class ScanMutants {
           "The pages of a scan leave no gap (scan.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.Scans", "range.isBackwards() ? last : item", "item")),
+                  "io.apexkv.kernel.replica.Scans", "range.isBackwards() ? last : item", "item")),
           Set.of(),
           Checker.SCAN_PAGES);
 
@@ -49,7 +40,7 @@ final class ScanMutants {
           "No linearizable read finds a key after its time (expiry.md).",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.ExpiryTicks",
+                  "io.apexkv.kernel.replica.ExpiryTicks",
                   "return nowMillis; // any key may be on its page",
                   "return 0;")),
           Set.of(),
@@ -77,7 +68,7 @@ final class ScanMutants {
           "Raft, section 8; thesis, 6.4.",
           List.of(
               new Edit(
-                  "io.apexkv.kernel.service.GroupService",
+                  "io.apexkv.kernel.replica.GroupReads",
                   "    raft.registerRead(",
                   "if (request.command == io.apexkv.kernel.wire.ClientCommand.SCAN && tick == 0)"
                       + " serveNext(slot);"

@@ -6,8 +6,8 @@ import java.util.Set;
 /** Bugs of transactions. Their clients lose answers by themselves, so most need no fault. */
 final class TransactionMutants {
 
-  private static final String DRAFT = "io.apexkv.kernel.service.Draft";
-  private static final String TRANSACTIONS = "io.apexkv.kernel.service.Transactions";
+  private static final String DRAFT = "io.apexkv.kernel.state.Draft";
+  private static final String TRANSACTIONS = "io.apexkv.kernel.state.Transactions";
 
   private static final Mutant HALF_A_TRANSACTION =
       new Mutant(

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /** Bugs of watches: a change is lost or wrong, or a node is wrong about its history. */
 final class WatchMutants {
-  private static final String SERVICE = "io.apexkv.kernel.service.WatchService";
+  private static final String SERVICE = "io.apexkv.kernel.commands.WatchService";
   private static final String CURSOR = "io.apexkv.kernel.watch.WatchCursor";
   private static final String HISTORY = "io.apexkv.kernel.watch.GroupHistory";
 
@@ -42,7 +42,7 @@ final class WatchMutants {
               new Edit(
                   SERVICE,
                   "histories.wantedHere(number);",
-                  "histories.wantedHere(number); context.history(number).ahead ="
+                  "histories.wantedHere(number); histories.of(number).ahead ="
                       + " () -> group.raft().view().lastIndex() - group.applied();")),
           Set.of(),
           Checker.WATCHES);

@@ -17,9 +17,6 @@ final class PlantedBugs {
     return Mutants.find(Integer.toString(number)).orElseThrow().edits();
   }
 
-  private static final String FULL_AND_DEPOSED =
-      "  private boolean full;\n  private boolean deposed;";
-
   private static List<Edit> edit(String type, String fragment, String replacement) {
     return List.of(new Edit(KERNEL + type, fragment, replacement));
   }
@@ -135,43 +132,36 @@ final class PlantedBugs {
 
   // Memory that is full.
 
-  private static final String ROOM_IS_WANTED = "if (!promises.reserve(room)) {";
-
-  private static final String NO_ROOM = "(!promises.reserve(room))";
+  private static final String GATE = KERNEL + "replica.Gate";
+  private static final String PROMISE = "promises.reserve(room, transaction)";
 
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
-      onceFull("if ((full && Room.keyLength(room) != 0) || (" + NO_ROOM + " && (full = true))) {");
+      onceFull("!(full && Room.keyLength(room) != 0) && (" + PROMISE + " || !(full = true))");
 
   /** So nothing ever makes room. */
   static final List<Edit> DELETES_NOTHING_ONCE_FULL =
-      onceFull("if (full || (full = " + NO_ROOM + ")) {");
+      onceFull("!full && !(full = !" + PROMISE + ")");
 
   /** For two seconds after each refusal; when clients rest it serves again. */
   static final List<Edit> SERVES_NOBODY_WHILE_FULL =
       List.of(
           new Edit(
-              KERNEL + "service.GroupService",
-              "  private boolean deposed;",
-              "  private long fullUntilNanos = Long.MIN_VALUE;\n  private boolean deposed;"),
-          new Edit(
-              KERNEL + "service.GroupService",
-              ROOM_IS_WANTED,
+              GATE,
+              "  private final long group;",
               """
-              if (context.nowNanos < fullUntilNanos) {
-                    context.answers.error(request, "BUSY: memory was full");
-                    return;
-                  }
-                  if\
-              """
-                  + NO_ROOM
-                  + "{ fullUntilNanos = context.nowNanos + 2_000_000_000L;"),
+              private final long group;
+              private long fullUntilNanos = Long.MIN_VALUE;
+              boolean wasFull() { return clock.nowNanos() < fullUntilNanos; }
+              boolean rests() { fullUntilNanos = clock.nowNanos() + 2_000_000_000L; return false; }
+              """),
+          new Edit(GATE, PROMISE, "!wasFull() && (" + PROMISE + " || rests())"),
           new Edit(
-              KERNEL + "service.GroupService",
+              KERNEL + "replica.GroupReads",
               "    int slot = keep(",
               """
-                  if (context.nowNanos < fullUntilNanos) {
-                    context.answers.error(request, "BUSY: memory was full");
+                  if (gate.wasFull()) {
+                    answers.error(request, "BUSY: memory was full");
                     return;
                   }
                   int slot = keep(\
@@ -209,19 +199,15 @@ final class PlantedBugs {
   static final List<Edit> LOG_HAS_NO_BUDGET =
       List.of(
           new Edit(
-              KERNEL + "service.ServiceContext",
-              "full = usedBytes >= budgetBytes &&",
-              "full = false &&"),
-          new Edit(KERNEL + "service.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
+              KERNEL + "replica.Budgets", "full = usedBytes >= budgetBytes &&", "full = false &&"),
+          new Edit(KERNEL + "replica.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
           new Edit(KERNEL + "node.DiskWatch", "wal.usedBytes() >= mostLogBytes()", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =
       List.of(
           new Edit(
-              KERNEL + "service.Service",
-              " && admission.isIdle() && forwardAnswers.isIdle();",
-              ";"),
+              KERNEL + "node.Kernel", " && admission.isIdle() && forwardAnswers.isIdle();", ";"),
           new Edit(KERNEL + "node.Kernel", " && !groups.isAnyHandingOver()", ""));
 
   // The disk.
@@ -285,16 +271,16 @@ final class PlantedBugs {
           TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY.getFirst(),
           TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY.getLast(),
           new Edit(
-              KERNEL + "service.Applier",
-              "    stalled = !machine.hasRoom(",
-              "    results.applying(index);\n    stalled = !machine.hasRoom("));
+              KERNEL + "replica.Applier",
+              "    touchNext();",
+              "    touchNext();\n    writes.applying(index);"));
 
   static final List<Edit> HALTS_WITHOUT_MEMORY =
       edit(
           "node.Kernel",
-          "    hasMore = service.flush(host);",
+          "    hasMore = serve();",
           """
-              hasMore = service.flush(host);
+              hasMore = serve();
               for (int group = 1; group <= config.groups(); group++) {
                 if (view(group).isStalled()) {
                   news.halt(HaltReason.OUT_OF_MEMORY, "a committed entry found no memory");
@@ -327,19 +313,16 @@ final class PlantedBugs {
               "(long) (1 + valueChunks / RESERVE_PARTS + shared) * chunkBytes;",
               "0;"));
 
-  private static final String WAITS = "    if (stalled) {\n      return false;\n    }";
-
   static final List<Edit> SKIPS_WHAT_FINDS_NO_MEMORY =
       edit(
-          "service.Applier",
-          WAITS,
+          "replica.Applier",
+          "    stalled = outcome == Outcome.NO_ROOM;",
           """
+              stalled = outcome == Outcome.NO_ROOM;
               if (stalled) {
                 applied = index;
                 group.applied(index);
-                if (!entryRun.isEmpty()) {
-                  entryRun.next();
-                }
+                entryRun.next();
                 return true;
               }\
           """);
@@ -347,14 +330,12 @@ final class PlantedBugs {
   /** A session takes a command for done before it is known that its value has room. */
   static final List<Edit> REMEMBERS_BEFORE_IT_WAITS =
       edit(
-          "service.StateMachine",
-          """
-              return operation.code() == ClientCommand.DEL
-                  || engine.hasRoom(operation.keyLength(), operation.valueLength());\
-          """,
+          "state.StateMachine",
+          "return !operation.stores() || engine.hasRoom(operation.keyLength(),"
+              + " operation.valueLength());",
           """
               boolean room =
-                  operation.code() == ClientCommand.DEL
+                  !operation.stores()
                       || engine.hasRoom(operation.keyLength(), operation.valueLength());
               if (!room
                   && askedSession != 0
@@ -367,14 +348,14 @@ final class PlantedBugs {
   /** What the kernel did until seed 95 was looked at. */
   static final List<Edit> REPLAYS_GROUPS_SIDE_BY_SIDE =
       edit(
-          "service.ReplayOrder",
+          "replica.ReplayOrder",
           "    return first == null || !has(place) ? Long.MAX_VALUE : first[place];",
           "    return Long.MAX_VALUE;");
 
   /** What the kernel did until seed 6921 was looked at. */
   static final List<Edit> APPLIES_WHATEVER_IT_READ_BACK =
       edit(
-          "service.EntryRun",
+          "replica.EntryRun",
           "asking(Math.min(group.view().commitIndex(), group.view().durableIndex()));",
           "asking(Long.MAX_VALUE);");
 
@@ -382,10 +363,10 @@ final class PlantedBugs {
   static final List<Edit> TAKES_ANY_REFUSAL_FOR_ITS_OWN =
       edit("node.PeerRefusals", "PeerFrame.term(buffer, offset) != life.bootId()", "false");
 
-  /** A group that remembers that it was full, and refuses under a condition that knows it. */
-  private static List<Edit> onceFull(String refuses) {
+  /** A group that remembers that it was full, and takes writes under a condition that knows it. */
+  private static List<Edit> onceFull(String takes) {
     return List.of(
-        new Edit(KERNEL + "service.GroupService", "  private boolean deposed;", FULL_AND_DEPOSED),
-        new Edit(KERNEL + "service.GroupService", ROOM_IS_WANTED, refuses));
+        new Edit(GATE, "  private final long group;", "private final long group; boolean full;"),
+        new Edit(GATE, PROMISE, takes));
   }
 }

@@ -1,0 +1,76 @@
+package io.apexkv.kernel.clients;
+
+import io.apexkv.kernel.wire.ClientCommand;
+
+/**
+ * Who waits for an answer: what must be kept of a request until it can be answered. Mutable and
+ * reused, so that the request path allocates nothing.
+ */
+public final class Request {
+
+  /** The {@link #keyHash} of a read that may see any key of its group. */
+  public static final long ALL_KEYS = Long.MIN_VALUE;
+
+  /** The connection's id (above 0), or minus the node id of the peer that forwarded it. */
+  public long origin;
+
+  /**
+   * The number of its answer. To a peer: what the answer echoes. On a client's connection: its
+   * place among the answers that come in order, or 0 if it may come at any time.
+   */
+  public long answerNumber;
+
+  /** Of a forwarded request: the term in which this node led when it was sent; else 0. */
+  public long term;
+
+  /** The client's number, which the answer echoes to the client. */
+  public int sequence;
+
+  /** The code of its command, which tells what the answer to a read has. */
+  public int command;
+
+  /** Bytes that the request counts for in the bounds of what is pending. */
+  public int bytes;
+
+  /** When it came, for latencies. */
+  public long startedNanos;
+
+  /** Its place among all requests that this node has taken in. */
+  public long arrival;
+
+  /** A hash of its key, 0 if it has none. */
+  public long keyHash;
+
+  /** Whether it has waited at this node, and was looked at when it came. It is not copied. */
+  public boolean hasWaited;
+
+  public boolean forwarded() {
+    return origin < 0;
+  }
+
+  /** Whether it came from a client to which answers are sent in the order of its requests. */
+  public boolean ordered() {
+    return origin > 0 && answerNumber != 0;
+  }
+
+  /** Whether it is a replica's question for a read index: from a peer, and with sequence 0. */
+  public boolean isQuestion() {
+    return command == ClientCommand.READ_INDEX && forwarded() && sequence == 0;
+  }
+
+  int peer() {
+    return (int) -origin;
+  }
+
+  public void copyTo(Request target) {
+    target.origin = origin;
+    target.answerNumber = answerNumber;
+    target.term = term;
+    target.sequence = sequence;
+    target.command = command;
+    target.bytes = bytes;
+    target.startedNanos = startedNanos;
+    target.arrival = arrival;
+    target.keyHash = keyHash;
+  }
+}

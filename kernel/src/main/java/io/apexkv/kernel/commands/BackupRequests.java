@@ -1,0 +1,139 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.SnapshotOffer;
+import java.nio.ByteBuffer;
+
+/**
+ * Gives this node's snapshots to clients, whether it leads or not: a snapshot holds committed
+ * entries only, and the client says which entry it must include. Between two requests the node
+ * keeps no memory for the client.
+ */
+public final class BackupRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final Routes routes;
+  private final Snapshots snapshots;
+  private final Answers answers;
+  private final Transfers transfers;
+
+  public BackupRequests(
+      KernelClock clock,
+      Lifecycle life,
+      Answers answers,
+      Routes routes,
+      Snapshots snapshots,
+      Transfers transfers) {
+    this.clock = clock;
+    this.life = life;
+    this.answers = answers;
+    this.routes = routes;
+    this.snapshots = snapshots;
+    this.transfers = transfers;
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.SAVE_SNAPSHOT -> saveSnapshot(request, frame, offset, length);
+      case ClientCommand.FETCH_SNAPSHOT -> fetchSnapshot(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void saveSnapshot(Request request, ByteBuffer frame, int offset, int length) {
+    if (length != PAYLOAD + 16 || frame.getLong(offset + PAYLOAD + 8) < 1) {
+      answers.error(
+          request, "MALFORMED: SAVE_SNAPSHOT has a payload of 16 bytes: group, and index from 1");
+      return;
+    }
+    GroupService group = routes.named(request, frame, offset);
+    if (group != null) {
+      save(request, group, frame.getLong(offset + PAYLOAD + 8));
+    }
+  }
+
+  private void fetchSnapshot(Request request, ByteBuffer frame, int offset, int length) {
+    if (!Transfers.isValidFetch(frame, offset + PAYLOAD, length - PAYLOAD)) {
+      answers.error(
+          request,
+          "MALFORMED: FETCH_SNAPSHOT has a payload of 32 bytes: group, snapshot, offset (a multiple"
+              + " of 3968), and bytes (from 1)");
+    } else if (routes.named(request, frame, offset) != null) {
+      fetch(request, frame, offset + PAYLOAD);
+    }
+  }
+
+  /** Offers the newest snapshot if it includes an entry; otherwise asks for a newer one. */
+  private void save(Request request, GroupService service, long version) {
+    if (!serves(request)) {
+      return;
+    }
+    long group = service.number();
+    SnapshotHeader newest = snapshots.newest(group);
+    if (newest != null && newest.version() >= version && !snapshots.files().isDamaged(group)) {
+      snapshots.keep(clock.nowNanos(), group);
+      answers.encoded(
+          request,
+          ClientAnswer.SNAPSHOT,
+          SnapshotOffer.SNAPSHOT_BYTES,
+          (buffer, at) -> transfers.putSnapshot(group, buffer, at));
+    } else if (service.raft().view().replica() == 0) {
+      answers.error(request, "BUSY: this node has no replica of group " + group);
+    } else if (service.version() < version) {
+      answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
+    } else if (snapshots.request(group)) {
+      answers.empty(request, ClientAnswer.NOT_FOUND);
+    } else {
+      answers.error(request, "BUSY: this node loads a snapshot, or has no disk space for one");
+    }
+  }
+
+  /** Answers with a piece when it was read; the body is a valid FETCH of a group that is here. */
+  private void fetch(Request request, ByteBuffer frame, int body) {
+    if (!serves(request)) {
+      return;
+    }
+    Request waiting = new Request();
+    request.copyTo(waiting);
+    if (!transfers.fetchForClient(frame, body, (sectors, bytes) -> send(waiting, sectors, bytes))) {
+      answers.error(request, "BUSY: too many clients wait for pieces of snapshots");
+    }
+  }
+
+  private boolean send(Request to, ByteBuffer sectors, int bytes) {
+    int answer = bytes == 0 ? ClientAnswer.NOT_FOUND : ClientAnswer.PIECE;
+    answers.encoded(to, answer, bytes, (buffer, at) -> Sectors.gather(sectors, bytes, buffer, at));
+    return true;
+  }
+
+  /** Whether this node takes the request; otherwise it has answered. */
+  private boolean serves(Request request) {
+    if (request.forwarded()) {
+      answers.error(request, "UNSUPPORTED: requests for snapshots are not forwarded");
+    } else if (!life.isServing()) {
+      answers.error(request, life.refusal());
+    } else {
+      return true;
+    }
+    return false;
+  }
+}

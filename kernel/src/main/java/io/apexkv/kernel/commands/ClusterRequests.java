@@ -1,0 +1,117 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.swim.Gossip;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+
+/** What an operator asks of a working cluster: its map, a change of it, or another leader. */
+public final class ClusterRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final Answers answers;
+  private final Routes routes;
+  private final MapService maps;
+  private final Gossip gossip;
+  private final Liveness.Seen seen;
+  private final int programLevel;
+  private final Runnable beginMapGroup;
+
+  /**
+   * @param programLevel the highest level to which this node lets the cluster rise
+   * @param beginMapGroup makes group 0 on this node, unless it exists
+   */
+  public ClusterRequests(
+      KernelClock clock,
+      Lifecycle life,
+      Answers answers,
+      Routes routes,
+      MapService maps,
+      Gossip gossip,
+      Liveness.Seen seen,
+      int programLevel,
+      Runnable beginMapGroup) {
+    this.clock = clock;
+    this.life = life;
+    this.answers = answers;
+    this.routes = routes;
+    this.maps = maps;
+    this.gossip = gossip;
+    this.seen = seen;
+    this.programLevel = programLevel;
+    this.beginMapGroup = beginMapGroup;
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.GET_MAP -> getMap(request, length);
+      case ClientCommand.CHANGE_MAP -> changeMap(request, frame, offset, length);
+      case ClientCommand.TRANSFER_LEADER -> transferLeader(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void getMap(Request request, int length) {
+    if (length != PAYLOAD) {
+      answers.error(request, Descriptions.unwantedPayload(length));
+    } else if (life.state() == NodeState.RECOVERING) {
+      answers.error(request, life.refusal());
+    } else {
+      MapReport report = maps.report(gossip.opinions(clock.nowNanos()), programLevel);
+      answers.whole(request, ClientAnswer.MAP, MapCodec.encode(report));
+    }
+  }
+
+  private void changeMap(Request request, ByteBuffer frame, int offset, int length) {
+    MapChange change = MapCodec.decodeChange(frame, offset + PAYLOAD, length - PAYLOAD);
+    if (change == null) {
+      answers.error(
+          request, "MALFORMED: the payload of CHANGE_MAP is no change that this node knows");
+    } else if (!life.isServing()) {
+      answers.error(request, life.refusal());
+    } else {
+      beginMapGroup.run();
+      GroupService leader = routes.lead(request, ClusterMap.GROUP, false, frame, offset, length);
+      if (leader != null) {
+        answers.refuses(request, maps.change(request, leader, change, seen));
+      }
+    }
+  }
+
+  private void transferLeader(Request request, ByteBuffer frame, int offset, int length) {
+    long node = length == PAYLOAD + 16 ? frame.getLong(offset + PAYLOAD + 8) : -1;
+    if (node < 0 || node > Integer.MAX_VALUE) {
+      answers.error(
+          request, "MALFORMED: TRANSFER_LEADER has a payload of 16 bytes: group, and a node or 0");
+      return;
+    }
+    GroupService group = routes.leadNamed(request, false, frame, offset, length);
+    if (group != null
+        && !answers.refuses(
+            request, group.raft().leadershipTransfer().ask(clock.nowNanos(), (int) node))) {
+      group.raft().visitAgain();
+      answers.empty(request, ClientAnswer.OK);
+    }
+  }
+}

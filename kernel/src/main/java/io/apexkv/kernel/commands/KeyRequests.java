@@ -1,0 +1,260 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.LongTransaction;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.LongTxn;
+import io.apexkv.kernel.wire.Operation;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+
+/** The commands that read and write the keys of a partition. Each is parsed here once. */
+public final class KeyRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  /** Bytes before the operation in a COMMAND: group, session, number, lowest unanswered. */
+  private static final int COMMAND_HEAD = 32;
+
+  private final TraceQueue traces;
+  private final Answers answers;
+  private final MapService maps;
+  private final Routes routes;
+  private final ReplicaReads replicaReads;
+  private final int maxValueBytes;
+  private final Placement placement;
+
+  // The request at hand, parsed.
+  private final Operation operation = new Operation();
+  private final TransactionEntry transaction;
+  private final ScanRange range = new ScanRange();
+
+  /** What an entry's payload has that is not in the client's frame. */
+  private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
+
+  private final Proposal proposal = new Proposal();
+
+  public KeyRequests(
+      Config config,
+      TraceQueue traces,
+      Answers answers,
+      MapService maps,
+      Routes routes,
+      ReplicaReads replicaReads) {
+    this.traces = traces;
+    this.answers = answers;
+    this.maps = maps;
+    this.routes = routes;
+    this.replicaReads = replicaReads;
+    maxValueBytes = config.limits().maxValueBytes();
+    placement = config.placement();
+    transaction = new TransactionEntry(config.limits());
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.GET, ClientCommand.GET_ITEM -> read(request, frame, offset, length);
+      case ClientCommand.PUT, ClientCommand.DEL, ClientCommand.CAS, ClientCommand.TXN ->
+          write(request, frame, offset, length);
+      case ClientCommand.COMMAND -> writeInSession(request, frame, offset, length);
+      case ClientCommand.LONG_TXN -> longTransaction(request, frame, offset, length);
+      case ClientCommand.SCAN -> scan(request, frame, offset, length);
+      case ClientCommand.READ_INDEX -> readIndex(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void read(Request request, ByteBuffer frame, int offset, int length) {
+    if (answers.refuses(
+        request, parse(request.command, frame, offset + PAYLOAD, length - PAYLOAD))) {
+      return;
+    }
+    long number = groupOf(request, request.command, frame);
+    if (!replicaReads.take(request, ClientFrame.flags(frame, offset), number, frame, operation)) {
+      GroupService group = routes.lead(request, number, true, frame, offset, length);
+      if (group != null) {
+        group.reads().add(request, frame, operation.keyOffset(), operation.keyLength());
+      }
+    }
+  }
+
+  /** A write that has no session. */
+  private void write(Request request, ByteBuffer frame, int offset, int length) {
+    int code = request.command;
+    if (answers.refuses(request, parse(code, frame, offset + PAYLOAD, length - PAYLOAD))) {
+      return;
+    }
+    long number = groupOf(request, code, frame);
+    GroupService group = routes.lead(request, number, false, frame, offset, length);
+    if (group == null) {
+      return;
+    }
+    LogEntry.putSessionless(head, 0, code);
+    if (code != ClientCommand.TXN) {
+      proposal.set(EntryCodec.COMMAND, head, frame, offset + PAYLOAD, length - PAYLOAD);
+      group.writes().add(request, proposal, room(0), null);
+    } else if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
+      transaction.propose(head, 0, proposal);
+      group.writes().add(request, proposal, transaction.room(0), transaction);
+    }
+  }
+
+  private void writeInSession(Request request, ByteBuffer frame, int offset, int length) {
+    int payload = offset + PAYLOAD;
+    if (answers.refuses(request, parseInSession(frame, payload, length - PAYLOAD))) {
+      return;
+    }
+    int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
+    long groupNumber = groupOf(request, code, frame);
+    if (frame.getLong(payload) != groupNumber) {
+      answers.error(request, "WRONG_GROUP: the key is in group " + groupNumber);
+      return;
+    }
+    GroupService group = routes.lead(request, groupNumber, false, frame, offset, length);
+    int entry = payload + Long.BYTES; // the frame has the entry's payload behind the group
+    if (group == null || isAnswered(request, group, frame, entry)) {
+      return;
+    }
+    long session = LogEntry.session(frame, entry);
+    long number = LogEntry.number(frame, entry);
+    long lowest = LogEntry.lowestUnanswered(frame, entry);
+    int sessionBytes = group.state().sessions().growthBytes(session, number, lowest);
+    if (code != ClientCommand.TXN) {
+      proposal.set(EntryCodec.COMMAND, frame, entry, offset + length - entry);
+      group.writes().add(request, proposal, room(sessionBytes), null);
+    } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))) {
+      transaction.propose(frame, entry, proposal);
+      group.writes().add(request, proposal, transaction.room(sessionBytes), transaction);
+    }
+  }
+
+  /** Whether the session has applied this command already. Then it gives its answer again. */
+  private boolean isAnswered(Request request, GroupService group, ByteBuffer frame, int entry) {
+    SessionTable sessions = group.state().sessions();
+    long session = LogEntry.session(frame, entry);
+    long number = LogEntry.number(frame, entry);
+    int answer = sessions.answered(session, number);
+    if (answer == SessionTable.NEW) {
+      return false;
+    }
+    traces.add(Trace.DUPLICATE_ANSWERED, group.number(), session, number);
+    if (KeptResults.areIn(answer)) {
+      answers.results(request, sessions.results(session, number));
+    } else {
+      answers.empty(request, answer);
+    }
+    return true;
+  }
+
+  /** It needs no room, because its parts have it. */
+  private void longTransaction(Request request, ByteBuffer frame, int offset, int length) {
+    int payload = offset + PAYLOAD;
+    int level = maps.map().level();
+    if (answers.refuses(request, LongTxn.problem(frame, payload, length - PAYLOAD, level))
+        || answers.refuses(request, parse(ClientCommand.GET, frame, payload, LongTxn.PARTS))) {
+      return;
+    }
+    long number = groupOf(request, ClientCommand.GET, frame);
+    GroupService group = routes.lead(request, number, false, frame, offset, length);
+    if (group != null) {
+      ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
+      proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
+      group.writes().add(request, proposal, Room.NONE, null);
+    }
+  }
+
+  private void scan(Request request, ByteBuffer frame, int offset, int length) {
+    int bytes = length - PAYLOAD;
+    // That of the longest CAS, for which buffers are made. Only tests have values so short.
+    int mostBytes = 2 * maxValueBytes + Limits.MAX_KEY_BYTES;
+    String problem = range.parse(frame, offset + PAYLOAD, bytes);
+    if (problem == null && bytes > mostBytes) {
+      problem = "TOO_LARGE: a SCAN has at most " + mostBytes + " bytes, this one has " + bytes;
+    }
+    if (!answers.refuses(request, problem)) {
+      request.keyHash = Request.ALL_KEYS;
+      readGroup(request, frame, offset, length);
+    }
+  }
+
+  private void readIndex(Request request, ByteBuffer frame, int offset, int length) {
+    if (length == PAYLOAD + 8) {
+      readGroup(request, frame, offset, length);
+    } else {
+      answers.error(request, "MALFORMED: READ_INDEX has a payload of 8 bytes: group");
+    }
+  }
+
+  /** A read like any other, with the whole payload in the place of a key. */
+  private void readGroup(Request request, ByteBuffer frame, int offset, int length) {
+    GroupService group = routes.leadNamed(request, true, frame, offset, length);
+    if (group != null) {
+      group.reads().add(request, frame, offset + PAYLOAD, length - PAYLOAD);
+    }
+  }
+
+  private @Nullable String parseInSession(ByteBuffer frame, int payload, int length) {
+    if (length <= COMMAND_HEAD) {
+      return "MALFORMED: a COMMAND has group, session, number, lowestUnanswered, operation";
+    }
+    long number = frame.getLong(payload + 16);
+    long lowest = frame.getLong(payload + 24);
+    if (frame.getLong(payload + 8) < 1 || number < 1 || lowest < 1 || lowest > number) {
+      return "MALFORMED: session, number and lowestUnanswered are 1 or more, and number is at "
+          + "least lowestUnanswered";
+    }
+    int code = frame.get(payload + COMMAND_HEAD) & 0xFF;
+    return Operation.isWrite(code) || code == ClientCommand.TXN
+        ? parse(code, frame, payload + COMMAND_HEAD + 1, length - COMMAND_HEAD - 1)
+        : "MALFORMED: a COMMAND's operation is PUT (2), DEL (3), CAS (0x24) or TXN (0x40), not "
+            + code;
+  }
+
+  /** Returns the error for the client, or null. */
+  private @Nullable String parse(int code, ByteBuffer frame, int offset, int length) {
+    return code == ClientCommand.TXN
+        ? transaction.parse(frame, offset, length, placement)
+        : operation.parse(code, frame, offset, length, maxValueBytes);
+  }
+
+  /** The group of what was parsed. That of a transaction is its first key's. */
+  private long groupOf(Request request, int code, ByteBuffer frame) {
+    boolean isTransaction = code == ClientCommand.TXN;
+    int key = isTransaction ? transaction.clauses().keyOffset(0) : operation.keyOffset();
+    int keyLength = isTransaction ? transaction.clauses().keyLength(0) : operation.keyLength();
+    // With one partition the hash only tells which forwarded requests belong together.
+    boolean matters = placement.partitions() > 1 || request.ordered();
+    request.keyHash = matters ? Placement.hash(frame, key, keyLength) : 0;
+    return placement.groupOf(request.keyHash);
+  }
+
+  /** The {@link Room} that the parsed operation may need, in a session that has to grow. */
+  private long room(int sessionBytes) {
+    return operation.stores()
+        ? Room.of(operation.keyLength(), operation.valueLength(), sessionBytes)
+        : Room.of(0, 0, sessionBytes);
+  }
+}

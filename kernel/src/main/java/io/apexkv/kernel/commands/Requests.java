@@ -1,0 +1,144 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Connection;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.route.Forwards;
+import io.apexkv.kernel.route.ReplicaReads;
+import io.apexkv.kernel.route.Retry;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Forward;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Takes the frames of clients, directly or forwarded by a peer. It notes who waits, and gives each
+ * to the {@link CommandHandler} that understands it.
+ */
+public final class Requests implements PeerReceiver, Retry {
+
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final Admission admission;
+  private final Answers answers;
+  private final Forwards forwards;
+  private final ReplicaReads replicaReads;
+  private final KeyRequests keys;
+  private final List<CommandHandler> others;
+  private final Request request = new Request();
+
+  /** By peer: the highest number that it forwarded; what is not above it came before. */
+  private final LongLongMap lastForwards = new LongLongMap(0);
+
+  /** Requests that came so far. */
+  private long arrivals;
+
+  public Requests(
+      KernelClock clock,
+      Lifecycle life,
+      Admission admission,
+      Answers answers,
+      Forwards forwards,
+      ReplicaReads replicaReads,
+      KeyRequests keys,
+      List<CommandHandler> others) {
+    this.clock = clock;
+    this.life = life;
+    this.admission = admission;
+    this.answers = answers;
+    this.forwards = forwards;
+    this.replicaReads = replicaReads;
+    this.keys = keys;
+    this.others = others;
+  }
+
+  /** A frame from a client's own connection. */
+  public void fromClient(long origin, ByteBuffer frame, int offset, int length) {
+    Connection connection = admission.connection(origin);
+    if (connection == null) {
+      return; // closed in this same batch: nobody is left to answer
+    }
+    boolean anyOrder = (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0;
+    connection.isOfLibrary = anyOrder;
+    begin(origin, anyOrder ? 0 : ++connection.orderedRequests, 0, frame, offset, length);
+  }
+
+  /** A client's frame that a peer forwarded to this node, or the answer to one of this node's. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    int body = offset + PeerFrame.HEADER_BYTES;
+    int frame = body + Forward.FIXED_BYTES;
+    int frameBytes = offset + length - frame;
+    if (frameBytes < ClientFrame.HEADER_BYTES) {
+      return FrameError.BODY;
+    }
+    if (ClientFrame.lengthOf(buffer, frame, frameBytes) == frameBytes) {
+      long forward = Forward.forward(buffer, body);
+      if (PeerFrame.kind(buffer, offset) == PeerFrame.FORWARD_ANSWER) {
+        if (!replicaReads.answered(peer, forward, buffer, frame, frameBytes)) {
+          forwards.answered(peer, forward, buffer, frame, frameBytes);
+        }
+      } else if (isNew(peer, forward, Forward.receiverBoot(buffer, body))
+          && admission.connection(-peer) != null) {
+        begin(-peer, forward, PeerFrame.term(buffer, offset), buffer, frame, frameBytes);
+      }
+    }
+    return null;
+  }
+
+  /** Whether a peer's frame was sent to this boot of the node, and comes for the first time. */
+  private boolean isNew(int peer, long forward, long receiverBoot) {
+    if (receiverBoot != life.bootCounter() || forward <= lastForwards.get(peer)) {
+      return false;
+    }
+    lastForwards.put(peer, forward);
+    return true;
+  }
+
+  @Override
+  public void again(Request waited, ByteBuffer frame, int length) {
+    if (admission.connection(waited.origin) != null) {
+      waited.copyTo(request);
+      request.hasWaited = true;
+      handle(frame, 0, length);
+    }
+  }
+
+  private void begin(
+      long origin, long answerNumber, long term, ByteBuffer frame, int offset, int length) {
+    request.origin = origin;
+    request.answerNumber = answerNumber;
+    request.term = term;
+    request.sequence = ClientFrame.sequence(frame, offset);
+    request.command = ClientFrame.command(frame, offset);
+    request.bytes = length;
+    request.startedNanos = clock.nowNanos();
+    request.keyHash = 0;
+    request.hasWaited = false;
+    handle(frame, offset, length);
+  }
+
+  private void handle(ByteBuffer frame, int offset, int length) {
+    request.arrival = ++arrivals;
+    if (answers.refuses(request, ClientFrame.flagsProblem(frame, offset))
+        || keys.handle(request, frame, offset, length)) {
+      return;
+    }
+    for (int i = 0; i < others.size(); i++) {
+      if (others.get(i).handle(request, frame, offset, length)) {
+        return;
+      }
+    }
+    String code = Integer.toHexString(request.command);
+    answers.error(request, "UNSUPPORTED: no command has code 0x" + code);
+  }
+}

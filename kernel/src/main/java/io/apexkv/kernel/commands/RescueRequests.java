@@ -1,0 +1,149 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.LogView;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.GroupReport;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** GET_GROUP and REFOUND. They are about this node's own replica, and need no leader. */
+public final class RescueRequests implements CommandHandler {
+
+  private static final int REFOUND_BYTES = 16;
+
+  private final Config config;
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final Answers answers;
+  private final LogView log;
+  private final Runnable beginMapGroup;
+  private final GroupServices groups;
+  private final MapService maps;
+
+  public RescueRequests(
+      Config config,
+      KernelClock clock,
+      Lifecycle life,
+      TraceQueue traces,
+      Answers answers,
+      GroupServices groups,
+      MapService maps,
+      LogView log,
+      Runnable beginMapGroup) {
+    this.config = config;
+    this.clock = clock;
+    this.life = life;
+    this.traces = traces;
+    this.answers = answers;
+    this.groups = groups;
+    this.maps = maps;
+    this.log = log;
+    this.beginMapGroup = beginMapGroup;
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    boolean isGet = request.command == ClientCommand.GET_GROUP;
+    if (!isGet && request.command != ClientCommand.REFOUND) {
+      return false;
+    }
+    int payload = offset + ClientFrame.HEADER_BYTES;
+    int bytes = length - ClientFrame.HEADER_BYTES;
+    int lostCount = (bytes - REFOUND_BYTES) / Long.BYTES;
+    boolean isValid =
+        isGet
+            ? bytes == Long.BYTES
+            : bytes % Long.BYTES == 0 && bytes >= REFOUND_BYTES && lostCount <= Config.MAX_SERVERS;
+    long id = isValid ? frame.getLong(payload) : 0;
+    if (!isValid) {
+      answers.error(
+          request,
+          isGet
+              ? "MALFORMED: GET_GROUP has a payload of 8 bytes: group"
+              : "MALFORMED: REFOUND has group, term and the lost servers, 8 bytes each");
+    } else if (id < 0 || id > config.groups()) {
+      answers.error(request, "WRONG_GROUP: this node has no group " + id);
+    } else if (!life.isServing()) {
+      answers.error(request, life.refusal());
+    } else if (isGet) {
+      report(request, id);
+    } else {
+      List<Integer> lost = new ArrayList<>();
+      for (int at = REFOUND_BYTES; at < bytes; at += Long.BYTES) {
+        lost.add((int) frame.getLong(payload + at));
+      }
+      refound(request, id, frame.getLong(payload + Long.BYTES), lost);
+    }
+    return true;
+  }
+
+  private void report(Request request, long id) {
+    GroupService group = groups.find(id);
+    if (group == null) {
+      answers.empty(request, ClientAnswer.NOT_FOUND); // group 0 has not begun
+    } else {
+      GroupReport report = group.raft().rescue().report(clock.nowNanos());
+      answers.encoded(request, ClientAnswer.GROUP, report.bytes(), report::encode);
+    }
+  }
+
+  private void refound(Request request, long id, long term, List<Integer> lost) {
+    String refusal = id == ClusterMap.GROUP ? problemOfMapGroup(lost) : problemOfPartition(id);
+    if (refusal == null) {
+      beginMapGroup.run();
+      boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.TWO;
+      GroupService group = groups.get(id);
+      long sure = Math.max(group.version(), log.committedVersion(id));
+      refusal =
+          group.raft().rescue().refound(clock.nowNanos(), clock.wallMillis(), term, jumps, sure);
+    }
+    if (refusal == null) {
+      traces.add(Trace.REFOUNDED, id, term, groups.get(id).raft().view().lastIndex());
+      answers.empty(request, ClientAnswer.OK);
+    } else {
+      answers.error(request, "REFUSED: " + refusal);
+    }
+  }
+
+  /** Nobody can change the map yet, so this node judges by what it sees. */
+  private @Nullable String problemOfMapGroup(List<Integer> lost) {
+    for (int server : lost) {
+      if (server == config.node() || maps.isConnected(server)) {
+        return "server " + server + " answers, so it is not lost";
+      }
+    }
+    GroupService group = groups.find(ClusterMap.GROUP);
+    Configuration now =
+        group == null
+            ? config.firstConfiguration(ClusterMap.GROUP)
+            : group.raft().view().configuration();
+    return LostMajority.survives(now.rows(), lost)
+        ? "group 0 has a majority without the lost servers"
+        : null;
+  }
+
+  private @Nullable String problemOfPartition(long id) {
+    return LostMajority.awaitsRefounding(maps.map().assignment(id))
+        ? null
+        : "the map on this server does not say that group " + id + " has lost its majority";
+  }
+}

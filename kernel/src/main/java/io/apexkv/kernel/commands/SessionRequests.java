@@ -1,0 +1,106 @@
+package io.apexkv.kernel.commands;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Connection;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/** Opens and closes sessions. */
+public final class SessionRequests implements CommandHandler {
+
+  private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
+
+  private final Limits limits;
+  private final Admission admission;
+  private final Answers answers;
+  private final Routes routes;
+  private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPEN_BYTES);
+  private final Proposal proposal = new Proposal();
+
+  public SessionRequests(Limits limits, Admission admission, Answers answers, Routes routes) {
+    this.limits = limits;
+    this.admission = admission;
+    this.answers = answers;
+    this.routes = routes;
+  }
+
+  @Override
+  public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
+    switch (request.command) {
+      case ClientCommand.OPEN_SESSION -> openSession(request, frame, offset, length);
+      case ClientCommand.CLOSE_SESSION -> closeSession(request, frame, offset, length);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void openSession(Request request, ByteBuffer frame, int offset, int length) {
+    long id = length == PAYLOAD + 24 ? frame.getLong(offset + PAYLOAD + 16) : 0;
+    if (length != PAYLOAD + 16 && id < 1) {
+      answers.error(
+          request, "MALFORMED: OPEN_SESSION has a payload of 16 bytes: group, window, zero");
+      return;
+    }
+    if (frame.getInt(offset + PAYLOAD + 12) != 0) {
+      answers.error(request, "MALFORMED: the last four bytes of OPEN_SESSION are zero");
+      return;
+    }
+    int window = frame.getInt(offset + PAYLOAD + 8);
+    GroupService named = routes.named(request, frame, offset);
+    if (named == null || hadItsShare(request, named)) {
+      return;
+    }
+    GroupService group = routes.lead(request, named.number(), false, frame, offset, length);
+    int atMost = group == null ? 0 : group.newSessions().atMost();
+    if (group != null && !answers.refuses(request, group.newSessions().obstacle(atMost))) {
+      int granted = window <= 0 ? limits.sessionWindow() : Math.min(window, limits.sessionWindow());
+      long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
+      LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
+      proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
+      group.writes().add(request, proposal, group.newSessions().room(atMost), null);
+    }
+  }
+
+  /**
+   * Refuses a session if the group has few left and this connection asked for its share of late. So
+   * others find one, however fast it asks. A request counts once, where its client sent it, and not
+   * if it is only redirected.
+   */
+  private boolean hadItsShare(Request request, GroupService group) {
+    boolean isCounted =
+        !request.hasWaited
+            && (request.ordered() || (!request.forwarded() && group.raft().isLeader()));
+    boolean isUnknown = group.raft().view().replica() == 0; // so they may be scarce
+    if (!isCounted || !(isUnknown || group.newSessions().areScarce())) {
+      return false;
+    }
+    Connection connection = Objects.requireNonNull(admission.connection(request.origin));
+    return answers.refuses(request, group.newSessions().countShare(connection));
+  }
+
+  private void closeSession(Request request, ByteBuffer frame, int offset, int length) {
+    if (length != PAYLOAD + 16) {
+      answers.error(
+          request, "MALFORMED: CLOSE_SESSION has a payload of 16 bytes: group and session");
+      return;
+    }
+    GroupService group = routes.leadNamed(request, false, frame, offset, length);
+    if (group != null) {
+      proposal.set(EntryCodec.CLOSE_SESSION, frame, offset + PAYLOAD + 8, LogEntry.CLOSE_BYTES);
+      group.writes().add(request, proposal, Room.NONE, null);
+    }
+  }
+}

@@ -1,0 +1,23 @@
+/**
+ * Understands requests. {@code Requests} takes each frame, and the first {@code CommandHandler}
+ * that knows its command checks it and acts:
+ *
+ * <pre>
+ *   KeyRequests        GET, GET_ITEM, PUT, DEL, CAS, TXN, LONG_TXN, COMMAND, SCAN, READ_INDEX
+ *   KeyspaceRequests   IN_KEYSPACE, GET_KEYSPACES
+ *   SessionRequests    OPEN_SESSION, CLOSE_SESSION
+ *   WatchService       WATCH, WATCH_MORE, UNWATCH
+ *   Descriptions       PING, METRICS, DESCRIBE
+ *   BackupRequests     SAVE_SNAPSHOT, FETCH_SNAPSHOT
+ *   ClusterRequests    GET_MAP, CHANGE_MAP, TRANSFER_LEADER
+ *   RescueRequests     GET_GROUP, REFOUND
+ * </pre>
+ *
+ * <p>Words:
+ *
+ * <ul>
+ *   <li><b>refusal</b>: the whole text of an ERROR. It begins with an {@code ErrorWord}.
+ *   <li><b>operation</b>: what a command does to one key, with or without a session.
+ * </ul>
+ */
+package io.apexkv.kernel.commands;

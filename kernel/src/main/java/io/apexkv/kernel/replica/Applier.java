@@ -1,0 +1,256 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.EntryRef;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.state.SnapshotRoom;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/**
+ * Applies the committed entries of one group in log order, to its {@link EntryMachine}. It serves
+ * each confirmed read exactly between the entries that it must and must not see: with index i,
+ * after entry i and before entry i + 1. Only {@link ReadTurns} may answer one later.
+ *
+ * <p>One thing at a time: while the engine fetches a key, for a read or an entry, nothing behind it
+ * moves, so results never depend on the order in which a disk answers.
+ */
+final class Applier implements SnapshotRoom {
+
+  /** Who waits for entries. */
+  interface Writes {
+    /** An entry is applied next: what was promised to it is needed now, and not before. */
+    void applying(long index);
+
+    /** An entry was applied. It begins at an offset, with its header. */
+    default void applied(long index, Outcome outcome, ByteBuffer buffer, int entry) {}
+  }
+
+  /** The reads that wait, the one with the lowest index first. */
+  interface Reads {
+    /** The index that the first one waits for; {@link Long#MAX_VALUE} if none waits. */
+    long firstIndex();
+
+    /** Makes the first one's key resident: {@link Engine#READY} or a ticket. */
+    long prefetchFirst();
+
+    /** Serves the first one; returns the bytes of its answer. */
+    int serveFirst();
+
+    /** Whether reads that were put off must be answered before this entry. */
+    boolean holdUp(long index);
+  }
+
+  private final Group group;
+  private final EntryMachine machine;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final Snapshots snapshots;
+  private final long number;
+  private final EntryRun entryRun;
+  private final Ahead ahead;
+  private final EntryRef entry = new EntryRef();
+  private final EntryRef next = new EntryRef();
+
+  private long applied;
+
+  /** The last entry whose key was touched. */
+  private long touched;
+
+  private long awaitedTicket = Engine.READY;
+
+  /** Whether there is no memory for the next entry; {@link #run} tries it again. */
+  private boolean stalled;
+
+  Applier(
+      Group group,
+      EntryMachine machine,
+      KernelClock clock,
+      TraceQueue traces,
+      LogView log,
+      Snapshots snapshots) {
+    this.group = group;
+    this.machine = machine;
+    this.clock = clock;
+    this.traces = traces;
+    this.snapshots = snapshots;
+    number = group.view().group();
+    entryRun = new EntryRun(log);
+    ahead = new Ahead(machine.engine());
+  }
+
+  Group raft() {
+    return group;
+  }
+
+  EntryMachine machine() {
+    return machine;
+  }
+
+  /** Index of the last entry applied; it only grows, one by one but for {@link #beginBehind}. */
+  long applied() {
+    return applied;
+  }
+
+  /** The version of that entry: how far the state is for clients. */
+  long version() {
+    return machine.versions().at(applied);
+  }
+
+  /** The state is that after an entry; those behind it are applied from now on. */
+  void beginBehind(long index) {
+    machine.forgetBegun();
+    applied = index;
+    touched = index;
+    awaitedTicket = Engine.READY;
+    stalled = false;
+  }
+
+  /** The state is given up, or a snapshot is loaded in its place. Others need the log meanwhile. */
+  void letGo() {
+    entryRun.release();
+    machine.forgetBegun();
+  }
+
+  /** The engine has fetched what this ticket stands for. */
+  void ready(long ticket) {
+    if (ticket == awaitedTicket) {
+      awaitedTicket = Engine.READY;
+    }
+  }
+
+  /**
+   * Goes on until all is done, something must be waited for, or the budget is used up. {@link
+   * #endFlush} has to follow.
+   *
+   * @param budgetBytes entries and answers at most, counted before each
+   * @param lastIndex the last entry whose turn has come; see {@link ReplayOrder}
+   * @param reads null if the group has none
+   * @return the bytes used; at least the budget if it stopped for that, and so wants to run again
+   */
+  int run(int budgetBytes, long lastIndex, Writes writes, @Nullable Reads reads) {
+    int usedBytes = 0;
+    while (awaitedTicket == Engine.READY && usedBytes < budgetBytes) {
+      if (reads != null && reads.firstIndex() <= applied && !machine.isChanging()) {
+        awaitedTicket = reads.prefetchFirst();
+        usedBytes += awaitedTicket == Engine.READY ? reads.serveFirst() : 0;
+      } else if (findEntry(lastIndex, reads)) {
+        boolean isApplied = applyEntry(budgetBytes - usedBytes, writes);
+        usedBytes += machine.workBytes();
+        if (!isApplied) {
+          break;
+        }
+      } else {
+        entryRun.release();
+        break;
+      }
+    }
+    return usedBytes;
+  }
+
+  /** Points {@link #entry} at the next one, if its turn has come and it is in memory. */
+  private boolean findEntry(long lastIndex, @Nullable Reads reads) {
+    ByteBuffer begun = machine.begun();
+    if (begun != null) {
+      entry.set(begun, 0);
+      return true;
+    }
+    return applied != group.view().commitIndex()
+        && applied < lastIndex
+        && (reads == null || !reads.holdUp(applied + 1))
+        && (!stalled || machine.mayHaveRoom())
+        && mayChange()
+        && entryRun.find(group, applied + 1, entry);
+  }
+
+  @Override
+  public boolean mayChange() {
+    return snapshots.mayChange(number);
+  }
+
+  /** Applies the entry that was found; false if it has to wait. */
+  private boolean applyEntry(int budgetBytes, Writes writes) {
+    long index = applied + 1;
+    Check.that(index <= group.view().commitIndex(), "only committed entries are applied", index);
+    touchNext();
+    Outcome outcome = machine.prepare(index, entry.buffer(), entry.offset(), budgetBytes, this);
+    awaitedTicket = machine.ticket();
+    if (outcome == Outcome.READY) {
+      writes.applying(index);
+      outcome = machine.apply(index, entry.buffer(), entry.offset());
+    }
+    stalled = outcome == Outcome.NO_ROOM;
+    if (stalled || outcome == Outcome.WAITS) {
+      if (machine.begun() != null) {
+        entryRun.release(); // the machine has a copy
+      }
+      return false;
+    }
+    applied = index;
+    group.applied(index);
+    writes.applied(index, outcome, entry.buffer(), entry.offset());
+    entryRun.next();
+    return true;
+  }
+
+  /** Lets this entry and the next ones wait for memory together, each once. */
+  private void touchNext() {
+    if (touched > applied) {
+      return;
+    }
+    long end = Math.min(group.view().commitIndex(), applied + Ahead.KEYS);
+    touched = applied + 1;
+    machine.addKey(ahead, entry.buffer(), entry.offset());
+    next.set(entry.buffer(), entry.offset());
+    while (touched < end && findFollowing()) {
+      machine.addKey(ahead, next.buffer(), next.offset());
+      touched++;
+    }
+    ahead.touch();
+  }
+
+  /** Moves {@link #next} on to the entry behind the last touched one, if that is in memory. */
+  private boolean findFollowing() {
+    if (touched - applied >= entryRun.count()) {
+      return group.entryInTail(touched + 1, next);
+    }
+    next.set(next.buffer(), next.offset() + EntryCodec.bytes(next.buffer(), next.offset()));
+    return true;
+  }
+
+  /**
+   * Asks for another flush if work is left, and tells Raft whether this replica is stalled.
+   *
+   * @return whether that has changed
+   */
+  boolean endFlush(@Nullable Reads reads) {
+    boolean hasWork =
+        applied < group.view().commitIndex() || (reads != null && reads.firstIndex() <= applied);
+    if (hasWork && awaitedTicket == Engine.READY && !entryRun.asked()) {
+      group.visitAgain();
+    }
+    if (stalled) {
+      entryRun.release();
+    }
+    return tellStall(stalled, applied);
+  }
+
+  /** Tells Raft and the host of a stall behind an index, or of its end; false if they know. */
+  boolean tellStall(boolean isStalled, long index) {
+    if (isStalled == group.view().isStalled()) {
+      return false;
+    }
+    traces.add(isStalled ? Trace.REPLICA_STALLED : Trace.REPLICA_GOES_ON, number, index, 0);
+    group.setStalled(clock.nowNanos(), isStalled);
+    return true;
+  }
+}

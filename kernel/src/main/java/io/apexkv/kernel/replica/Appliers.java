@@ -1,0 +1,169 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+
+/** Gives all groups of a node their turns to apply and answer, within the budget of a flush. */
+public final class Appliers {
+
+  /** Entries and answers of all groups in one flush, in bytes, so that no flush takes long. */
+  public static final int FLUSH_BUDGET_BYTES = 4 << 20;
+
+  /** A group around its {@link Applier}. */
+  interface Hosted {
+    /** Has the parameters and the result of {@link Applier#run}. No snapshot is being loaded. */
+    int flush(int budgetBytes, long lastIndex);
+
+    /** Takes the place of a flush while a snapshot is loaded. */
+    default void loading() {}
+
+    /** The state is that of a snapshot now. */
+    void loaded();
+
+    /** This node led the group and does no more. */
+    default void leadershipLost() {}
+
+    /** Acts on that, before any later request is handled. */
+    default void settleDeposed() {}
+  }
+
+  private record Place(Applier applier, Hosted group) {}
+
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final Groups groups;
+  private final LogView log;
+  private final Snapshots snapshots;
+  private final ReplayOrder replayOrder;
+  private final ArrayList<Place> places = new ArrayList<>();
+
+  /** By place: when a group wants a turn though nothing happens. */
+  private final TimerQueue timers = new TimerQueue();
+
+  /** The contents of dropped groups, which are cleared bit by bit. */
+  private final ArrayDeque<Engine> leaving = new ArrayDeque<>();
+
+  /** The group that comes first in the next flush. */
+  private int flushFrom;
+
+  public Appliers(
+      KernelClock clock,
+      Lifecycle life,
+      TraceQueue traces,
+      Groups groups,
+      LogView log,
+      Snapshots snapshots,
+      ReplayOrder replayOrder) {
+    this.clock = clock;
+    this.life = life;
+    this.traces = traces;
+    this.groups = groups;
+    this.log = log;
+    this.snapshots = snapshots;
+    this.replayOrder = replayOrder;
+  }
+
+  /** Makes the applier of a new group, for {@link #add}. */
+  Applier create(Group raft, EntryMachine machine) {
+    return new Applier(raft, machine, clock, traces, log, snapshots);
+  }
+
+  /** The group takes part in flushes and snapshots from now on. */
+  void add(Applier applier, Hosted group) {
+    Group raft = applier.raft();
+    if (raft.place() == places.size()) {
+      places.add(new Place(applier, group));
+    } else {
+      places.set(raft.place(), new Place(applier, group));
+    }
+    if (!life.isRecovered() && raft.view().group() != ClusterMap.GROUP) {
+      replayOrder.add(raft.place(), raft.view());
+    }
+    snapshots.add(new GroupContents(clock, applier, replayOrder, group));
+  }
+
+  /** The node drops its replica of a group. Another one has to be added at its place. */
+  void remove(Group raft) {
+    Applier applier = places.get(raft.place()).applier;
+    snapshots.remove(raft.view().group());
+    applier.letGo();
+    leaving.addLast(applier.machine().engine());
+    replayOrder.remove(raft.place());
+  }
+
+  TimerQueue timers() {
+    return timers;
+  }
+
+  /** This node led a group and does no more. */
+  public void leadershipLost(Group raft) {
+    places.get(raft.place()).group.leadershipLost();
+  }
+
+  /** Wakes the groups whose time has come, and settles what deposed leaders had pending. */
+  public void beginFlush() {
+    while (timers.nextDeadlineNanos() <= clock.nowNanos()) {
+      groups.at(timers.pollDue(clock.nowNanos())).visitAgain();
+    }
+    GroupSet active = groups.active();
+    for (int place = active.first(); place >= 0; place = active.next(place)) {
+      places.get(place).group.settleDeposed();
+    }
+  }
+
+  /** Gives turns, as many rounds as the {@link ReplayOrder} asks for; returns the bytes used. */
+  public int run() {
+    int usedBytes = 0;
+    int roundBytes;
+    do {
+      roundBytes = round(FLUSH_BUDGET_BYTES - usedBytes);
+      usedBytes += roundBytes;
+    } while (usedBytes < FLUSH_BUDGET_BYTES
+        && replayOrder.goesOn(roundBytes > 0, clock.nowNanos()));
+    return usedBytes;
+  }
+
+  /** Gives each active group one turn; returns the bytes used. */
+  public int round(int budgetBytes) {
+    GroupSet active = groups.active();
+    int usedBytes = 0;
+    int begin = flushFrom;
+    for (int place = active.firstFrom(begin); place >= 0; place = active.nextFrom(begin, place)) {
+      Place next = places.get(place);
+      if (usedBytes >= budgetBytes) {
+        next.applier.raft().visitAgain();
+      } else if (next.applier.raft().view().isLoading()) {
+        next.applier.letGo();
+        next.group.loading();
+      } else {
+        usedBytes += next.group.flush(budgetBytes - usedBytes, replayOrder.lastIndex(place));
+      }
+    }
+    return usedBytes;
+  }
+
+  /** Clears a bit of what was dropped; returns whether more is left. */
+  public boolean endFlush() {
+    flushFrom = groups.all().firstFrom(flushFrom + 1);
+    if (!leaving.isEmpty() && leaving.getFirst().clear()) {
+      leaving.removeFirst();
+    }
+    return !leaving.isEmpty();
+  }
+
+  public long nextDeadlineNanos() {
+    return timers.nextDeadlineNanos();
+  }
+}

@@ -1,0 +1,90 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+
+/**
+ * What the {@linkplain Gate gates} of all groups share: the log's budget and the bytes under way.
+ */
+public final class Budgets {
+
+  private final Limits limits;
+  private final MemoryPools pools;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final LogView log;
+  private final Snapshots snapshots;
+  private final LogPace pace;
+
+  /** Of the values that leaders here have accepted and not applied. */
+  private long acceptedBytes;
+
+  /** Whether the log had no room for a value when one was last to be written. */
+  private boolean wasLogFull;
+
+  public Budgets(
+      Limits limits,
+      MemoryPools pools,
+      KernelClock clock,
+      TraceQueue traces,
+      LogView log,
+      Snapshots snapshots) {
+    this.limits = limits;
+    this.pools = pools;
+    this.clock = clock;
+    this.traces = traces;
+    this.log = log;
+    this.snapshots = snapshots;
+    pace = new LogPace(log, snapshots, limits.logBudgetBytes());
+  }
+
+  public LogPace pace() {
+    return pace;
+  }
+
+  /**
+   * Whether the log's budget is used up, and no snapshot {@linkplain Snapshots#willFreeLog will
+   * free it}, so that no client may add to it. For entries without a value there is a segment more:
+   * with fewer keys, snapshots are smaller. The map has no bound, because a change of it may be the
+   * only way to free the log.
+   */
+  boolean isLogFull(long group, boolean hasValue) {
+    long usedBytes = log.usedBytes();
+    long budgetBytes = limits.logBudgetBytes() + (hasValue ? 0 : limits.walSegmentBytes());
+    boolean full = usedBytes >= budgetBytes && group != ClusterMap.GROUP;
+    if (hasValue && full != wasLogFull) {
+      wasLogFull = full;
+      if (full) {
+        traces.add(Trace.LOG_FULL, group, usedBytes, budgetBytes);
+      }
+    }
+    return full && !snapshots.willFreeLog(clock.nowNanos());
+  }
+
+  /** Whether a full log stays full, because the disk has no room for a snapshot. */
+  boolean staysFull() {
+    return snapshots.waitsForRoom();
+  }
+
+  /** Whether leaders here may accept values of so many bytes; {@link MemoryPools} says why. */
+  boolean mayAccept(int bytes) {
+    return acceptedBytes + bytes <= pools.acceptedBytes();
+  }
+
+  /** The same for a request of so many bytes, which may also make a stored value longer. */
+  boolean mayAcceptAny(int requestBytes) {
+    long growthBytes = Math.min(limits.maxValueBytes(), pools.acceptedBytes() / 2);
+    return acceptedBytes == 0
+        || acceptedBytes + requestBytes + growthBytes <= pools.acceptedBytes();
+  }
+
+  /** Counts bytes of values in that leaders accepted; negative when they are applied or void. */
+  void accepted(int bytes) {
+    acceptedBytes += bytes;
+  }
+}

@@ -1,0 +1,217 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.FreshTime;
+import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientCommand;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Lets log time pass for keys that expire. Only entries carry log time, so when a key is due by the
+ * leader's clock, the leader appends an empty entry: a <i>tick</i>. A read of that key waits for
+ * it. No replica ever looks at a clock to decide whether a key is present.
+ */
+final class ExpiryTicks {
+
+  /** What {@link #indexFor} answers if a read needs a tick, and the log takes none. */
+  static final long REFUSED = -1;
+
+  /** Log time between ticks that no read waits for, unless the last one left due keys. */
+  private static final long PAUSE_MILLIS = 10;
+
+  private static final long RETRY_MILLIS = 50;
+
+  /**
+   * While any key is to expire, entries are at most this far apart. They keep the clocks of the
+   * replicas together. And a start that counts no downtime goes on from the last entry, so it would
+   * renew the keys of an idle group otherwise.
+   */
+  private static final long LONGEST_GAP_MILLIS = 60_000;
+
+  /**
+   * They are a tenth of the time to the first expiry apart, if that is less, but no less than this.
+   */
+  private static final long SHORTEST_GAP_MILLIS = 2_000;
+
+  /** Log time is at most a tenth faster than time. */
+  private static final long LEAST_NANOS_PER_MILLI = 900_000;
+
+  private static final int LANES = 16;
+
+  private final Group raft;
+  private final Engine engine;
+  private final SessionTable sessions;
+  private final FreshTime freshTime;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final Gate gate;
+  private final TimerQueue timers;
+  private final Proposal tick = new Proposal();
+  private final ValueRef value = new ValueRef();
+
+  /**
+   * By the last bits of an origin: the last tick that one of its reads waits for. Its later reads
+   * wait too, so that they see no older state.
+   */
+  private final long[] awaited = new long[LANES];
+
+  // The last tick of this leader.
+  private long term;
+  private long tickIndex;
+  private long tickMillis;
+
+  ExpiryTicks(
+      KernelClock clock,
+      TraceQueue traces,
+      Group raft,
+      StateMachine machine,
+      Gate gate,
+      TimerQueue timers) {
+    this.clock = clock;
+    this.traces = traces;
+    this.raft = raft;
+    this.gate = gate;
+    this.timers = timers;
+    engine = machine.engine();
+    sessions = machine.sessions();
+    freshTime = machine.freshTime();
+  }
+
+  /** The entry that a read on the leader must see; 0 if there is none, or {@link #REFUSED}. */
+  long indexFor(Request read, long applied, ByteBuffer key, int keyOffset, int keyLength) {
+    if (raft.time().outage().lasts() || isBackup(read)) {
+      long freshIndex = freshIndex(read, applied);
+      if (freshIndex > 0) {
+        return freshIndex;
+      }
+    }
+    if (engine.firstExpiryMillis() == Items.NEVER && tickIndex <= applied) {
+      return 0;
+    }
+    long nowMillis = nowMillis();
+    int lane = (int) read.origin & (LANES - 1);
+    long neededMillis =
+        engine.firstExpiryMillis() > nowMillis
+            ? 0
+            : neededMillis(read, nowMillis, key, keyOffset, keyLength);
+    if (neededMillis > sessions.logTimeMillis()) {
+      if (neededMillis > tickMillis && !append(nowMillis)) {
+        return REFUSED;
+      }
+      awaited[lane] = tickIndex;
+    }
+    return awaited[lane];
+  }
+
+  private boolean isBackup(Request read) {
+    return read.command == ClientCommand.READ_INDEX && !read.isQuestion() && raft.time().isOn();
+  }
+
+  /**
+   * A tick of now, if the log takes one; else 0. A backup needs it to know how much time its keys
+   * have left. And a leader that still applies old entries does not know which keys are due.
+   */
+  private long freshIndex(Request read, long applied) {
+    boolean mayBeDue =
+        engine.firstExpiryMillis() != Items.NEVER || applied + 1 < raft.view().lastIndex();
+    long nowMillis = nowMillis();
+    if (!mayBeDue || (nowMillis > tickMillis && !append(nowMillis))) {
+      return 0;
+    }
+    awaited[(int) read.origin & (LANES - 1)] = tickIndex;
+    return tickIndex;
+  }
+
+  /** The log time that the state must have reached for a read, while some key is due. */
+  private long neededMillis(Request read, long nowMillis, ByteBuffer key, int offset, int length) {
+    if (read.command == ClientCommand.READ_INDEX) {
+      // A replica may read any key. A backup needs no tick, and must work on a full disk.
+      return read.isQuestion() ? nowMillis : 0;
+    }
+    if (read.command == ClientCommand.SCAN) {
+      return nowMillis; // any key may be on its page
+    }
+    if (engine.prefetch(key, offset, length) != Engine.READY) {
+      return nowMillis;
+    }
+    boolean isDue =
+        engine.get(engine.hash(key, offset, length), key, offset, length, value)
+            && value.expiresAtMillis() <= nowMillis;
+    return isDue ? value.expiresAtMillis() : 0;
+  }
+
+  /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */
+  void flush(long applied) {
+    if (raft.time().outage().lasts() && raft.leadsUpToDate()) {
+      endOutage();
+    }
+    long firstMillis = engine.firstExpiryMillis();
+    if (firstMillis == Items.NEVER || !raft.isLeader()) {
+      return;
+    }
+    long nowMillis = nowMillis();
+    if (tickIndex > applied) {
+      return; // the group is visited when that one is applied
+    }
+    long atMillis =
+        firstMillis <= tickMillis ? nowMillis : Math.max(firstMillis, tickMillis + PAUSE_MILLIS);
+    long lastMillis = sessions.logTimeMillis();
+    long gapMillis =
+        Math.clamp((firstMillis - lastMillis) / 10, SHORTEST_GAP_MILLIS, LONGEST_GAP_MILLIS);
+    atMillis = Math.min(atMillis, lastMillis + gapMillis);
+    if (atMillis > nowMillis) {
+      sleep(atMillis - nowMillis);
+    } else if (!append(nowMillis)) {
+      sleep(RETRY_MILLIS);
+    }
+  }
+
+  /** This leader begins to serve: from now on, holders can renew their leases and locks. */
+  private void endOutage() {
+    long nowMillis = nowMillis();
+    if (engine.firstExpiryMillis() != Items.NEVER
+        && raft.time().outage().owesFreshTime(nowMillis)) {
+      append(nowMillis);
+    }
+    raft.time().outage().end();
+    if (raft.view().termAt(freshTime.longOutageIndex()) == term) {
+      traces.add(Trace.LONG_OUTAGE, raft.view().group(), freshTime.longOutageMillis(), 0);
+    }
+  }
+
+  private void sleep(long millis) {
+
+    timers.set(raft.place(), clock.nowNanos() + millis * LEAST_NANOS_PER_MILLI);
+  }
+
+  /** This leader's log time. Ticks of an earlier term may have been cut off, so it forgets them. */
+  private long nowMillis() {
+    if (term != raft.view().term()) {
+      term = raft.view().term();
+      tickIndex = 0;
+      tickMillis = 0;
+      Arrays.fill(awaited, 0);
+    }
+    return raft.time().stamp(clock.nowNanos(), clock.wallMillis());
+  }
+
+  private boolean append(long nowMillis) {
+    boolean isAppended = gate.appendTick(tick);
+    if (isAppended) {
+      tickIndex = raft.view().lastIndex();
+      tickMillis = nowMillis;
+    }
+    return isAppended;
+  }
+}

@@ -1,0 +1,103 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.snapshot.GroupState;
+import io.apexkv.kernel.wire.Configuration;
+
+/** The keys and sessions of a group, as its snapshots save and restore them. */
+final class GroupContents implements GroupState {
+
+  private final KernelClock clock;
+  private final Appliers.Hosted owner;
+  private final Group raft;
+  private final EntryMachine machine;
+  private final Applier applier;
+  private final ReplayOrder replayOrder;
+
+  GroupContents(
+      KernelClock clock, Applier applier, ReplayOrder replayOrder, Appliers.Hosted owner) {
+    this.clock = clock;
+    this.applier = applier;
+    this.replayOrder = replayOrder;
+    this.owner = owner;
+    raft = applier.raft();
+    machine = applier.machine();
+  }
+
+  @Override
+  public long group() {
+    return raft.view().group();
+  }
+
+  @Override
+  public Engine engine() {
+    return machine.engine();
+  }
+
+  @Override
+  public SessionTable sessions() {
+    return machine.sessions();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return applier.applied();
+  }
+
+  @Override
+  public long appliedTerm() {
+    return raft.view().termAt(applier.applied());
+  }
+
+  @Override
+  public Configuration appliedConfiguration() {
+    return raft.view().configurationAt(applier.applied());
+  }
+
+  @Override
+  public long versionOffset() {
+    return machine.versions().offset();
+  }
+
+  @Override
+  public void setVersionOffset(long offset) {
+    machine.versions().loaded(offset);
+  }
+
+  @Override
+  public boolean isChanging() {
+    return machine.isChanging();
+  }
+
+  @Override
+  public long durableIndex() {
+    return raft.view().durableIndex();
+  }
+
+  @Override
+  public boolean mayLoad(long index) {
+    return replayOrder.lastIndex(raft.place()) >= index;
+  }
+
+  @Override
+  public void willBeReplaced() {
+    replayOrder.remove(raft.place());
+  }
+
+  @Override
+  public void stalled() {
+    applier.tellStall(true, 0);
+  }
+
+  @Override
+  public void loaded(long index) {
+    applier.beginBehind(index);
+    owner.loaded();
+    raft.recovery().loaded(clock.nowNanos(), index);
+    raft.visitAgain();
+  }
+}

@@ -1,0 +1,174 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.ReadSlot;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.Engine;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+
+/** The reads of a group: each waits until Raft has confirmed it, and then for its index. */
+public final class GroupReads implements Applier.Reads {
+
+  private final Applier applier;
+  private final Gate gate;
+  private final ExpiryTicks ticks;
+  private final PendingWrites writes;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final Answers answers;
+  private final Group raft;
+  private final Engine engine;
+  private final ReadTurns turns;
+  private final Ahead ahead;
+  private final WaitingReads waiting = new WaitingReads();
+  private final ReadSlot confirmed = new ReadSlot();
+
+  GroupReads(
+      Applier applier,
+      Gate gate,
+      ExpiryTicks ticks,
+      PendingWrites writes,
+      PendingReads reads,
+      ReadAnswers readAnswers,
+      Admission admission,
+      Answers answers) {
+    this.applier = applier;
+    this.gate = gate;
+    this.ticks = ticks;
+    this.writes = writes;
+    this.reads = reads;
+    this.admission = admission;
+    this.answers = answers;
+    raft = applier.raft();
+    engine = applier.machine().engine();
+    turns = new ReadTurns(applier, writes, reads, readAnswers, admission);
+    ahead = new Ahead(engine);
+  }
+
+  /**
+   * Registers a read on the leader; the request is answered when its turn comes. It sees what its
+   * connection wrote before: also an entry that waits to be committed.
+   */
+  public void add(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
+    if (raft.view().isStalled()) {
+      answers.error(request, gate.explainStall());
+      return;
+    }
+    long tick = ticks.indexFor(request, applier.applied(), buffer, keyOffset, keyLength);
+    if (tick == ExpiryTicks.REFUSED) {
+      answers.error(
+          request, "BUSY: the key is due to expire, but the log takes no entry now; read again");
+      return;
+    }
+    int slot = keep(request, buffer, keyOffset, keyLength);
+    raft.registerRead(Math.max(tick, writes.lastIndexOf(request.origin)), slot);
+  }
+
+  /** Admits a read; returns its slot among the {@link PendingReads}. */
+  public int keep(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
+    long hash = engine.hash(buffer, keyOffset, keyLength);
+    admission.admit(request);
+    return reads.add(request, hash, buffer, keyOffset, keyLength);
+  }
+
+  /** Serves a read that needs no leader, before the next entry is applied. */
+  public void serveNext(int slot) {
+    waiting.add(0, slot);
+    raft.visitAgain();
+  }
+
+  /** Takes the reads that Raft has confirmed. */
+  void takeConfirmed() {
+    while (raft.pollRead(confirmed)) {
+      Check.that(confirmed.confirmed(), "only confirmed reads are served", confirmed.cookie());
+      int slot = (int) confirmed.cookie();
+      waiting.add(confirmed.index(), slot);
+      ahead.add(reads.hash(slot));
+    }
+    ahead.touch();
+  }
+
+  @Override
+  public long firstIndex() {
+    return waiting.firstIndex();
+  }
+
+  @Override
+  public long prefetchFirst() {
+    int slot = waiting.firstSlot();
+    return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot));
+  }
+
+  @Override
+  public int serveFirst() {
+    return turns.serve(removeFirst());
+  }
+
+  @Override
+  public boolean holdUp(long index) {
+    return turns.holdsUp(index);
+  }
+
+  ReadTurns turns() {
+    return turns;
+  }
+
+  private int removeFirst() {
+    int slot = waiting.firstSlot();
+    waiting.removeFirst();
+    return slot;
+  }
+
+  /** The state is given up, and has not served these reads yet. */
+  void refuseAll() {
+    long number = raft.view().group();
+    while (!waiting.isEmpty()) {
+      fail(
+          removeFirst(),
+          "BUSY: this node replaces or drops its replica of group " + number + "; read again");
+    }
+  }
+
+  /**
+   * Leadership is lost. Settles all reads and writes, in the order in which they came. The reads
+   * have done nothing, and for clients that expect it they are done again elsewhere.
+   */
+  void failAll(GroupWrites between, Heirs heirs) {
+    while (raft.pollRead(confirmed)) {
+      waiting.add(0, (int) confirmed.cookie());
+    }
+    turns.giveBack(waiting);
+    ArrayList<Integer> slots = new ArrayList<>();
+    while (!waiting.isEmpty()) {
+      slots.add(removeFirst());
+    }
+    slots.sort(Comparator.comparingLong(slot -> reads.request(slot).arrival));
+    for (int slot : slots) {
+      between.failBefore(reads.request(slot).arrival, heirs);
+      failRead(slot, heirs);
+    }
+    between.failBefore(Long.MAX_VALUE, heirs);
+  }
+
+  private void failRead(int slot, Heirs heirs) {
+    if (reads.request(slot).ordered()) {
+      heirs.adopt(reads.request(slot), raft.view().group(), reads.frame(slot));
+      reads.remove(slot);
+    } else {
+      fail(slot, "NO_LEADER: leadership was lost; read again");
+    }
+  }
+
+  private void fail(int slot, String message) {
+    admission.finish(reads.request(slot));
+    answers.error(reads.request(slot), message);
+    reads.remove(slot);
+  }
+}

@@ -1,0 +1,139 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.Versions;
+import io.apexkv.kernel.watch.GroupHistory;
+
+/**
+ * A partition or group 0 as its clients see it: {@link GroupWrites} go into the log and are
+ * answered when they are applied, {@link GroupReads} are answered between the entries that they
+ * must and must not see.
+ */
+public final class GroupService implements Appliers.Hosted {
+
+  private final Applier applier;
+  private final Gate gate;
+  private final NewSessions newSessions;
+  private final GroupWrites writes;
+  private final GroupReads reads;
+  private final ExpiryTicks ticks;
+  private final GroupHistory history;
+  private final Heirs heirs;
+  private boolean deposed;
+  private boolean dropped;
+
+  GroupService(
+      Applier applier,
+      Gate gate,
+      NewSessions newSessions,
+      GroupWrites writes,
+      GroupReads reads,
+      ExpiryTicks ticks,
+      GroupHistory history,
+      Heirs heirs) {
+    this.applier = applier;
+    this.gate = gate;
+    this.newSessions = newSessions;
+    this.writes = writes;
+    this.reads = reads;
+    this.ticks = ticks;
+    this.history = history;
+    this.heirs = heirs;
+  }
+
+  public long number() {
+    return raft().view().group();
+  }
+
+  public Group raft() {
+    return applier.raft();
+  }
+
+  public long applied() {
+    return applier.applied();
+  }
+
+  /** See {@link Versions}. */
+  public long version() {
+    return applier.version();
+  }
+
+  public EntryMachine state() {
+    return applier.machine();
+  }
+
+  public Gate gate() {
+    return gate;
+  }
+
+  public NewSessions newSessions() {
+    return newSessions;
+  }
+
+  public GroupWrites writes() {
+    return writes;
+  }
+
+  public GroupReads reads() {
+    return reads;
+  }
+
+  @Override
+  public int flush(int budgetBytes, long lastIndex) {
+    reads.takeConfirmed();
+    int usedBytes = applier.run(budgetBytes, lastIndex, writes, reads);
+    if (!state().isChanging()) {
+      usedBytes = reads.turns().flush(budgetBytes, usedBytes);
+    }
+    ticks.flush(applier.applied());
+    if (!reads.turns().isEmpty()) {
+      raft().visitAgain();
+    }
+    if (applier.endFlush(reads)) {
+      settleDeposed(); // a stalled leader has stepped down
+    }
+    return usedBytes;
+  }
+
+  @Override
+  public void loading() {
+    reads.refuseAll();
+  }
+
+  @Override
+  public void loaded() {
+    history.jumpTo(version());
+  }
+
+  /** The engine has fetched a key. */
+  void ready(long ticket) {
+    if (!dropped) {
+      applier.ready(ticket);
+      raft().visitAgain();
+    }
+  }
+
+  /** This node drops its replica of the group: settles what is pending. The keys are left. */
+  void drop() {
+    dropped = true;
+    settleDeposed();
+    reads.refuseAll();
+    state().sessions().free();
+  }
+
+  @Override
+  public void leadershipLost() {
+    deposed = true;
+  }
+
+  @Override
+  public void settleDeposed() {
+    if (deposed) {
+      deposed = false;
+      reads.failAll(writes, heirs);
+      newSessions.deposed();
+      heirs.recall(number());
+    }
+  }
+}

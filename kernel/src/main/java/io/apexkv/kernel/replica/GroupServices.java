@@ -1,0 +1,144 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.quorum.LocalLog;
+import io.apexkv.kernel.quorum.QuorumNode;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.Drafts;
+import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.watch.GroupHistory;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Makes the services of a node's groups from their parts, and finds them by number. */
+public final class GroupServices {
+
+  private final Config config;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final Slabs slabs;
+  private final Gate.Maker gates;
+  private final Appliers appliers;
+  private final Histories histories;
+  private final Admission admission;
+  private final Answers answers;
+  private final Heirs heirs;
+  private final PendingReads reads = new PendingReads();
+  private final ReadAnswers readAnswers;
+  private final Drafts drafts;
+  private final LongMap<GroupService> services = new LongMap<>();
+
+  public GroupServices(
+      Config config,
+      KernelClock clock,
+      TraceQueue traces,
+      Slabs slabs,
+      Gate.Maker gates,
+      Appliers appliers,
+      Histories histories,
+      Admission admission,
+      Answers answers,
+      Heirs heirs) {
+    this.config = config;
+    this.clock = clock;
+    this.traces = traces;
+    this.slabs = slabs;
+    this.gates = gates;
+    this.appliers = appliers;
+    this.histories = histories;
+    this.admission = admission;
+    this.answers = answers;
+    this.heirs = heirs;
+    readAnswers = new ReadAnswers(config.limits(), reads, admission, answers, histories);
+    drafts = new Drafts(config.placement());
+  }
+
+  /** The node has a partition or group 0, whose contents are in an empty engine. */
+  public void create(Group raft, Engine contents) {
+    long number = raft.view().group();
+    Engine engine = histories.begin(number, contents, new ReplicaClock(number));
+    GroupHistory history = histories.of(number);
+    SessionTable sessions =
+        new SessionTable(
+            slabs,
+            (session, evicted) ->
+                traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
+    StateMachine machine = new StateMachine(number, engine, slabs, sessions, drafts);
+    Applier applier = appliers.create(raft, machine);
+    Gate gate = gates.of(raft, machine);
+    NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
+    ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
+    GroupWrites writes =
+        new GroupWrites(raft, machine, gate, newSessions, history, traces, admission, answers);
+    GroupReads ofGroup =
+        new GroupReads(
+            applier, gate, ticks, writes.pending(), reads, readAnswers, admission, answers);
+    GroupService group =
+        new GroupService(applier, gate, newSessions, writes, ofGroup, ticks, history, heirs);
+    contents.onReady(group::ready);
+    services.put(number, group);
+    appliers.add(applier, group);
+  }
+
+  /** The node has its local group, on whose log a quorum node is made. */
+  QuorumNode createLocal(Group raft, Function<LocalLog, QuorumNode> nodes) {
+    return new LocalGroup(raft, clock, slabs, appliers, gates, nodes).node();
+  }
+
+  /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */
+  public void drop(Group raft) {
+    appliers.remove(raft);
+    get(raft.view().group()).drop();
+  }
+
+  /** The reads that wait, of all groups. */
+  public PendingReads reads() {
+    return reads;
+  }
+
+  /** The service of a group, or null if there is none. The local group has none. */
+  public @Nullable GroupService find(long group) {
+    return services.get(group);
+  }
+
+  /** The service of a group that exists. */
+  public GroupService get(long group) {
+    return Objects.requireNonNull(services.get(group));
+  }
+
+  /** The version of a group's last applied entry, if the log has that on disk; else 0. */
+  public long durableVersion(long group) {
+    GroupService service = get(group);
+    return service.applied() <= service.raft().view().durableIndex() ? service.version() : 0;
+  }
+
+  /** How far the present replica of a group is. Watches outlive a dropped one for a moment. */
+  private final class ReplicaClock implements GroupHistory.Clock {
+    private final long group;
+
+    ReplicaClock(long group) {
+      this.group = group;
+    }
+
+    @Override
+    public long applied() {
+      return get(group).version();
+    }
+
+    @Override
+    public long logTimeMillis() {
+      return get(group).state().sessions().logTimeMillis();
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.watch.GroupHistory;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/** The writes of a group's leader: each waits from the {@link Gate} until its entry is applied. */
+public final class GroupWrites implements Applier.Writes {
+
+  private final Group raft;
+  private final StateMachine machine;
+  private final Gate gate;
+  private final NewSessions newSessions;
+  private final GroupHistory history;
+  private final TraceQueue traces;
+  private final Admission admission;
+  private final Answers answers;
+  private final long number;
+  private final PendingWrites writes = new PendingWrites();
+  private final Request answering = new Request();
+
+  GroupWrites(
+      Group raft,
+      StateMachine machine,
+      Gate gate,
+      NewSessions newSessions,
+      GroupHistory history,
+      TraceQueue traces,
+      Admission admission,
+      Answers answers) {
+    this.raft = raft;
+    this.machine = machine;
+    this.gate = gate;
+    this.newSessions = newSessions;
+    this.history = history;
+    this.traces = traces;
+    this.admission = admission;
+    this.answers = answers;
+    number = raft.view().group();
+  }
+
+  PendingWrites pending() {
+    return writes;
+  }
+
+  /**
+   * Appends an entry for a request, which is answered when that is applied; or refuses it.
+   *
+   * @param room the {@link Room} that the entry may need
+   * @param transaction that of the entry, if it is one
+   * @return whether the entry is in the log
+   */
+  public boolean add(
+      Request request, Proposal proposal, long room, @Nullable TransactionEntry transaction) {
+    Gate.Verdict verdict = gate.append(proposal, room, transaction, request.ordered());
+    switch (verdict) {
+      case APPENDED -> {
+        admission.admit(request);
+        writes.add(raft.view().lastIndex(), request, room);
+        if (proposal.kind() == EntryCodec.OPEN_SESSION) {
+          newSessions.appended();
+        }
+        return true;
+      }
+      case MAJORITY_SHORT, NO_MEMORY ->
+          traces.add(Trace.MEMORY_FULL, number, Room.bytes(room), admission.pendingBytes());
+      case TOO_MANY_VALUES, TOO_MANY_ENTRIES ->
+          traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
+      case STALLED, LOG_FULL, DISKS_FULL -> {} // these are traced when they begin
+    }
+    answers.error(request, gate.explain(verdict, proposal, room));
+    return false;
+  }
+
+  @Override
+  public void applying(long index) {
+    if (writes.firstIndex() == index) {
+      gate.release(writes.takeFirstReserved());
+    }
+  }
+
+  @Override
+  public void applied(long index, Outcome outcome, ByteBuffer buffer, int entry) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    if (machine.duplicate()) {
+      long session = LogEntry.session(buffer, payload);
+      traces.add(Trace.DUPLICATE_ANSWERED, number, session, LogEntry.number(buffer, payload));
+    }
+    if (outcome == Outcome.OPENED) {
+      traces.add(Trace.SESSION_OPENED, number, LogEntry.sessionOpened(index, buffer, entry), index);
+    } else if (outcome == Outcome.TOO_MANY_SESSIONS) {
+      traces.add(Trace.SESSION_REFUSED, number, machine.sessions().size(), index);
+    } else if (outcome == Outcome.JUMPED) {
+      history.jumpTo(machine.versions().at(index));
+    }
+    if (writes.firstIndex() == index) {
+      writes.removeFirst(answering);
+      admission.finish(answering);
+      if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
+        admission.metrics().put(answering);
+      } else if (EntryCodec.kind(buffer, entry) == EntryCodec.OPEN_SESSION) {
+        newSessions.applied();
+      }
+      answer(answering, index, outcome, buffer, entry);
+    }
+  }
+
+  private void answer(Request request, long index, Outcome outcome, ByteBuffer buffer, int entry) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    switch (outcome) {
+      case OK, NOT_FOUND, CAS_FAILED -> answers.empty(request, StateMachine.answer(outcome));
+      case RESULTS -> answers.results(request, machine.results(), 0, machine.results().position());
+      case KEPT_RESULTS ->
+          answers.results(
+              request,
+              machine
+                  .sessions()
+                  .results(LogEntry.session(buffer, payload), LogEntry.number(buffer, payload)));
+      case REFUSED -> answers.error(request, machine.refusal());
+      case OUTGROWN ->
+          answers.error(request, "BUSY: values grew while the transaction waited; send it again");
+      case OPENED ->
+          answers.session(
+              request,
+              LogEntry.sessionOpened(index, buffer, entry),
+              LogEntry.window(buffer, payload),
+              LogEntry.timeToLiveMillis(buffer, payload));
+      case TOO_MANY_SESSIONS -> answers.error(request, newSessions.tooMany());
+      case SESSION_EXPIRED ->
+          answers.error(
+              request,
+              "SESSION_EXPIRED: the group knows no such session; what was in flight is unknown");
+      case ALREADY_ANSWERED ->
+          answers.error(request, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
+      case BEYOND_WINDOW ->
+          answers.error(request, "BUSY: the number is beyond the session's window");
+      case READY, WAITS, NO_ROOM, NONE, JUMPED ->
+          throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
+    }
+  }
+
+  /** Leadership is lost. Nobody can say what becomes of the entries that were appended. */
+  void failBefore(long arrival, Heirs heirs) {
+    while (writes.firstArrival() < arrival) {
+      gate.release(writes.takeFirstReserved());
+      writes.removeFirst(answering);
+      if (answering.ordered()) {
+        heirs.adopt(answering, number, null);
+      } else {
+        fail("UNKNOWN: leadership was lost before the entry was known to be committed");
+      }
+    }
+  }
+
+  private void fail(String message) {
+    admission.finish(answering);
+    answers.error(answering, message);
+  }
+}

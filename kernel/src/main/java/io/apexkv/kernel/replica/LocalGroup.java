@@ -1,0 +1,118 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.quorum.LocalLog;
+import io.apexkv.kernel.quorum.QuorumNode;
+import io.apexkv.kernel.quorum.RegisterOp;
+import io.apexkv.kernel.quorum.Stamp;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.state.RegisterMachine;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+
+/**
+ * The {@linkplain Config#LOCAL_GROUP local group}: this server's log of its quorum keyspaces. It is
+ * a Raft group with one voter, so its disk writes, snapshots and recovery are those of any other.
+ */
+final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
+
+  private final Group raft;
+  private final KernelClock clock;
+  private final Slabs slabs;
+  private final QuorumNode node;
+  private final Applier applier;
+  private final Gate gate;
+  private final Proposal proposal = new Proposal();
+
+  /** The entries of this boot that are not applied: index and {@link Room} of each. */
+  private final LongQueue pending = new LongQueue();
+
+  LocalGroup(
+      Group raft,
+      KernelClock clock,
+      Slabs slabs,
+      Appliers appliers,
+      Gate.Maker gates,
+      Function<LocalLog, QuorumNode> nodes) {
+    this.raft = raft;
+    this.clock = clock;
+    this.slabs = slabs;
+    node = nodes.apply(this);
+    EntryMachine machine = new RegisterMachine(node, slabs);
+    applier = appliers.create(raft, machine);
+    gate = gates.of(raft, machine);
+    appliers.add(applier, this);
+  }
+
+  QuorumNode node() {
+    return node;
+  }
+
+  @Override
+  public boolean isReady() {
+    return raft.leadsUpToDate() && !raft.view().isStalled();
+  }
+
+  @Override
+  public long append(ByteBuffer buffer, int op) {
+    if (!isReady()) {
+      return NO_ROOM;
+    }
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    boolean isHousekeeping = kind == RegisterOp.Kind.REMOVE || kind == RegisterOp.Kind.NOTE;
+    boolean hasValue = !isHousekeeping && !Stamp.isTombstone(RegisterOp.origin(buffer, op));
+    long room =
+        isHousekeeping && node.needsNoRoom(buffer, op)
+            ? Room.NONE
+            : Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
+    proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
+    Gate.Verdict verdict = gate.appendLocal(proposal, room, hasValue, 0);
+    int reserveParts = verdict == Gate.Verdict.NO_MEMORY ? node.reserveParts(buffer, op) : 0;
+    if (reserveParts > 0) {
+      verdict = gate.appendLocal(proposal, room, hasValue, reserveParts);
+    }
+    if (verdict != Gate.Verdict.APPENDED) {
+      return NO_ROOM;
+    }
+    pending.addLast(raft.view().lastIndex());
+    pending.addLast(room);
+    return raft.view().lastIndex();
+  }
+
+  @Override
+  public long freeBytes() {
+    return Math.max(0, slabs.bytesAboveReserve());
+  }
+
+  @Override
+  public long appliedIndex() {
+    return applier.applied();
+  }
+
+  @Override
+  public int flush(int budgetBytes, long lastIndex) {
+    int usedBytes = applier.run(budgetBytes, lastIndex, this, null);
+    applier.endFlush(null);
+    return usedBytes;
+  }
+
+  @Override
+  public void applying(long index) {
+    if (!pending.isEmpty() && pending.first() == index) {
+      pending.removeFirst();
+      gate.release(pending.removeFirst());
+    }
+  }
+
+  @Override
+  public void loaded() {
+    raft.setStalled(clock.nowNanos(), false);
+  }
+}

@@ -1,0 +1,308 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.map.Liveness;
+import io.apexkv.kernel.map.MapChange;
+import io.apexkv.kernel.map.MapCodec;
+import io.apexkv.kernel.map.MapReport;
+import io.apexkv.kernel.map.MapRules;
+import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.swim.Opinion;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The cluster's map on this node. It is the value of a key of group 0, so the log, the snapshots
+ * and the transfers of that group are those of any other.
+ *
+ * <p>The leader computes each map from the last one in its own log, and writes it whole. So a
+ * replica needs no rules to apply it, and servers of different versions agree.
+ */
+public final class MapService {
+
+  private static final int PURPOSE_INCARNATION = 0x1CA2;
+  private static final byte[] KEY = {'m', 'a', 'p'};
+
+  private final Config config;
+  private final KernelClock clock;
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final GroupServices groups;
+  private final Outbox outbox;
+  private final ByteBuffer key = ByteBuffer.wrap(KEY);
+  private final ValueRef value = new ValueRef();
+
+  private ClusterMap map;
+  private long version;
+
+  /** The applied index at which the map was last read. */
+  private long seenIndex;
+
+  private long committedAtBoot;
+
+  /** The version of a map that this node has also after a crash, without any other server. */
+  private long keptVersion;
+
+  /** The last map is of a later program. A successor of an earlier one would use ids again. */
+  private boolean isUnreadable;
+
+  /** Why this node can't begin with what was restored; empty if it can. */
+  private String restoreProblem = "";
+
+  /** The last map that this node wrote as a leader, with the index and term of its entry. */
+  private ClusterMap written = ClusterMap.UNKNOWN;
+
+  private long writtenIndex;
+  private long writtenTerm;
+
+  public MapService(
+      Config config,
+      KernelClock clock,
+      Lifecycle life,
+      TraceQueue traces,
+      Outbox outbox,
+      GroupServices groups) {
+    this.config = config;
+    this.clock = clock;
+    this.life = life;
+    this.traces = traces;
+    this.outbox = outbox;
+    this.groups = groups;
+    map =
+        config.joined()
+            ? ClusterMap.UNKNOWN
+            : ClusterMap.ofFounders(config.members(), config.groups());
+  }
+
+  /** The newest map that this node has applied. */
+  public ClusterMap map() {
+    return map;
+  }
+
+  /** The index of the entry that wrote it; 0 if no entry did. */
+  public long version() {
+    return version;
+  }
+
+  long keptVersion() {
+    return keptVersion;
+  }
+
+  /** The superblock on disk says that the map of this version is committed. */
+  public void kept(long keptNow) {
+    keptVersion = keptNow;
+  }
+
+  /** Whether that map is new enough to know this server. */
+  public boolean knowsThisServer() {
+    return map.highestServer() >= config.node();
+  }
+
+  /** The servers, each with its {@link #address}. */
+  public List<Member> members() {
+    if (version == 0 || !knowsThisServer()) {
+      return config.members();
+    }
+    List<Member> members = new ArrayList<>();
+    for (ServerRow server : map.servers()) {
+      members.add(new Member(server.id(), address(server.id())));
+    }
+    return members;
+  }
+
+  /**
+   * The address that a server has moved to, else the one that this node was given, else the map's.
+   * Empty if it is not known.
+   */
+  public String address(int node) {
+    ServerRow server = map.server(node);
+    if (server != null && server.hasMoved()) {
+      return server.address();
+    }
+    for (Member member : config.members()) {
+      if (member.node() == node) {
+        return member.address();
+      }
+    }
+    return server == null ? "" : server.address();
+  }
+
+  public boolean isConnected(int server) {
+    return outbox.isUp(server);
+  }
+
+  /** The log is read. */
+  public void recovered() {
+    GroupService group = group();
+    committedAtBoot = group == null ? 0 : group.raft().view().commitIndex();
+  }
+
+  /** Whether {@link #map} is older than the one that this node had before its restart. */
+  public boolean isReplaying() {
+    return seenIndex < committedAtBoot;
+  }
+
+  /** Whether this node's log has entries that may be a newer map. */
+  public boolean isBehind() {
+    GroupService group = group();
+    return group != null && group.raft().view().lastIndex() > seenIndex;
+  }
+
+  /** Reads the map again, if entries were applied or a snapshot was loaded. */
+  public void refresh() {
+    GroupService source = group();
+    if (source == null || source.applied() == seenIndex || source.raft().view().isLoading()) {
+      return;
+    }
+    seenIndex = source.applied();
+    Engine engine = source.state().engine();
+    if (engine.get(engine.hash(key, 0, KEY.length), key, 0, KEY.length, value)
+        && value.changed() > version) {
+      ClusterMap read = MapCodec.decodeMap(value.buffer(), value.offset(), value.length());
+      isUnreadable = read == null || read.partitions().size() != config.groups();
+      if (read != null && !isUnreadable) {
+        map = read;
+        version = value.changed();
+        traces.add(Trace.MAP_CHANGED, ClusterMap.GROUP, version, map.servers().size());
+      }
+    } else if (version == 0 && !isUnreadable && !config.joined()) {
+      beginWith(RestoredKeyspaces.in(engine));
+    }
+  }
+
+  private void beginWith(@Nullable RestoredKeyspaces restored) {
+    if (restored != null) {
+      restoreProblem = restored.problem(map.servers().size());
+      if (restoreProblem.isEmpty()) {
+        map = restored.placeIn(map);
+        version = restored.version();
+      }
+    }
+  }
+
+  /** Why this node must halt: it was restored for more founders. Empty if it was not. */
+  public String restoreProblem() {
+    return restoreProblem;
+  }
+
+  /** The answer to GET_MAP. */
+  public MapReport report(List<Opinion> opinions, int programLevel) {
+    GroupService group = group();
+    int leader = group == null ? 0 : group.raft().leaderNode();
+    return new MapReport(version, leader, outbox.connected(), map, opinions, programLevel);
+  }
+
+  /** Group 0, once it has begun. */
+  private @Nullable GroupService group() {
+    return groups.find(ClusterMap.GROUP);
+  }
+
+  // On the leader of group 0.
+
+  /** Whether this node may write a map now that follows from {@link #map}. */
+  public boolean isIdleLeader() {
+    GroupService group = group();
+    return group != null && leads(group) && !isWriting(group);
+  }
+
+  private boolean leads(GroupService leader) {
+    return !isUnreadable && leader.raft().leadsUpToDate() && !leader.raft().view().isStalled();
+  }
+
+  private boolean isWriting(GroupService leader) {
+    return writtenTerm == leader.raft().view().term() && writtenIndex > seenIndex;
+  }
+
+  /**
+   * Judges a client's change. If it is granted, the answer OK comes when the new map is committed.
+   *
+   * @return the error for the client; null if the request is taken care of
+   */
+  public @Nullable String change(
+      Request request, GroupService leader, MapChange change, Liveness.Seen seen) {
+    refresh();
+    boolean needsOpinions =
+        change instanceof MapChange.Leave
+            || change instanceof MapChange.Replace
+            || change instanceof MapChange.GiveUp
+            || (change instanceof MapChange.CreateKeyspace
+                && !map.keyspaces().droppedNames().isEmpty());
+    if (leader.raft().view().isStalled()) {
+      return "BUSY: the leader of group 0 has no memory for the map; restart it with more --memory";
+    }
+    if (!leads(leader)
+        || (needsOpinions && !leader.raft().reconfiguration().hasHeardAll(clock.nowNanos()))) {
+      return "BUSY: the leader of group 0 was elected a moment ago";
+    }
+    ClusterMap last = isWriting(leader) ? written : map;
+    MapRules.Verdict verdict = MapRules.apply(last, change, seen);
+    boolean refounds = change instanceof MapChange.GiveUp && !verdict.map().equals(last);
+    ClusterMap next = refounds ? renewed(verdict.map()) : verdict.map();
+    Proposal proposal = proposal(next);
+    if (!verdict.refusal().isEmpty()) {
+      return "REFUSED: " + verdict.refusal();
+    }
+    if (proposal == null) {
+      return "TOO_LARGE: the map would be longer than a value may be";
+    }
+    if (leader.writes().add(request, proposal, Room.NONE, null)) {
+      wrote(leader, next);
+    }
+    return null;
+  }
+
+  /** A map with a new incarnation, if its level has them. */
+  public ClusterMap renewed(ClusterMap next) {
+    long bits =
+        Streams.draw(life.bootId(), PURPOSE_INCARNATION, clock.wallMillis(), clock.nowNanos(), 0);
+    return next.level() < ClusterLevel.TWO
+        ? next
+        : next.with(next.identity().renewed(bits, next.highestServer()));
+  }
+
+  /** Writes a map for the cluster's own reasons, if there is room; {@link #isIdleLeader} holds. */
+  public void write(ClusterMap next) {
+    GroupService leader = group();
+    Proposal proposal = proposal(next);
+    if (leader != null && proposal != null && leader.gate().appendMap(proposal)) {
+      wrote(leader, next);
+    }
+  }
+
+  private void wrote(GroupService leader, ClusterMap next) {
+    written = next;
+    writtenIndex = leader.raft().view().lastIndex();
+    writtenTerm = leader.raft().view().term();
+  }
+
+  /** A PUT of a map; null if it is too long. It takes its memory from the reserve. */
+  private @Nullable Proposal proposal(ClusterMap next) {
+    ByteBuffer bytes = MapCodec.encode(next);
+    if (bytes.capacity() > config.limits().maxValueBytes()) {
+      return null;
+    }
+    ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS + 4 + KEY.length + 4);
+    LogEntry.putSessionless(head, 0, ClientCommand.PUT);
+    head.position(LogEntry.OPERATION_PARTS).putInt(KEY.length).put(KEY).putInt(bytes.capacity());
+    return new Proposal().set(EntryCodec.COMMAND, head, bytes, 0, bytes.capacity());
+  }
+}

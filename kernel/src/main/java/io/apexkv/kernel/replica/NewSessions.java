@@ -1,0 +1,166 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.clients.Connection;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.LogEntry;
+import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Slabs;
+
+/** Whether a group has a place for a new session, and memory: what its leader decides. */
+public final class NewSessions {
+
+  static final String NO_MEMORY =
+      "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
+          + " delete keys, close sessions, or give the nodes more --memory";
+
+  /** At most one part in so many of a group's sessions need no promise of memory. */
+  private static final int FIRST_PARTS = 16;
+
+  /** And those of all groups together take one part in so many of the reserve. */
+  private static final int RESERVE_PARTS = 4;
+
+  /**
+   * While a group has few sessions left, a connection may ask for a 200th of all of them in the
+   * time that a fresh one is safe, and at least for so many, and for one of each partition.
+   */
+  private static final int SHARES = 200;
+
+  private static final int PURPOSE_SALT = 0x5A17;
+
+  private static final int LEAST_SHARE = 8;
+
+  private final Group raft;
+  private final SessionTable sessions;
+  private final Config config;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final long firstSessionsBytes;
+
+  /** Those that this leader has appended and not applied. */
+  private int opening;
+
+  NewSessions(
+      Config config,
+      KernelClock clock,
+      TraceQueue traces,
+      Group raft,
+      SessionTable sessions,
+      Slabs slabs) {
+    this.config = config;
+    this.clock = clock;
+    this.traces = traces;
+    this.raft = raft;
+    this.sessions = sessions;
+    firstSessionsBytes = slabs.reservedBytes() / RESERVE_PARTS;
+  }
+
+  /** Whether more than half of the sessions that the group may have are open. */
+  public boolean areScarce() {
+    return sessions.size() > config.limits().sessions() / 2;
+  }
+
+  /**
+   * The sessions that the group may have now: as many as there are if memory has no room for more.
+   * Then a new one replaces one that is idle.
+   */
+  public int atMost() {
+    int most = config.limits().sessions();
+    if (isFirst()) {
+      return most;
+    }
+    boolean hasRoom = !raft.majorityIsShort() && sessions.promise(SessionTable.NEW_SESSION_BYTES);
+    if (hasRoom) {
+      sessions.withdraw(SessionTable.NEW_SESSION_BYTES);
+    }
+    return hasRoom ? most : sessions.size();
+  }
+
+  /**
+   * Whether a new session is one of the group's first. They need no promise: their memory is taken
+   * from the reserve, so that clients can also come to delete when that is all.
+   */
+  private boolean isFirst() {
+    long inReserve = firstSessionsBytes / config.groups() / SessionTable.NEW_SESSION_BYTES;
+    int most = config.limits().sessions() / FIRST_PARTS;
+    return sessions.size() + opening < Math.min(most, inReserve);
+  }
+
+  /** The {@link Room} of a new session, given {@link #atMost}. */
+  public long room(int atMost) {
+    return isFirst() || atMost < config.limits().sessions()
+        ? Room.NONE
+        : Room.of(0, 0, SessionTable.NEW_SESSION_BYTES);
+  }
+
+  /** Why no session can be opened now, as far as is known before; null if one can. */
+  public @Nullable String obstacle(int atMost) {
+    Limits limits = config.limits();
+    long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
+    boolean hasMemory = atMost == limits.sessions();
+    if ((hasMemory || sessions.canReplace())
+        && sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {
+      return null;
+    }
+    traces.add(Trace.SESSION_REFUSED, raft.view().group(), sessions.size(), 0);
+    return hasMemory ? tooMany() : NO_MEMORY;
+  }
+
+  /** The refusal of a session that finds no idle one to replace. */
+  String tooMany() {
+    return "BUSY: the group has all the "
+        + sessions.size()
+        + " sessions that it may have, and they are in use; close some, or try again later";
+  }
+
+  /** This leader has appended a new session. */
+  void appended() {
+    opening++;
+  }
+
+  /** One of them was applied. */
+  void applied() {
+    opening--;
+  }
+
+  /** This node does not lead any more. */
+  void deposed() {
+    opening = 0;
+  }
+
+  /** What makes the id of the next session differ from those of other clusters and times. */
+  public long salt() {
+    ClusterId cluster = config.cluster();
+    return Streams.draw(
+        cluster.high(), PURPOSE_SALT, cluster.low(), raft.view().group(), clock.wallMillis());
+  }
+
+  /** The salt with which the next proposal opens the session of a chosen id. */
+  public long saltOf(long session) {
+    return LogEntry.saltOf(session, raft.nextIndex(clock.nowNanos(), clock.wallMillis()));
+  }
+
+  /** Counts a request for a scarce session; returns the error if it had its share, else null. */
+  public @Nullable String countShare(Connection connection) {
+    Limits limits = config.limits();
+    int most = Math.max(config.groups(), limits.sessions() / SHARES);
+    int share = Math.max(LEAST_SHARE, most);
+    long periodMillis = SessionTable.freshMillis(limits.sessionMillis());
+    if (connection.askForScarceSession(share, periodMillis * 1_000_000, clock.nowNanos())) {
+      return null;
+    }
+    return "BUSY: the group has few sessions left, and this connection asked for "
+        + share
+        + " within "
+        + periodMillis
+        + " ms; use the ones that it has, or try again later";
+  }
+}

@@ -1,0 +1,95 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.Room;
+
+/**
+ * The entries that this leader appended for somebody who waits, in log order, until they are
+ * applied or leadership is lost.
+ */
+final class PendingWrites {
+
+  private static final int INDEX = 0;
+  private static final int ORIGIN = 1;
+  private static final int ANSWER_NUMBER = 2;
+  private static final int SEQUENCE_AND_BYTES = 3;
+  private static final int STARTED = 4;
+  private static final int RESERVED = 5;
+  private static final int ARRIVAL = 6;
+  private static final int KEY_HASH = 7;
+  private static final int FIELDS = 8;
+
+  private final LongQueue queue = new LongQueue();
+
+  /** By {@link Request#origin}: the index of the last one, as long as it waits. */
+  private final LongLongMap lastOfOrigin = new LongLongMap(0);
+
+  boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  /**
+   * @param reserved the {@link Room} that is reserved for it
+   */
+  void add(long index, Request request, long reserved) {
+    Check.that(isEmpty() || index > lastIndex(), "writes wait in log order", index);
+    queue.addLast(index);
+    queue.addLast(request.origin);
+    queue.addLast(request.answerNumber);
+    queue.addLast(((long) request.sequence << 32) | request.bytes);
+    queue.addLast(request.startedNanos);
+    queue.addLast(reserved);
+    queue.addLast(request.arrival);
+    queue.addLast(request.keyHash);
+    lastOfOrigin.put(request.origin, index);
+  }
+
+  /** Index of the last entry that a request of this origin waits for; 0 if there is none. */
+  long lastIndexOf(long origin) {
+    return lastOfOrigin.get(origin);
+  }
+
+  /** Index of the first entry waited for; {@link Long#MAX_VALUE} if there is none. */
+  long firstIndex() {
+    return isEmpty() ? Long.MAX_VALUE : queue.get(INDEX);
+  }
+
+  /** The first one's {@link Request#origin}; there is one. */
+  long firstOrigin() {
+    return queue.get(ORIGIN);
+  }
+
+  /** What {@link #add} was told of the first one's reservation; 0 if it was taken before. */
+  long takeFirstReserved() {
+    return queue.set(RESERVED, 0);
+  }
+
+  /** The first one's {@link Request#arrival}; {@link Long#MAX_VALUE} if there is none. */
+  long firstArrival() {
+    return isEmpty() ? Long.MAX_VALUE : queue.get(ARRIVAL);
+  }
+
+  /** Takes the first one off into {@code out}. */
+  void removeFirst(Request out) {
+    out.origin = queue.get(ORIGIN);
+    out.answerNumber = queue.get(ANSWER_NUMBER);
+    if (lastOfOrigin.get(out.origin) == queue.get(INDEX)) {
+      lastOfOrigin.remove(out.origin);
+    }
+    out.sequence = (int) (queue.get(SEQUENCE_AND_BYTES) >>> 32);
+    out.bytes = (int) queue.get(SEQUENCE_AND_BYTES);
+    out.startedNanos = queue.get(STARTED);
+    out.arrival = queue.get(ARRIVAL);
+    out.keyHash = queue.get(KEY_HASH);
+    for (int i = 0; i < FIELDS; i++) {
+      queue.removeFirst();
+    }
+  }
+
+  private long lastIndex() {
+    return queue.get(queue.size() - FIELDS + INDEX);
+  }
+}

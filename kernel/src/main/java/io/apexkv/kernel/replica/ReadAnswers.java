@@ -1,0 +1,87 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+
+/** Answers {@link PendingReads} from the present state of a group. */
+final class ReadAnswers {
+
+  private final Limits limits;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final Answers answers;
+  private final Histories histories;
+  private final Scans scans;
+  private final Request answering = new Request();
+  private final ValueRef value = new ValueRef();
+
+  ReadAnswers(
+      Limits limits,
+      PendingReads reads,
+      Admission admission,
+      Answers answers,
+      Histories histories) {
+    this.limits = limits;
+    this.reads = reads;
+    this.admission = admission;
+    this.answers = answers;
+    this.histories = histories;
+    scans = new Scans(answers, reads, limits);
+  }
+
+  /** Whether a read's key is resident. If not, the engine fetches it. */
+  boolean isReady(int slot, Engine engine) {
+    return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot)) == Engine.READY;
+  }
+
+  /** About how long the answer would be. A page counts as the longest value. */
+  int expectedBytes(int slot, EntryMachine state) {
+    int command = reads.request(slot).command;
+    if (command == ClientCommand.SCAN) {
+      return limits.maxValueBytes();
+    }
+    boolean hasValue = command != ClientCommand.READ_INDEX && find(slot, state);
+    return ClientFrame.HEADER_BYTES + (hasValue ? value.length() : 0);
+  }
+
+  /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
+  int answer(int slot, Applier applier) {
+    EntryMachine state = applier.machine();
+    reads.request(slot).copyTo(answering);
+    admission.finish(answering);
+    if (answering.command == ClientCommand.READ_INDEX) {
+      answers.index(answering, answering.isQuestion() ? applier.applied() : applier.version());
+      reads.remove(slot);
+      return ClientFrame.HEADER_BYTES;
+    }
+    if (answering.command == ClientCommand.SCAN) {
+      histories.scanned(applier.raft().view().group());
+      long logTimeMillis = state.sessions().logTimeMillis();
+      return scans.answer(answering, slot, state.engine(), applier.version(), logTimeMillis);
+    }
+    admission.metrics().got(answering);
+    if (find(slot, state)) {
+      answers.value(answering, value);
+      reads.remove(slot);
+      return ClientFrame.HEADER_BYTES + value.length();
+    }
+    answers.empty(answering, ClientAnswer.NOT_FOUND);
+    reads.remove(slot);
+    return ClientFrame.HEADER_BYTES;
+  }
+
+  private boolean find(int slot, EntryMachine state) {
+    long hash = reads.hash(slot);
+    return state.engine().get(hash, reads.key(slot), 0, reads.keyLength(slot), value)
+        && value.expiresAtMillis() > state.sessions().logTimeMillis();
+  }
+}

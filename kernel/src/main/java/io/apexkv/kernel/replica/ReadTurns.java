@@ -1,0 +1,169 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.LongQueue;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Connection;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.Group;
+import java.util.ArrayDeque;
+import java.util.Objects;
+
+/**
+ * Keeps clients that ask for much from holding up the others. If a leader owes more answers than
+ * fit into one flush, it puts the reads of those clients off, and answers them in turns. Entries
+ * and the reads of other clients go first.
+ *
+ * <p>A read that was put off sees a later state. That is linearizable, because it had no answer
+ * yet. The order of its own connection is kept: later reads wait behind it, and a later write is
+ * not applied before it.
+ */
+final class ReadTurns {
+
+  /** Reads are put off when those of one flush have had so many bytes of answers. */
+  private static final int CROWDED_BYTES = 2 << 20;
+
+  /** What a client gets in one turn. One that asks for no more than this needs no turn. */
+  private static final int TURN_BYTES = 64 << 10;
+
+  /** Entries that use up the budget of a flush leave the turns at least this part besides. */
+  private static final int LEAST_PART = 4;
+
+  private final Group raft;
+  private final Applier applier;
+  private final PendingReads reads;
+  private final Admission admission;
+  private final PendingWrites writes;
+  private final ReadAnswers answers;
+
+  /** By connection: the slots of its reads. A line stays until its next turn, even if empty. */
+  private final LongMap<LongQueue> lines = new LongMap<>();
+
+  /** The connections that have a line, in the order of their turns. */
+  private final LongQueue order = new LongQueue();
+
+  private final ArrayDeque<LongQueue> free = new ArrayDeque<>();
+
+  /** Of the answers that were given at once in this flush. */
+  private int directBytes;
+
+  ReadTurns(
+      Applier applier,
+      PendingWrites writes,
+      PendingReads reads,
+      ReadAnswers answers,
+      Admission admission) {
+    this.applier = applier;
+    this.writes = writes;
+    this.reads = reads;
+    this.answers = answers;
+    this.admission = admission;
+    raft = applier.raft();
+  }
+
+  boolean isEmpty() {
+    return order.isEmpty();
+  }
+
+  /** Answers a read that is due, or puts it off; returns the bytes of the answer. */
+  int serve(int slot) {
+    boolean isCrowded = directBytes >= CROWDED_BYTES || !isEmpty();
+    if (isCrowded && needsTurn(slot)) {
+      line(reads.request(slot).origin).addLast(slot);
+      return 0;
+    }
+    int bytes = answers.answer(slot, applier);
+    directBytes += bytes;
+    return bytes;
+  }
+
+  /** A peer forwards for many clients, and its credit bounds what it gets. */
+  private boolean needsTurn(int slot) {
+    Request request = reads.request(slot);
+    if (hasReads(request.origin)) {
+      return true;
+    }
+    if (request.forwarded() || !raft.isLeader()) {
+      return false;
+    }
+    Connection connection = admission.connection(request.origin);
+    return connection == null
+        || (long) connection.pendingRequests * answers.expectedBytes(slot, applier.machine())
+            > TURN_BYTES;
+  }
+
+  private boolean hasReads(long origin) {
+    LongQueue line = lines.get(origin);
+    return line != null && !line.isEmpty();
+  }
+
+  private LongQueue line(long origin) {
+    LongQueue line = lines.get(origin);
+    if (line == null) {
+      line = free.isEmpty() ? new LongQueue() : free.removeLast();
+      lines.put(origin, line);
+      order.addLast(origin);
+    }
+    return line;
+  }
+
+  /** Whether an entry is the write of a connection whose earlier reads were put off. */
+  boolean holdsUp(long index) {
+    return !isEmpty() && writes.firstIndex() == index && hasReads(writes.firstOrigin());
+  }
+
+  /**
+   * Gives turns, at the end of a group's flush. A connection whose write holds up the log is first.
+   *
+   * @param usedBytes the part of the budget that the flush has used so far
+   * @return the bytes used in all; at least the budget if it wants to run again at once
+   */
+  int flush(int budgetBytes, int usedBytes) {
+    directBytes = 0;
+    if (isEmpty()) {
+      return usedBytes;
+    }
+    int leftBytes = Math.max(budgetBytes - usedBytes, budgetBytes / LEAST_PART);
+    if (holdsUp(raft.view().appliedIndex() + 1)) {
+      answer(line(writes.firstOrigin()), leftBytes);
+      return Math.max(budgetBytes, usedBytes);
+    }
+    while (leftBytes > 0 && !isEmpty()) {
+      long origin = order.removeFirst();
+      LongQueue line = Objects.requireNonNull(lines.get(origin));
+      int bytes = answer(line, TURN_BYTES);
+      leftBytes -= bytes;
+      usedBytes += bytes;
+      if (line.isEmpty()) {
+        lines.remove(origin);
+        free.addLast(line);
+      } else {
+        order.addLast(origin);
+      }
+    }
+    return isEmpty() ? usedBytes : Math.max(budgetBytes, usedBytes);
+  }
+
+  /** Returns the bytes used. A key that has left memory meanwhile uses up the turn. */
+  private int answer(LongQueue line, int mostBytes) {
+    int bytes = 0;
+    while (bytes < mostBytes && !line.isEmpty()) {
+      if (!answers.isReady((int) line.first(), applier.machine().engine())) {
+        return mostBytes;
+      }
+      bytes += answers.answer((int) line.removeFirst(), applier);
+    }
+    return bytes;
+  }
+
+  /** This node leads no more: all reads wait as if they had not been due. */
+  void giveBack(WaitingReads waiting) {
+    while (!isEmpty()) {
+      LongQueue line = Objects.requireNonNull(lines.remove(order.removeFirst()));
+      while (!line.isEmpty()) {
+        waiting.add(0, (int) line.removeFirst());
+      }
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.apexkv.kernel.replica;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.PendingReads;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+
+/**
+ * Answers SCAN. A page is made in one step between two entries, so it shows one state of its group.
+ * The node keeps nothing between pages.
+ *
+ * <pre>
+ *   index u64 · options u8 · count u32 · keys · rest
+ *   each key: key, and with values: version u64 · created u64 · value
+ * </pre>
+ *
+ * <p>{@code rest} is the bound for the next page: its {@code from}, or backwards its {@code to}. It
+ * is empty if the range has no more keys.
+ */
+final class Scans {
+
+  /** The keys of a page take at most so many bytes, unless it has only one. */
+  private static final int MOST_BYTES = 64 << 10;
+
+  /** To look at a key takes about as long as to apply an entry of this size. */
+  private static final int KEY_WORK_BYTES = 256;
+
+  private static final int KEYS = ClientFrame.HEADER_BYTES + ScanRange.PAGE_HEAD_BYTES;
+  private static final int HISTORY_BYTES = 16;
+
+  private final Answers answers;
+  private final PendingReads reads;
+  private final ScanRange range = new ScanRange();
+  private final ValueRef item = new ValueRef();
+  private final int keysBytes;
+  private final int longestAnswerBytes;
+
+  /** The key that was looked at last. */
+  private final ValueRef last = new ValueRef();
+
+  /** Where the next field of the answer goes. */
+  private int at;
+
+  Scans(Answers answers, PendingReads reads, Limits limits) {
+    this.reads = reads;
+    this.answers = answers;
+    // Whatever has room for the answer to a GET then has room for a page, too.
+    keysBytes = Math.min(MOST_BYTES, limits.maxValueBytes());
+    int strings = 3 * Integer.BYTES + 2 * Limits.MAX_KEY_BYTES + limits.maxValueBytes();
+
+    longestAnswerBytes = KEYS + HISTORY_BYTES + strings;
+  }
+
+  /**
+   * Answers a SCAN that is well formed.
+   *
+   * @param slot among the {@link PendingReads}, with the payload for a key; it is given back
+   * @param index of the last entry that the engine has
+   * @param logTimeMillis of that entry: keys that are due by then are absent
+   * @return the work, in bytes of entries that would take as long
+   */
+  int answer(Request to, int slot, Engine engine, long index, long logTimeMillis) {
+    int length = reads.keyLength(slot);
+    String problem = range.parse(reads.key(slot), 0, length);
+    reads.remove(slot);
+    Check.that(problem == null, "a SCAN that waits is well formed");
+    if (!answers.begin(to, longestAnswerBytes)) {
+      return ClientFrame.HEADER_BYTES;
+    }
+    int first = answers.offset() + KEYS;
+    at = first;
+    int count = 0;
+    int seen = 0;
+    boolean hasMore = seek(engine) && isInRange();
+    while (hasMore && count < range.limit() && seen < ScanRange.MOST_KEYS) {
+      if (item.expiresAtMillis() > logTimeMillis) {
+        if (count > 0 && at - first + itemBytes() > keysBytes) {
+          break;
+        }
+        putItem();
+        count++;
+      }
+      seen++;
+      last.set(item);
+      hasMore = engine.step(range.isBackwards(), item) && isInRange();
+    }
+    ValueRef rest = range.isBackwards() ? last : item;
+    putString(rest.buffer(), rest.keyOffset(), hasMore ? rest.keyLength() : 0);
+
+    int head = first - ScanRange.PAGE_HEAD_BYTES;
+    int payloadBytes = at - head;
+    answers.buffer().putLong(head, index);
+    answers.buffer().put(head + Long.BYTES, (byte) range.options());
+    answers.buffer().putInt(head + Long.BYTES + 1, count);
+    answers.endRead(to, ClientAnswer.PAGE, payloadBytes);
+    return ClientFrame.HEADER_BYTES + length + payloadBytes + seen * KEY_WORK_BYTES;
+  }
+
+  private boolean seek(Engine engine) {
+    return range.isBackwards()
+        ? engine.lastBefore(range.upper(), 0, range.upperLength(), item)
+        : engine.firstFrom(range.lower(), 0, range.lowerLength(), item);
+  }
+
+  /** The walk begins at one end of the range, so only the other one matters. */
+  private boolean isInRange() {
+    return range.isBackwards()
+        ? !range.isBelow(item.buffer(), item.keyOffset(), item.keyLength())
+        : !range.isAbove(item.buffer(), item.keyOffset(), item.keyLength());
+  }
+
+  private int itemBytes() {
+    int valueBytes = range.wantsValues() ? HISTORY_BYTES + Integer.BYTES + item.length() : 0;
+    return Integer.BYTES + item.keyLength() + valueBytes;
+  }
+
+  private void putItem() {
+    putString(item.buffer(), item.keyOffset(), item.keyLength());
+    if (range.wantsValues()) {
+      answers.buffer().putLong(at, item.changed());
+      answers.buffer().putLong(at + Long.BYTES, item.created());
+      at += HISTORY_BYTES;
+      putString(item.buffer(), item.offset(), item.length());
+    }
+  }
+
+  private void putString(ByteBuffer source, int offset, int length) {
+    answers.buffer().putInt(at, length);
+    Bytes.copy(source, offset, answers.buffer(), at + Integer.BYTES, length);
+    at += Integer.BYTES + length;
+  }
+}

@@ -1,0 +1,167 @@
+package io.apexkv.kernel.route;
+
+import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Request;
+import java.util.ArrayDeque;
+
+/**
+ * The forwards of one group, in the order in which their requests came: first those that were sent
+ * to its leader, then those that wait to be sent.
+ *
+ * <p>When that leader is lost, or had no room for the answer to a read, some can be sent again:
+ *
+ * <pre>
+ *   a write that was refused   yes; and whatever was sent behind it was refused too, since who does
+ *                              not lead any more never leads again in that term
+ *   another write              no: it may have been applied
+ *   a read                     yes, unless its connection has sent such a write to the same key
+ *                              behind it: the read must not see that. For a SCAN, every key counts
+ * </pre>
+ */
+final class ForwardLine {
+
+  /** So many reads that found no room are all sent again at once. */
+  private static final int FEW_REFUSED = 64;
+
+  final long group;
+
+  /** The leader, and its term, to which requests were last sent. */
+  int leader;
+
+  long term;
+
+  /** It has answered that it does not lead: nothing more goes there. */
+  boolean refuses;
+
+  /** It had no room for the answer to a read, which has to be sent again. */
+  boolean hadNoRoom;
+
+  /** Bytes of the last answer to a read that was sent again; 0 if there was none. */
+  int lateAnswerBytes;
+
+  /** It has handed over, and its last answers are still on their way. */
+  boolean awaitsOldLeader;
+
+  private final ArrayDeque<ForwardedRequest> sent = new ArrayDeque<>();
+  private final ArrayDeque<ForwardedRequest> waiting = new ArrayDeque<>();
+
+  ForwardLine(long group) {
+    this.group = group;
+  }
+
+  boolean isEmpty() {
+    return sent.isEmpty() && waiting.isEmpty();
+  }
+
+  /** Whether the leader has neither answered nor refused something that was sent. */
+  boolean awaitsAnswer() {
+    for (ForwardedRequest each : sent) {
+      if (!each.answered && !each.refused) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Puts one that was sent behind all that were. */
+  void addSent(ForwardedRequest forward) {
+    sent.addLast(forward);
+  }
+
+  /** Puts one that can't be sent now behind all others. */
+  void addWaiting(ForwardedRequest forward) {
+    waiting.addLast(forward);
+  }
+
+  /** The first one that waits to be sent, or null. */
+  @Nullable
+  ForwardedRequest firstWaiting() {
+    return waiting.peekFirst();
+  }
+
+  /** Takes off {@link #firstWaiting}. */
+  void removeFirstWaiting() {
+    waiting.removeFirst();
+  }
+
+  /** The one that came first, or null. */
+  @Nullable
+  ForwardedRequest first() {
+    return sent.isEmpty() ? waiting.peekFirst() : sent.peekFirst();
+  }
+
+  /** Takes off {@link #first}. */
+  void removeFirst() {
+    (sent.isEmpty() ? waiting : sent).removeFirst();
+  }
+
+  /**
+   * Takes back what was sent, all of it or only refused reads. What can be sent again waits from
+   * now on, before all others.
+   *
+   * <p>Many refused reads are taken back a few at a time, so that their answers do not fill the
+   * connection. The answers to other clients would wait behind them.
+   *
+   * @param windowBytes what the answers to those few may take
+   * @param underWay by number, those whose answers are awaited; what is taken back is taken off
+   * @param lost gets what can't be sent again, in order, also what was answered
+   */
+  void recall(
+      boolean all,
+      int windowBytes,
+      LongMap<ForwardedRequest> underWay,
+      ArrayDeque<ForwardedRequest> lost) {
+    int staying = all ? 0 : refusedThatStay(windowBytes);
+    hadNoRoom = staying > 0;
+    if (all) {
+      refuseBehindRefusedWrites();
+    }
+    LongLongMap written = new LongLongMap(0);
+    for (int left = sent.size(); left > 0; left--) {
+      ForwardedRequest last = sent.removeLast();
+      long place = place(last.request.origin, last.request.keyHash);
+      if (last.mayBeApplied()) {
+        written.put(place, 1);
+        written.put(place(last.request.origin, Request.ALL_KEYS), 1);
+      }
+      if (!all && (!(last.read && last.refused) || staying-- > 0)) {
+        sent.addFirst(last); // it stays: in the end all of these stand as they stood
+        continue;
+      }
+      underWay.remove(last.number);
+      if (last.answered || last.frame == KeptFrames.NONE || written.containsKey(place)) {
+        lost.addFirst(last);
+      } else {
+        last.waits();
+        waiting.addFirst(last);
+      }
+    }
+  }
+
+  private int refusedThatStay(int windowBytes) {
+    int refused = 0;
+    int sentAgain = 0;
+    for (ForwardedRequest each : sent) {
+      refused += each.read && each.refused ? 1 : 0;
+      sentAgain += each.hadNoRoom && !each.refused && !each.answered ? 1 : 0;
+    }
+    int window = 1 + (lateAnswerBytes == 0 ? 0 : windowBytes / lateAnswerBytes);
+    return refused <= FEW_REFUSED ? 0 : refused - Math.clamp(window - sentAgain, 0, refused);
+  }
+
+  private void refuseBehindRefusedWrites() {
+    boolean refused = false;
+    for (ForwardedRequest each : sent) {
+      refused |= each.refused && !each.read;
+      each.refused |= refused;
+    }
+  }
+
+  /** A connection and a key. If two are equal by chance, a read fails that need not. */
+  private static long place(long origin, long keyHash) {
+    return 31 * origin + keyHash;
+  }
+}

@@ -1,0 +1,140 @@
+package io.apexkv.kernel.route;
+
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.clients.Admission;
+import io.apexkv.kernel.clients.Answers;
+import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.replica.GroupService;
+import io.apexkv.kernel.replica.GroupServices;
+import io.apexkv.kernel.replica.MapService;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds the leader of a request's group. What is led elsewhere is forwarded, or answered with a
+ * REDIRECT if the client wants that.
+ */
+public final class Routes {
+
+  private final Lifecycle life;
+  private final TraceQueue traces;
+  private final Admission admission;
+  private final Answers answers;
+  private final GroupServices groups;
+  private final Forwards forwards;
+  private final HeldRequests held;
+  private final MapService maps;
+
+  public Routes(
+      Lifecycle life,
+      TraceQueue traces,
+      GroupServices groups,
+      MapService maps,
+      Forwards forwards,
+      HeldRequests held,
+      Admission admission,
+      Answers answers) {
+    this.life = life;
+    this.traces = traces;
+    this.groups = groups;
+    this.maps = maps;
+    this.forwards = forwards;
+    this.held = held;
+    this.admission = admission;
+    this.answers = answers;
+  }
+
+  /** The service of a group that holds keys, wherever that is led; null if there is none. */
+  public @Nullable GroupService group(long number) {
+    return number == ClusterMap.GROUP ? null : groups.find(number);
+  }
+
+  /** The same for the group that a frame's payload begins with; if there is none, it answers. */
+  public @Nullable GroupService named(Request request, ByteBuffer frame, int offset) {
+    long number = frame.getLong(offset + ClientFrame.HEADER_BYTES);
+    GroupService named = group(number);
+    if (named == null) {
+      answers.error(request, "WRONG_GROUP: this node has no group " + number);
+    }
+    return named;
+  }
+
+  /** {@link #lead} for a {@link #named} group. */
+  public @Nullable GroupService leadNamed(
+      Request request, boolean read, ByteBuffer frame, int offset, int length) {
+    GroupService named = named(request, frame, offset);
+    return named == null ? null : lead(request, named.number(), read, frame, offset, length);
+  }
+
+  /**
+   * The group's service, if it leads here and now; else null, and the request was taken care of.
+   *
+   * @param number of a group that exists
+   * @param read whether the request changes nothing
+   */
+  public @Nullable GroupService lead(
+      Request request, long number, boolean read, ByteBuffer frame, int offset, int length) {
+    if (!admission.hasRoom(request)) {
+      traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
+      answers.error(request, admission.refusal());
+      return null;
+    }
+    GroupService group = groups.get(number);
+    group.settleDeposed();
+    boolean needsRoom = !read && request.command != ClientCommand.TRANSFER_LEADER;
+    admission.comes(request, needsRoom && group.raft().isLeader());
+    if (life.state() == NodeState.STOPPING) {
+      answers.error(request, life.refusal());
+    } else if (held.hasEarlier(request, number) && !request.isQuestion()) {
+      // Not so a replica that asks how far the log is committed: no client's write is before that.
+      held.add(request, number, !needsRoom, frame, offset, length);
+    } else if (request.ordered()) {
+      if (group.raft().leadsUpToDate() && (held.isReleasing() || !forwards.isWaiting(number))) {
+        return inTurn(request, group, needsRoom, frame, offset, length);
+      }
+      forwards.add(request, number, read, frame, offset, length);
+    } else if (life.state() == NodeState.RECOVERING) {
+      answers.error(request, life.refusal());
+    } else if (group.raft().leadershipTransfer().holdsRequests()) {
+      held.add(request, number, !needsRoom, frame, offset, length);
+    } else if (leadsFor(request, group.raft())) {
+      return inTurn(request, group, needsRoom, frame, offset, length);
+    } else if (request.forwarded() || maps.address(group.raft().leaderNode()).isEmpty()) {
+      answers.error(request, "NO_LEADER: group " + number + " has no leader here");
+    } else {
+      answers.text(request, ClientAnswer.REDIRECT, maps.address(group.raft().leaderNode()));
+    }
+    return null;
+  }
+
+  /** The group, unless the request has to wait for room in its log. */
+  private @Nullable GroupService inTurn(
+      Request request,
+      GroupService group,
+      boolean needsRoom,
+      ByteBuffer frame,
+      int offset,
+      int length) {
+    if (needsRoom && held.lacksRoom(group, length)) {
+      held.add(request, group.number(), false, frame, offset, length);
+      return null;
+    }
+    return group;
+  }
+
+  /**
+   * Whether this node leads; for a forwarded request, still in the term in which it was sent here.
+   * So of what a peer sends in one term, nothing is accepted behind what was refused.
+   */
+  private static boolean leadsFor(Request request, Group group) {
+    return group.isLeader() && (!request.forwarded() || request.term == group.view().term());
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Finds the leader of a request's group, or waits for one. {@code Routes} decides:
+ *
+ * <pre>
+ *   led here                    the caller gets the group
+ *   led here, but no room yet   HeldRequests
+ *   led elsewhere, or nowhere   Forwards, or a REDIRECT if the client wants that
+ *   a read for this replica     ReplicaReads
+ * </pre>
+ *
+ * A request that has waited begins again, through {@code Retry}. {@code Intake} tells the host
+ * which clients should wait in their sockets instead.
+ *
+ * <p>Words:
+ *
+ * <ul>
+ *   <li><b>line</b>: the requests that wait for one group, in the order in which they came.
+ *   <li><b>recall</b>: to take back what was sent to a leader that is lost.
+ *   <li><b>question</b>: a replica's READ_INDEX to its leader.
+ * </ul>
+ */
+package io.apexkv.kernel.route;

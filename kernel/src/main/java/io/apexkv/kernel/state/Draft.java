@@ -1,0 +1,486 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.ExpiryCondition;
+import io.apexkv.kernel.wire.LockQueue;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+
+/**
+ * What a transaction would do: its results, and the new item of each key that it changes. Making a
+ * draft changes nothing. All groups of a node share one, so it is valid until the next is made.
+ */
+final class Draft {
+
+  /** In the place of an item: the key is absent. */
+  static final int ABSENT = -1;
+
+  /** In the place of the time at which a lease ends: now. */
+  static final long REVOKED = -1;
+
+  /** In the place of an item: the key is as the engine has it. */
+  private static final int UNCHANGED = -2;
+
+  private final Clauses clauses;
+  private final long[] hashes;
+
+  /** By clause: where its key's item is after it, in {@link #items}. */
+  private final int[] itemAfter;
+
+  /** By clause: the clause that made that item, or removed the key. */
+  private final int[] writer;
+
+  /** By clause: whether it is the last one that changes its key. */
+  private final boolean[] isFinal;
+
+  private final ValueRef current = new ValueRef();
+  private final DraftResults results = new DraftResults();
+  private final LockQueue queue = new LockQueue();
+  private ByteBuffer items = ByteBuffer.allocate(0);
+  private int itemsEnd;
+  private int entryEnd;
+  private long version;
+  private long logTimeMillis;
+  private boolean isOutgrown;
+  private boolean keepsLeaseTime;
+
+  // The lease that the guard has named; its keys are counted only if one joins it.
+  private long guardedLease;
+  private long guardedLeaseEndMillis;
+  private int guardedLeaseKeys;
+
+  // The lease that is renewed or revoked.
+  private long changedLease;
+  private long changedLeaseEndMillis;
+
+  /** The bound of all values of a {@link LongDraft}; -1 if an entry has the bounds. */
+  private int longValueBytes;
+
+  Draft() {
+    this(new Clauses());
+  }
+
+  Draft(Clauses clauses) {
+    this.clauses = clauses;
+    hashes = new long[clauses.capacity()];
+    itemAfter = new int[clauses.capacity()];
+    writer = new int[clauses.capacity()];
+    isFinal = new boolean[clauses.capacity()];
+  }
+
+  /** Begins a new instance that will {@link #take} clauses. The caller sets the status. */
+  void beginLong(long entryVersion, long entryMillis, int maxValueBytes) {
+    version = entryVersion;
+    logTimeMillis = entryMillis;
+    longValueBytes = maxValueBytes;
+    results.begin(Integer.MAX_VALUE);
+  }
+
+  /** Runs one clause; false if it does not hold, or if the transaction must not change anything. */
+  boolean take(Engine engine, int clause) {
+    hashes[clause] =
+        engine.hash(clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
+    boolean isPresent = find(engine, clause);
+    return clauses.kind(clause).compares()
+        ? holds(clause, isPresent)
+        : run(engine, clause, isPresent);
+  }
+
+  /** Takes up the flags of an entry. */
+  void flags(int flags) {
+    keepsLeaseTime = flags == EntryCodec.KEEPS_LEASE_TIME;
+  }
+
+  /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
+  Clauses parse(ByteBuffer entry, int payload, int length) {
+    entryEnd = payload + length;
+    int bytes = TransactionEntry.clausesBytes(entry, entryEnd);
+    String refusal =
+        clauses.parse(entry, payload + LogEntry.OPERATION_PARTS, bytes, Integer.MAX_VALUE);
+    Check.that(refusal == null, "a transaction in the log is well formed");
+    return clauses;
+  }
+
+  /**
+   * Runs the parsed transaction as the entry with this version and log time. Its keys are resident.
+   */
+  void make(Engine engine, long entryVersion, long entryMillis) {
+    version = entryVersion;
+    logTimeMillis = entryMillis;
+    begin(engine);
+    for (int i = 0; i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
+      if (clauses.kind(i).guards() && !guard(i, find(engine, i))) {
+        return;
+      }
+    }
+    boolean holds = true;
+    for (int i = 0; holds && i < clauses.count() && clauses.section(i) == Clauses.IF; i++) {
+      holds = holds(i, find(engine, i));
+    }
+    results.setBranch(holds);
+    int branch = holds ? Clauses.THEN : Clauses.ELSE;
+    for (int i = 0; i < clauses.count(); i++) {
+      if (clauses.section(i) == branch && !run(engine, i, find(engine, i))) {
+        forgetChanges();
+        return;
+      }
+    }
+  }
+
+  private void begin(Engine engine) {
+    int itemBytes = 0;
+    for (int i = 0; i < clauses.count(); i++) {
+      hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      itemAfter[i] = UNCHANGED; // nothing of the last draft may count: replicas differ in that
+      writer[i] = i;
+      itemBytes += clauses.kind(i).stores() ? promisedBytes(i) : 0;
+    }
+    items = DraftResults.atLeast(items, itemBytes);
+    results.begin(resultsBound());
+    itemsEnd = 0;
+    longValueBytes = -1;
+    isOutgrown = false;
+    guardedLeaseKeys = 0;
+    forgetChanges();
+  }
+
+  private void forgetChanges() {
+    changedLease = Items.NO_LEASE;
+    for (int i = 0; i < clauses.count(); i++) {
+      isFinal[i] = false;
+    }
+  }
+
+  /**
+   * Points {@link #current} at a clause's key as earlier clauses left it; false if it is absent.
+   */
+  private boolean find(Engine engine, int clause) {
+    int previous = clauses.previous(clause, hashes);
+    int item = previous < 0 ? UNCHANGED : itemAfter[previous];
+    itemAfter[clause] = item;
+    writer[clause] = previous < 0 ? clause : writer[previous];
+    if (item == UNCHANGED) {
+      int key = clauses.keyOffset(clause);
+      return engine.get(hashes[clause], clauses.buffer(), key, clauses.keyLength(clause), current)
+          && current.expiresAtMillis() > logTimeMillis;
+    }
+    if (item != ABSENT) {
+      current.set(items, item);
+    }
+    return item != ABSENT;
+  }
+
+  /** Checks a guard; false if the transaction must not change anything. */
+  private boolean guard(int clause, boolean isPresent) {
+    long named = clauses.number(clause);
+    if (clauses.kind(clause) == ClauseKind.FENCE) {
+      return (readQueue(isPresent) && queue.holder() == named) || abort(ResultCodes.FENCED, clause);
+    }
+    guardedLease = isPresent ? current.lease() : Items.NO_LEASE;
+    guardedLeaseEndMillis = keptExpiry(isPresent);
+    boolean lives = guardedLease != Items.NO_LEASE && (named == 0 || named == guardedLease);
+    return lives || abort(ResultCodes.LEASE_ENDED, clause);
+  }
+
+  private boolean holds(int clause, boolean isPresent) {
+    return switch (clauses.kind(clause)) {
+      case FENCE, LEASE -> true;
+      case ABSENT -> !isPresent;
+      case PRESENT -> isPresent;
+      case VERSION -> isPresent && current.changed() == clauses.number(clause);
+      case VALUE ->
+          isPresent
+              && current.length() == clauses.valueLength(clause)
+              && Bytes.equal(
+                  current.buffer(),
+                  current.offset(),
+                  clauses.buffer(),
+                  clauses.valueOffset(clause),
+                  current.length());
+      default -> throw new IllegalStateException("clause " + clause + " is no comparison");
+    };
+  }
+
+  /** Runs an operation; false if the transaction must not change anything. */
+  private boolean run(Engine engine, int clause, boolean isPresent) {
+    return switch (clauses.kind(clause)) {
+      case GET -> isPresent ? results.addItem(current) : results.addFound(false);
+      case PUT -> write(clause, isPresent, 0, newExpiry(clause), Items.NO_LEASE);
+      case PUT_KEEP_TTL -> write(clause, isPresent, 0, keptExpiry(isPresent), keptLease(isPresent));
+      case APPEND -> {
+        int keptBytes = isPresent ? current.length() : 0;
+        yield write(clause, isPresent, keptBytes, keptExpiry(isPresent), keptLease(isPresent));
+      }
+      case GRANT ->
+          (isPresent && current.lease() != current.changed())
+              ? abort(ResultCodes.NAME_TAKEN, clause)
+              : write(clause, isPresent, 0, newLeaseEnd(clause), version);
+      case PUT_LEASED -> putLeased(engine, clause, isPresent);
+      case RENEW -> changeLease(isPresent, newLeaseEnd(clause));
+      case REVOKE -> changeLease(isPresent, REVOKED);
+      case LOCK, RENEW_LOCK, UNLOCK ->
+          readQueue(isPresent)
+              ? changeLock(clause, isPresent)
+              : abort(ResultCodes.NOT_A_LOCK, clause);
+      case EXPIRE, PERSIST ->
+          isPresent ? setExpiry(clause, newExpiry(clause)) : results.addFound(false);
+      case EXPIRE_IF -> isPresent ? expireIf(clause) : results.addFound(false);
+      case TTL -> isPresent ? addTimeToLive() : results.addFound(false);
+      case INCR -> increment(clause, isPresent);
+      case DEL -> delete(clause, isPresent);
+      default -> throw new IllegalStateException("clause " + clause + " is no operation");
+    };
+  }
+
+  /** The new value is so many bytes of the old one, and then the clause's. */
+  private boolean write(
+      int clause, boolean isPresent, int keptBytes, long expiresAtMillis, long lease) {
+    int ownBytes = clauses.valueLength(clause);
+    if (!newItem(clause, isPresent, keptBytes + ownBytes, expiresAtMillis, lease)) {
+      return false;
+    }
+    int value = Items.valueOffset(items, itemAfter[clause]);
+    if (keptBytes > 0) {
+      Bytes.copy(current.buffer(), current.offset(), items, value, keptBytes);
+    }
+    Bytes.copy(clauses.buffer(), clauses.valueOffset(clause), items, value + keptBytes, ownBytes);
+    return results.addNumber(version, keptBytes + ownBytes);
+  }
+
+  private long newExpiry(int clause) {
+    return clauses.number(clause) == 0 ? Items.NEVER : logTimeMillis + clauses.number(clause);
+  }
+
+  private long newLeaseEnd(int clause) {
+    return LeaseEnd.of(newExpiry(clause), keepsLeaseTime ? clauses.number(clause) : 0);
+  }
+
+  private long keptExpiry(boolean isPresent) {
+    return isPresent ? current.expiryField() : Items.NEVER;
+  }
+
+  private long keptLease(boolean isPresent) {
+    return isPresent ? current.lease() : Items.NO_LEASE;
+  }
+
+  private boolean putLeased(Engine engine, int clause, boolean isPresent) {
+    if (keptLease(isPresent) != guardedLease) {
+      guardedLeaseKeys =
+          guardedLeaseKeys == 0 ? engine.keysOfLease(guardedLease) : guardedLeaseKeys;
+      if (++guardedLeaseKeys > ResultCodes.LEASE_KEYS) {
+        return abort(ResultCodes.LEASE_FULL, clause);
+      }
+    }
+    return write(clause, isPresent, 0, guardedLeaseEndMillis, guardedLease);
+  }
+
+  private boolean changeLease(boolean isPresent, long endMillis) {
+    changedLease = keptLease(isPresent);
+    changedLeaseEndMillis = endMillis;
+    return results.addFound(changedLease != Items.NO_LEASE);
+  }
+
+  /** False if the key is no lock. */
+  private boolean readQueue(boolean isPresent) {
+    queue.clear(logTimeMillis);
+    return !isPresent
+        || queue.read(current.buffer(), current.offset(), current.length(), logTimeMillis);
+  }
+
+  private boolean changeLock(int clause, boolean isPresent) {
+    ClauseKind kind = clauses.kind(clause);
+    long token = kind == ClauseKind.LOCK ? version : clauses.number(clause);
+    int place = queue.placeOf(token);
+    if (place < 0 && kind == ClauseKind.LOCK) {
+      place = queue.add(token, clauses.number(clause));
+    }
+    if (place < 0) {
+      return kind == ClauseKind.LOCK
+          ? abort(ResultCodes.LOCK_FULL, clause)
+          : results.addFound(false);
+    }
+    if (kind == ClauseKind.UNLOCK) {
+      queue.remove(place);
+      return writeQueue(clause, isPresent) && results.addFound(true);
+    }
+    queue.renew(place);
+    return writeQueue(clause, isPresent) && results.addNumber(token, queue.waitMillis(place));
+  }
+
+  private boolean writeQueue(int clause, boolean isPresent) {
+    if (queue.isEmpty()) {
+      change(clause, ABSENT);
+      return true;
+    }
+    if (!newItem(clause, isPresent, queue.bytes(), queue.expiresAtMillis(), Items.NO_LEASE)) {
+      return false;
+    }
+    queue.write(items, Items.valueOffset(items, itemAfter[clause]));
+    return true;
+  }
+
+  private boolean delete(int clause, boolean isPresent) {
+    change(clause, ABSENT);
+    return results.addFound(isPresent);
+  }
+
+  private boolean expireIf(int clause) {
+    long oldMillis = current.expiresAtMillis();
+    long newMillis = logTimeMillis + ExpiryCondition.timeToLiveMillis(clauses.number(clause));
+    int keysCase =
+        oldMillis == Items.NEVER
+            ? ExpiryCondition.NEVER
+            : ExpiryCondition.caseOf(oldMillis, newMillis);
+    if ((ExpiryCondition.cases(clauses.number(clause)) & keysCase) == 0) {
+      return results.addFound(false);
+    }
+    return newMillis == logTimeMillis ? delete(clause, true) : setExpiry(clause, newMillis);
+  }
+
+  /** The value and its version stay. The key leaves its lease. */
+  private boolean setExpiry(int clause, long expiresAtMillis) {
+    if (!newItem(clause, true, current.length(), expiresAtMillis, Items.NO_LEASE)) {
+      return false;
+    }
+    int item = itemAfter[clause];
+    Items.setHistory(items, item, current.created(), current.changed());
+    int value = Items.valueOffset(items, item);
+    Bytes.copy(current.buffer(), current.offset(), items, value, current.length());
+    return results.addFound(true);
+  }
+
+  private boolean addTimeToLive() {
+    long expiresAtMillis = current.expiresAtMillis();
+    return results.addNumber(
+        current.changed(),
+        expiresAtMillis == Items.NEVER ? ResultCodes.NO_EXPIRY : expiresAtMillis - logTimeMillis);
+  }
+
+  private boolean increment(int clause, boolean isPresent) {
+    if (isPresent && !Decimal.isValid(current.buffer(), current.offset(), current.length())) {
+      return abort(ResultCodes.NOT_A_NUMBER, clause);
+    }
+    long old = isPresent ? Decimal.parse(current.buffer(), current.offset(), current.length()) : 0;
+    long sum = old + clauses.number(clause);
+    if ((sum < old) != (clauses.number(clause) < 0)) {
+      return abort(ResultCodes.OVERFLOW, clause);
+    }
+    if (!newItem(
+        clause, isPresent, Decimal.length(sum), keptExpiry(isPresent), keptLease(isPresent))) {
+      return false;
+    }
+    Decimal.write(sum, items, Items.valueOffset(items, itemAfter[clause]));
+    return results.addNumber(version, sum);
+  }
+
+  /** Makes a clause's item, but for the bytes of its value; false if these are too many. */
+  private boolean newItem(
+      int clause, boolean isPresent, int valueLength, long expiresAtMillis, long lease) {
+    isOutgrown = valueLength > valueBound(clause);
+    if (isOutgrown) {
+      return false;
+    }
+    int item = itemsEnd;
+    items =
+        DraftResults.atLeast(
+            items, item + Items.bytes(clauses.keyLength(clause), valueLength) + 16);
+    int key = clauses.keyOffset(clause);
+    Items.begin(items, item, clauses.buffer(), key, clauses.keyLength(clause), valueLength);
+    Items.setHistory(items, item, isPresent ? current.created() : version, version);
+    if (lease == Items.NO_LEASE) {
+      Items.setExpiry(items, item, expiresAtMillis);
+    } else {
+      Items.setLease(items, item, lease, expiresAtMillis);
+    }
+    itemsEnd += Items.bytes(items, item);
+    change(clause, item);
+    return true;
+  }
+
+  private void change(int clause, int item) {
+    isFinal[writer[clause]] = false;
+    isFinal[clause] = true;
+    writer[clause] = clause;
+    itemAfter[clause] = item;
+  }
+
+  private boolean abort(int status, int clause) {
+    results.abort(status, clause);
+    return false;
+  }
+
+  private int valueBound(int clause) {
+    return longValueBytes < 0
+        ? TransactionEntry.valueBound(clauses.buffer(), entryEnd, clause)
+        : longValueBytes;
+  }
+
+  Clauses clauses() {
+    return clauses;
+  }
+
+  /** Whether it would exceed a bound of its entry. Then it has no changes and no results. */
+  boolean isOutgrown() {
+    return isOutgrown || results.isOutgrown();
+  }
+
+  /** Whether a clause makes the last change of its key. */
+  boolean changes(int clause) {
+    return isFinal[clause];
+  }
+
+  /** The lease whose keys are renewed or removed, or {@link Items#NO_LEASE}. */
+  long changedLease() {
+    return changedLease;
+  }
+
+  /** The new {@link LeaseEnd} of that lease, or {@link #REVOKED}. */
+  long changedLeaseEndMillis() {
+    return changedLeaseEndMillis;
+  }
+
+  /** The engine's hash of a clause's key. */
+  long hash(int clause) {
+    return hashes[clause];
+  }
+
+  /** Where the item of a clause that {@link #changes} is in {@link #items}, or {@link #ABSENT}. */
+  int item(int clause) {
+    return itemAfter[clause];
+  }
+
+  ByteBuffer items() {
+    return items;
+  }
+
+  /** The slot that the leader promised to a clause that stores. */
+  int promisedBytes(int clause) {
+    return TransactionEntry.promisedBytes(clauses, clause, valueBound(clause));
+  }
+
+  /** The payload of RESULTS, from 0 to {@link #resultsLength}. */
+  ByteBuffer results() {
+    return results.buffer();
+  }
+
+  int resultsLength() {
+    return results.length();
+  }
+
+  int resultsBound() {
+    return TransactionEntry.resultsBound(clauses.buffer(), entryEnd);
+  }
+
+  /** Bytes that were copied or looked at to make it. */
+  int workBytes() {
+    return itemsEnd + resultsLength() + guardedLeaseKeys * Items.HEADER_BYTES;
+  }
+}

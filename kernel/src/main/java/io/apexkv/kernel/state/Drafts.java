@@ -1,0 +1,22 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Placement;
+
+/** Where the groups of a node draft their transactions. Drafts take much heap, so they share it. */
+public final class Drafts {
+
+  final Placement placement;
+
+  /** For all short transactions. */
+  final Draft draft = new Draft();
+
+  /** Long ones take turns: the one that has its draft, and whether another waits. */
+  @Nullable LongTransaction holder;
+
+  boolean isWanted;
+
+  public Drafts(Placement placement) {
+    this.placement = placement;
+  }
+}

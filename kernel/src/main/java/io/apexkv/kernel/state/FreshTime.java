@@ -1,0 +1,116 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseEnd;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.LockQueue;
+import java.nio.ByteBuffer;
+
+/**
+ * What an entry does that ends an outage: each lease and each ticket of a lock that was alive at
+ * the entry before gets its whole time to live again. Nobody could renew them meanwhile.
+ *
+ * <p>Items change in place, so this needs no memory. A renewed item moves on in the order of expiry
+ * and is met again; then nothing is left to change.
+ */
+public final class FreshTime {
+
+  /** To renew a key takes about as long as to apply an entry of this size. */
+  private static final int WORK_BYTES = 128;
+
+  /** An outage of this length is worth a warning: it may be the error of clocks. */
+  private static final long LONG_MILLIS = 600_000;
+
+  private final Engine engine;
+  private final ValueRef item = new ValueRef();
+  private final ValueRef next = new ValueRef();
+
+  // The last long outage in which any key was to expire: the entry that ended it, and its length.
+  private long longOutageIndex;
+  private long longOutageMillis;
+
+  FreshTime(Engine engine) {
+    this.engine = engine;
+  }
+
+  /** Gives a snapshot what {@link #give} may change; false if it has no room for all of it yet. */
+  boolean giveToSnapshot(SnapshotRoom snapshot) {
+    boolean isFound = engine.isSweeping() && engine.firstRenewable(item);
+    for (; isFound; isFound = engine.nextRenewable(item)) {
+      if (!snapshot.mayChange()) {
+        return false;
+      }
+      engine.giveToSweep(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+    }
+    return true;
+  }
+
+  /**
+   * Applies such an entry.
+   *
+   * @param version what a lock gets, because its value changes
+   * @param beforeMillis the log time of the entry before
+   * @return the work, in bytes of entries that would take as long
+   */
+  int give(long index, long version, long beforeMillis, long nowMillis) {
+    if (engine.firstExpiryMillis() != Items.NEVER && nowMillis - beforeMillis >= LONG_MILLIS) {
+      longOutageIndex = index;
+      longOutageMillis = nowMillis - beforeMillis;
+    }
+    long workBytes = 0;
+    LockQueue queue = null;
+    for (boolean isFound = engine.firstRenewable(next); isFound; workBytes += WORK_BYTES) {
+      item.set(next);
+      isFound = engine.nextRenewable(next);
+      if (item.expiresAtMillis() <= beforeMillis) {
+        continue; // it had ended, and only waits to be removed
+      }
+      if (item.lease() != Items.NO_LEASE) {
+        renewLeased(beforeMillis, nowMillis);
+      } else {
+        queue = queue == null ? new LockQueue() : queue;
+        renewLock(queue, version, beforeMillis, nowMillis);
+      }
+    }
+    return (int) Math.min(workBytes, Integer.MAX_VALUE / 2);
+  }
+
+  /** A lease that has not kept its time to live gets the time that it had left. */
+  private void renewLeased(long beforeMillis, long nowMillis) {
+    long keptMillis = LeaseEnd.timeToLiveMillis(item.expiryField());
+    long millis = keptMillis > 0 ? keptMillis : item.expiresAtMillis() - beforeMillis;
+    long rounded = LeaseEnd.timeToLiveMillis(LeaseEnd.of(0, millis));
+    if (nowMillis + rounded > item.expiresAtMillis()) {
+      long end = LeaseEnd.of(nowMillis + rounded, rounded);
+      engine.replaceExpiry(hash(), item.buffer(), item.keyOffset(), item.keyLength(), end);
+    }
+  }
+
+  private void renewLock(LockQueue queue, long version, long beforeMillis, long nowMillis) {
+    boolean isLock =
+        queue.readStored(item.buffer(), item.offset(), item.length(), item.expiresAtMillis());
+    if (!isLock || !queue.renewAll(beforeMillis, nowMillis)) {
+      return;
+    }
+    ByteBuffer renewed =
+        ByteBuffer.allocate(Items.bytes(item.keyLength(), item.length()) + Long.BYTES);
+    Items.begin(renewed, 0, item.buffer(), item.keyOffset(), item.keyLength(), item.length());
+    Items.setHistory(renewed, 0, item.created(), version);
+    Items.setExpiry(renewed, 0, queue.expiresAtMillis());
+    queue.write(renewed, Items.valueOffset(renewed, 0));
+    engine.overwrite(hash(), renewed, 0);
+  }
+
+  public long longOutageIndex() {
+    return longOutageIndex;
+  }
+
+  public long longOutageMillis() {
+    return longOutageMillis;
+  }
+
+  private long hash() {
+    return engine.hash(item.buffer(), item.keyOffset(), item.keyLength());
+  }
+}

@@ -1,0 +1,267 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.Records;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.kernel.wire.LongTxn;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+
+/**
+ * Applies one entry with a {@link LongTxn}, over as many flushes as it needs. First a {@link
+ * LongDraft} decides all that will happen. Then the keys change one by one. Meanwhile the group
+ * serves no read, and begins no watch and no snapshot. So nobody sees a half, and after a crash the
+ * log does it all again.
+ *
+ * <p>No leader has promised memory to the entry. Instead a part is removed whenever new items need
+ * its memory.
+ *
+ * <pre>
+ *   the head of a COMMAND · the payload of LONG_TXN · the longest value u32
+ * </pre>
+ */
+public final class LongTransaction {
+
+  private static final int MAX_VALUE = LogEntry.OPERATION_PARTS + LongTxn.BYTES;
+
+  private static final int PAYLOAD_BYTES = MAX_VALUE + Integer.BYTES;
+
+  /** Of a part with results. It leaves room for its key in a slot of 256 KiB. */
+  private static final int RESULTS_PART_BYTES = (256 << 10) - 128;
+
+  /** What it changes. */
+  record Target(long group, Engine engine, SessionTable sessions, Slabs slabs, Drafts drafts) {}
+
+  private final Target target;
+  private final Engine engine;
+  private final Drafts drafts;
+  private final ByteBuffer entry = ByteBuffer.allocate(EntryCodec.HEADER_BYTES + PAYLOAD_BYTES);
+  private final LongDraft.Order order;
+  private final long[] hash = new long[1];
+  private final ValueRef part = new ValueRef();
+
+  /** Null while it waits for its turn. */
+  private @Nullable LongDraft made;
+
+  private int nextClause;
+  private int removedParts;
+  private int resultParts;
+  private int storedResultBytes;
+
+  /** Of the removed parts, less what the new items have used. */
+  private long creditBytes;
+
+  private boolean isChanging;
+  private boolean isStalled;
+  private boolean isDone;
+
+  /** Copies the entry that begins at an offset. */
+  LongTransaction(Target target, long version, ByteBuffer buffer, int offset) {
+    this.target = target;
+
+    engine = target.engine;
+    drafts = target.drafts;
+    Bytes.copy(buffer, offset, entry, 0, entry.capacity());
+    int fields = EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
+    order =
+        new LongDraft.Order(
+            HiddenKeys.id(entry, fields + LongTxn.KEY),
+            entry.getInt(fields + LongTxn.PARTS),
+            entry.getInt(fields + LongTxn.CLAUSES_BYTES),
+            entry.getInt(EntryCodec.HEADER_BYTES + MAX_VALUE),
+            version,
+            EntryCodec.logTimeMillis(entry, 0));
+  }
+
+  /** The payload of the entry for a client's well-formed payload. */
+  public static ByteBuffer payloadOf(ByteBuffer frame, int offset, int maxValueBytes) {
+    ByteBuffer payload = ByteBuffer.allocate(PAYLOAD_BYTES).putInt(MAX_VALUE, maxValueBytes);
+    LogEntry.putSessionless(payload, 0, ClientCommand.LONG_TXN);
+    Bytes.copy(frame, offset, payload, LogEntry.OPERATION_PARTS, LongTxn.BYTES);
+    return payload;
+  }
+
+  /** Goes on until it is done, has to wait, or has used the budget; returns the bytes used. */
+  int run(int budgetBytes, SnapshotRoom snapshot) {
+    LongTransaction holder = drafts.holder;
+    if (made == null) {
+      if (holder != null) {
+        drafts.isWanted = true;
+        isStalled = holder.isStalled;
+        return 0;
+      }
+      drafts.holder = this;
+      made = new LongDraft(engine, drafts.placement, target.group, order);
+    }
+    isStalled = false;
+    int usedBytes = 0;
+    while (usedBytes < budgetBytes && !isDone) {
+      int bytes = made.isMade() ? change(made, snapshot) : made.step();
+      if (bytes == 0) {
+        return usedBytes;
+      }
+      usedBytes += bytes;
+    }
+    return isDone && drafts.isWanted ? Math.max(usedBytes, budgetBytes) : usedBytes;
+  }
+
+  /** Changes at most one key; returns the work, or 0 if it has to wait. */
+  private int change(LongDraft decided, SnapshotRoom snapshot) {
+    if (!snapshot.mayChange()) {
+      return 0;
+    }
+    if (!isChanging) {
+      isChanging = true;
+      target.sessions.expire(order.logTimeMillis());
+    }
+    Draft draft = decided.draft();
+    if (decided.changes() && nextClause < draft.clauses().count()) {
+      return changeKey(decided, draft);
+    }
+    if (removedParts < order.parts() && !hasResultsToStore(decided)) {
+      return removePart(decided);
+    }
+    if (hasResultsToStore(decided)) {
+      return storeResults(decided, draft);
+    }
+    isDone = true;
+    return 1;
+  }
+
+  private int changeKey(LongDraft decided, Draft draft) {
+    int clause = nextClause;
+    if (!draft.changes(clause)) {
+      nextClause++;
+      return 1;
+    }
+    hash[0] = draft.hash(clause);
+    int item = draft.item(clause);
+    if (item == Draft.ABSENT) {
+      Clauses clauses = draft.clauses();
+      engine.delete(
+          hash[0], clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
+      nextClause++;
+      return LongDraft.KEY_WORK_BYTES;
+    }
+    long growthBytes = decided.growthBytes(hash[0], draft.items(), item);
+    if (creditBytes < growthBytes && removedParts < order.parts()) {
+      return removePart(decided);
+    }
+    int workBytes = store(draft.items(), item, growthBytes);
+    nextClause += isStalled ? 0 : 1;
+    return workBytes;
+  }
+
+  private boolean hasResultsToStore(LongDraft decided) {
+    return decided.changes()
+        && decided.hasLongResults()
+        && storedResultBytes < decided.draft().resultsLength();
+  }
+
+  private int storeResults(LongDraft decided, Draft draft) {
+    int mostBytes = Math.clamp(order.maxValueBytes(), 1, RESULTS_PART_BYTES);
+    int bytes = Math.min(mostBytes, draft.resultsLength() - storedResultBytes);
+    if (creditBytes < LongTxn.roomOf(bytes) && removedParts < order.parts()) {
+      return removePart(decided);
+    }
+    ByteBuffer key = decided.partKey(order.parts() + resultParts);
+    ByteBuffer item = ByteBuffer.allocate(Items.bytes(HiddenKeys.BYTES, bytes) + Long.BYTES);
+    Items.begin(item, 0, key, 0, HiddenKeys.BYTES, bytes);
+    Items.setHistory(item, 0, order.version(), order.version());
+    Items.setExpiry(item, 0, order.logTimeMillis() + LongTxn.PART_MILLIS);
+    Bytes.copy(draft.results(), storedResultBytes, item, Items.valueOffset(item, 0), bytes);
+    hash[0] = engine.hash(key, 0, HiddenKeys.BYTES);
+    int workBytes = store(item, 0, LongTxn.roomOf(bytes));
+    if (!isStalled) {
+      storedResultBytes += bytes;
+      resultParts++;
+    }
+    return workBytes;
+  }
+
+  /** Stores the item whose key has {@link #hash}; returns the work, or 0 if there is no memory. */
+  private int store(ByteBuffer buffer, int item, long growthBytes) {
+    int bytes = Items.slotBytes(buffer, item);
+    long slot = target.slabs.take(bytes, bytes);
+    isStalled = slot == Records.NONE || !engine.hasRoomForKeys(hash, 1);
+    if (isStalled) {
+      if (slot != Records.NONE) {
+        target.slabs.free(slot);
+      }
+      return 0;
+    }
+    engine.store(slot, hash[0], buffer, item);
+    creditBytes -= growthBytes;
+    return LongDraft.KEY_WORK_BYTES + bytes;
+  }
+
+  private int removePart(LongDraft decided) {
+    ByteBuffer key = decided.partKey(removedParts++);
+    long keyHash = engine.hash(key, 0, HiddenKeys.BYTES);
+    if (engine.get(keyHash, key, 0, HiddenKeys.BYTES, part)) {
+      creditBytes += part.length();
+      engine.delete(keyHash, key, 0, HiddenKeys.BYTES);
+    }
+    return LongDraft.KEY_WORK_BYTES;
+  }
+
+  /** When it {@linkplain #isDone is done}: the error for the client, or null. */
+  @Nullable
+  String refusal() {
+    return Objects.requireNonNull(made).refusal();
+  }
+
+  /** If there is no error: the payload of RESULTS, from 0 to its position. */
+  ByteBuffer results() {
+    LongDraft decided = Objects.requireNonNull(made);
+    ByteBuffer status = ByteBuffer.allocate(1 + Integer.BYTES);
+    if (decided.needsRoom()) {
+      return status.put((byte) LongTxn.NEEDS_ROOM);
+    }
+    return resultParts > 0
+        ? status.put((byte) LongTxn.RESULTS_IN_PARTS).putInt(resultParts)
+        : decided.draft().results();
+  }
+
+  /** It is done, or the state that it changes is given up. */
+  void end() {
+    if (made != null) {
+      drafts.holder = null;
+      drafts.isWanted = false;
+      made = null;
+    }
+  }
+
+  /** Has the entry, from 0. */
+  ByteBuffer entry() {
+    return entry;
+  }
+
+  /** {@link Engine#READY}, or what it waits for. */
+  long ticket() {
+    return made == null ? Engine.READY : made.ticket();
+  }
+
+  /** Whether the state is neither that before the entry, nor that after it. */
+  boolean isChanging() {
+    return isChanging && !isDone;
+  }
+
+  /** Whether there is no memory for the next item. */
+  boolean isStalled() {
+    return isStalled;
+  }
+
+  boolean isDone() {
+    return isDone;
+  }
+}

@@ -1,0 +1,416 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.Operation;
+import java.nio.ByteBuffer;
+
+/**
+ * What a group's log builds: keys, values and sessions. Everything here follows from the entries
+ * and from nothing else (no clock, no settings of this node), so that replicas are equal at equal
+ * index.
+ */
+public final class StateMachine implements EntryMachine {
+
+  private final Engine engine;
+  private final SessionTable sessions;
+  private final DueKeys dueKeys;
+  private final FreshTime freshTime;
+  private final Transactions transactions;
+  private final LongTransaction.Target target;
+  private final Versions versions = new Versions();
+  private final Operation operation = new Operation();
+  private final ValueRef current = new ValueRef();
+
+  /** The next entry, if it is a long transaction that has begun. */
+  private @Nullable LongTransaction running;
+
+  // What became of the last entry.
+  private long ticket = Engine.READY;
+  private int workBytes;
+  private boolean duplicate;
+  private ByteBuffer results = ByteBuffer.allocate(0);
+  private String refusal = "";
+
+  // What the entry needs that was prepared last; its key and value are in the operation.
+  private boolean isTransaction;
+  private int askedKind;
+  private long askedSession;
+  private long askedNumber;
+  private long askedLowest;
+  private int askedSessionsAtMost;
+
+  /** The engine's hash of the key of the command at hand. */
+  private long keyHash;
+
+  public StateMachine(
+      long group, Engine engine, Slabs slabs, SessionTable sessions, Drafts drafts) {
+    this.engine = engine;
+    this.sessions = sessions;
+    dueKeys = new DueKeys(engine);
+    freshTime = new FreshTime(engine);
+    transactions = new Transactions(engine, sessions, slabs, drafts.draft);
+    target = new LongTransaction.Target(group, engine, sessions, slabs, drafts);
+  }
+
+  @Override
+  public Engine engine() {
+    return engine;
+  }
+
+  @Override
+  public SessionTable sessions() {
+    return sessions;
+  }
+
+  @Override
+  public Versions versions() {
+    return versions;
+  }
+
+  @Override
+  public long ticket() {
+    return ticket;
+  }
+
+  @Override
+  public int workBytes() {
+    return workBytes;
+  }
+
+  /** The payload of RESULTS, from 0 to its position. It is valid until any group's next entry. */
+  public ByteBuffer results() {
+    return results;
+  }
+
+  /** The error for the client of a long transaction. */
+  public String refusal() {
+    return refusal;
+  }
+
+  public FreshTime freshTime() {
+    return freshTime;
+  }
+
+  /** Whether the last command applied had been applied before, so that its old answer was given. */
+  public boolean duplicate() {
+    return duplicate;
+  }
+
+  @Override
+  public void addKey(Ahead ahead, ByteBuffer buffer, int entry) {
+    if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
+      int key = entry + EntryCodec.HEADER_BYTES + LogEntry.OPERATION_PARTS;
+      ahead.add(buffer, key + 4, buffer.getInt(key));
+    }
+  }
+
+  // Preparing. A replica without memory waits before an entry, and stays equal to the others.
+
+  @Override
+  public Outcome prepare(
+      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    ticket = Engine.READY;
+    workBytes = 0;
+    askedKind = EntryCodec.kind(buffer, entry);
+    int code = askedKind == EntryCodec.COMMAND ? LogEntry.operation(buffer, payload) : 0;
+    isTransaction = code == ClientCommand.TXN;
+    if (isTransaction) {
+      return prepareTransaction(index, buffer, entry, snapshot);
+    }
+    if (code == ClientCommand.LONG_TXN) {
+      return runLong(index, buffer, entry, budgetBytes, snapshot);
+    }
+    if (askedKind == EntryCodec.COMMAND) {
+      askedSession = LogEntry.session(buffer, payload);
+      askedNumber = LogEntry.number(buffer, payload);
+      askedLowest = LogEntry.lowestUnanswered(buffer, payload);
+      parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
+    } else if (askedKind == EntryCodec.OPEN_SESSION) {
+      askedSessionsAtMost = LogEntry.sessionsAtMost(buffer, payload);
+    }
+    if (!mayHaveRoom()) {
+      return Outcome.NO_ROOM;
+    }
+    if (askedKind == EntryCodec.COMMAND) {
+      ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
+    }
+    boolean isReady = ticket == Engine.READY && giveToSnapshot(buffer, entry, snapshot);
+    return isReady ? Outcome.READY : Outcome.WAITS;
+  }
+
+  private Outcome prepareTransaction(
+      long index, ByteBuffer buffer, int entry, SnapshotRoom snapshot) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    transactions.flags(EntryCodec.flags(buffer, entry));
+    ticket = transactions.prefetch(index, buffer, payload, EntryCodec.payloadBytes(buffer, entry));
+    if (ticket != Engine.READY) {
+      return Outcome.WAITS;
+    }
+    transactions.draft(versions.at(index), EntryCodec.logTimeMillis(buffer, entry));
+    return transactions.giveToSnapshot(snapshot) ? Outcome.READY : Outcome.WAITS;
+  }
+
+  /** A long transaction makes its changes here. It is ready when only its answer is left. */
+  private Outcome runLong(
+      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+    if (running == null) {
+      running = new LongTransaction(target, versions.at(index), buffer, entry);
+    }
+    workBytes = running.run(budgetBytes, snapshot);
+    ticket = running.ticket();
+    return running.isDone() ? Outcome.READY : running.isStalled() ? Outcome.NO_ROOM : Outcome.WAITS;
+  }
+
+  /** For entries that change many keys; false if the snapshot has no room for all of them yet. */
+  private boolean giveToSnapshot(ByteBuffer buffer, int entry, SnapshotRoom snapshot) {
+    if (askedKind == EntryCodec.JUMP) {
+      return !engine.isSweeping(); // it may change any key
+    }
+    if (EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
+      return freshTime.giveToSnapshot(snapshot);
+    }
+    return askedKind != EntryCodec.NOOP
+        || dueKeys.giveToSnapshot(EntryCodec.logTimeMillis(buffer, entry), snapshot);
+  }
+
+  @Override
+  public boolean mayHaveRoom() {
+    return switch (askedKind) {
+      case EntryCodec.COMMAND ->
+          isTransaction
+              ? transactions.hasRoom()
+              : sessions.makeRoom(askedSession, askedNumber, askedLowest) && hasRoomForValue();
+      case EntryCodec.OPEN_SESSION -> sessions.hasRoomToOpen(askedSessionsAtMost);
+      default -> true;
+    };
+  }
+
+  private boolean hasRoomForValue() {
+    return !operation.stores() || engine.hasRoom(operation.keyLength(), operation.valueLength());
+  }
+
+  @Override
+  public @Nullable ByteBuffer begun() {
+    return running == null ? null : running.entry();
+  }
+
+  @Override
+  public boolean isChanging() {
+    return running != null && running.isChanging();
+  }
+
+  @Override
+  public void forgetBegun() {
+    if (running != null) {
+      running.end();
+      running = null;
+    }
+  }
+
+  // Applying.
+
+  @Override
+  public Outcome apply(long index, ByteBuffer buffer, int entry) {
+    if (running != null) {
+      return endLong(running);
+    }
+    if (isTransaction && !transactions.takeRoom()) {
+      return Outcome.NO_ROOM;
+    }
+    duplicate = false;
+    workBytes = EntryCodec.bytes(buffer, entry);
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    long beforeMillis = sessions.logTimeMillis();
+    long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
+    sessions.expire(logTimeMillis);
+    if (askedKind == EntryCodec.JUMP) {
+      jump(index, buffer, payload);
+    }
+    if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
+      // It leaves due keys to the next entry.
+      workBytes += freshTime.give(index, versions.at(index), beforeMillis, logTimeMillis);
+    } else if (askedKind == EntryCodec.NOOP) {
+      workBytes += dueKeys.removeSome(logTimeMillis);
+    }
+    return switch (askedKind) {
+      case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
+      case EntryCodec.JUMP -> Outcome.JUMPED;
+      case EntryCodec.COMMAND ->
+          isTransaction
+              ? applyTransaction(buffer, payload)
+              : applyCommand(versions.at(index), buffer);
+      case EntryCodec.OPEN_SESSION ->
+          sessions.open(
+                  LogEntry.sessionOpened(index, buffer, entry),
+                  LogEntry.window(buffer, payload),
+                  LogEntry.timeToLiveMillis(buffer, payload),
+                  askedSessionsAtMost)
+              ? Outcome.OPENED
+              : Outcome.TOO_MANY_SESSIONS;
+      case EntryCodec.CLOSE_SESSION ->
+          sessions.close(LogEntry.session(buffer, payload)) ? Outcome.OK : Outcome.SESSION_EXPIRED;
+      default -> throw new IllegalStateException("entry " + index + " has no kind: " + askedKind);
+    };
+  }
+
+  private void jump(long index, ByteBuffer payload, int offset) {
+    long sureVersion = payload.getLong(offset + Long.BYTES);
+    boolean hasDoubtful = sureVersion < versions.at(index - 1);
+    versions.jump(index, payload.getLong(offset));
+    if (hasDoubtful) {
+      new DoubtfulNumbers(engine, sureVersion, versions.at(index)).takeBack();
+      sessions.clear(); // they keep answers with such numbers
+    }
+  }
+
+  private Outcome applyCommand(long version, ByteBuffer payload) {
+    if (askedSession == 0) {
+      return execute(version, payload);
+    }
+    int admission = sessions.admit(askedSession, askedNumber, askedLowest);
+    if (admission != SessionTable.NEW) {
+      return notApplied(admission);
+    }
+    Outcome outcome = execute(version, payload);
+    sessions.remember(askedSession, askedNumber, answer(outcome), result(version, outcome));
+    return outcome;
+  }
+
+  /** The transaction has taken its room. */
+  private Outcome applyTransaction(ByteBuffer payload, int offset) {
+    long session = LogEntry.session(payload, offset);
+    long lowest = LogEntry.lowestUnanswered(payload, offset);
+    int admission =
+        session == 0
+            ? SessionTable.NEW
+            : sessions.admit(session, LogEntry.number(payload, offset), lowest);
+    Outcome outcome;
+    if (admission == SessionTable.NEW) {
+      outcome = transactions.commit();
+      results = transactions.results();
+    } else {
+      transactions.giveRoomBack();
+      outcome = notApplied(admission);
+    }
+    workBytes += transactions.workBytes();
+    return outcome;
+  }
+
+  private Outcome endLong(LongTransaction done) {
+    String problem = done.refusal();
+    refusal = problem == null ? "" : problem;
+    results = done.results();
+    forgetBegun();
+    return problem == null ? Outcome.RESULTS : Outcome.REFUSED;
+  }
+
+  private Outcome notApplied(int admission) {
+    return switch (admission) {
+      case SessionTable.EXPIRED -> Outcome.SESSION_EXPIRED;
+      case SessionTable.FORGOTTEN -> Outcome.ALREADY_ANSWERED;
+      case SessionTable.BEYOND_WINDOW -> Outcome.BEYOND_WINDOW;
+      default -> {
+        duplicate = true;
+        yield KeptResults.areIn(admission) ? Outcome.KEPT_RESULTS : outcome(admission);
+      }
+    };
+  }
+
+  /** What the answer to a command may say besides: the version that its key got, 0 if none. */
+  private long result(long version, Outcome outcome) {
+    return outcome == Outcome.OK && operation.stores() ? version : 0;
+  }
+
+  private Outcome execute(long version, ByteBuffer payload) {
+    keyHash = engine.hash(payload, operation.keyOffset(), operation.keyLength());
+    dueKeys.remove(
+        sessions.logTimeMillis(), keyHash, payload, operation.keyOffset(), operation.keyLength());
+    return switch (operation.code()) {
+      case ClientCommand.PUT -> put(version, payload);
+      case ClientCommand.DEL ->
+          engine.delete(keyHash, payload, operation.keyOffset(), operation.keyLength())
+              ? Outcome.OK
+              : Outcome.NOT_FOUND;
+      case ClientCommand.CAS -> holdsExpected(payload) ? put(version, payload) : Outcome.CAS_FAILED;
+      default -> throw new IllegalStateException("no operation has code " + operation.code());
+    };
+  }
+
+  private Outcome put(long version, ByteBuffer payload) {
+    PutStatus status =
+        engine.put(
+            keyHash,
+            payload,
+            operation.keyOffset(),
+            operation.keyLength(),
+            payload,
+            operation.valueOffset(),
+            operation.valueLength(),
+            version);
+    Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
+    return Outcome.OK;
+  }
+
+  private boolean holdsExpected(ByteBuffer payload) {
+    boolean present =
+        engine.get(keyHash, payload, operation.keyOffset(), operation.keyLength(), current);
+    if (present != operation.expectedPresent()) {
+      return false;
+    }
+    if (operation.expectedVersion() != 0) {
+      return current.changed() == operation.expectedVersion();
+    }
+    return !present
+        || (current.length() == operation.expectedLength()
+            && Bytes.equal(
+                current.buffer(),
+                current.offset(),
+                payload,
+                operation.expectedOffset(),
+                current.length()));
+  }
+
+  /** Entries were validated before they were appended, and checksummed since. */
+  private void parse(ByteBuffer payload, int offset, int length) {
+    String problem =
+        operation.parse(
+            LogEntry.operation(payload, offset),
+            payload,
+            offset + LogEntry.OPERATION_PARTS,
+            length - LogEntry.OPERATION_PARTS,
+            Integer.MAX_VALUE);
+    Check.that(problem == null, "a command in the log is well formed");
+  }
+
+  /** What a session table keeps of an outcome: the answer's code on the wire. */
+  public static int answer(Outcome outcome) {
+    return switch (outcome) {
+      case OK -> ClientAnswer.OK;
+      case NOT_FOUND -> ClientAnswer.NOT_FOUND;
+      case CAS_FAILED -> ClientAnswer.CAS_FAILED;
+      default -> throw new IllegalStateException(outcome + " is not an answer that is kept");
+    };
+  }
+
+  private static Outcome outcome(int answer) {
+    return switch (answer) {
+      case ClientAnswer.OK -> Outcome.OK;
+      case ClientAnswer.NOT_FOUND -> Outcome.NOT_FOUND;
+      case ClientAnswer.CAS_FAILED -> Outcome.CAS_FAILED;
+      default -> throw new IllegalStateException("no answer that is kept has code " + answer);
+    };
+  }
+}

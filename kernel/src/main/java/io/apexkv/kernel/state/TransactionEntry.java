@@ -1,0 +1,333 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.Proposal;
+import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.ClauseKind;
+import io.apexkv.kernel.wire.Clauses;
+import io.apexkv.kernel.wire.EntryCodec;
+import io.apexkv.kernel.wire.LockQueue;
+import io.apexkv.kernel.wire.Placement;
+import io.apexkv.kernel.wire.ResultCodes;
+import java.nio.ByteBuffer;
+
+/**
+ * Makes the log entry of a transaction, on the leader.
+ *
+ * <p>A leader must promise all memory that an entry may need. But the length of an appended value,
+ * and that of the results, depend on entries that are not applied yet. So the leader sets
+ * <i>bounds</i> from its present state, with some slack, and writes them into the entry. A
+ * transaction that would exceed a bound changes nothing on any replica, and is sent again.
+ *
+ * <p>Other nodes count the bytes of an entry as the memory that it will take. So the entry is
+ * padded to that size. Then no client fills memory faster than it fills the log. A RENEW is padded
+ * for each of its keys, so that a log of renewals takes no longer to read again than any other.
+ *
+ * <pre>
+ *   the head of a COMMAND · clauses · zeros
+ *   for each clause, the last one first: the bound of its key's value after it, u32
+ *   the bound of the results u32 · bytes of the clauses u32
+ * </pre>
+ */
+public final class TransactionEntry {
+
+  /** A value may grow by a quarter and so many bytes while a transaction waits in the log. */
+  private static final int SLACK_BYTES = 256;
+
+  /** So many more APPENDs of the same length may come first. */
+  private static final int SLACK_APPENDS = 16;
+
+  /** What a key takes besides its item: its places in the table and in the tree, and padding. */
+  private static final int KEY_BYTES = 60;
+
+  private static final int LAST_FIELDS_BYTES = 8;
+
+  private final int maxValueBytes;
+  private final Clauses clauses = new Clauses();
+  private final long[] hashes = new long[Clauses.MOST];
+  private final int[] storedLengths = new int[Clauses.MOST];
+  private final int[] bounds = new int[Clauses.MOST];
+  private final ValueRef value = new ValueRef();
+  private ByteBuffer payload = ByteBuffer.allocate(0);
+  private int clausesOffset;
+  private int clausesBytes;
+  private int resultsBound;
+
+  /** The work that a RENEW would do now. */
+  private int renewalBytes;
+
+  /** The sizes of the slots that the transaction may need. */
+  private final int[] slotBytes = new int[Clauses.MOST + 1];
+
+  private int slots;
+
+  /** Whether it is {@linkplain Room upkeep}. */
+  private boolean isUpkeep;
+
+  public TransactionEntry(Limits limits) {
+    maxValueBytes = limits.maxValueBytes();
+  }
+
+  /** Bytes of the clauses of the entry whose payload ends here. */
+  static int clausesBytes(ByteBuffer entry, int end) {
+    return entry.getInt(end - 4);
+  }
+
+  static int resultsBound(ByteBuffer entry, int end) {
+    return entry.getInt(end - LAST_FIELDS_BYTES);
+  }
+
+  static int valueBound(ByteBuffer entry, int end, int clause) {
+    return entry.getInt(boundAt(end, clause));
+  }
+
+  private static int boundAt(int end, int clause) {
+    return end - LAST_FIELDS_BYTES - 4 * (clause + 1);
+  }
+
+  /** Takes up a client's transaction; returns the error for the client, or null. */
+  public @Nullable String parse(ByteBuffer frame, int offset, int length, Placement placement) {
+    clausesOffset = offset;
+    clausesBytes = length;
+    String refusal = clauses.parse(frame, offset, length, maxValueBytes);
+    if (refusal != null) {
+      return refusal;
+    }
+    int excessBytes = unpaddedBytes() - mostPayloadBytes();
+    if (excessBytes > 0) {
+      return "TOO_LARGE: this transaction may have "
+          + (length - excessBytes)
+          + " bytes, but has "
+          + length
+          + "; split it";
+    }
+    return placement.partitions() == 1 ? null : groupsProblem(placement);
+  }
+
+  /** The clauses that were parsed last. */
+  public Clauses clauses() {
+    return clauses;
+  }
+
+  private @Nullable String groupsProblem(Placement placement) {
+    long first = groupOf(0, placement);
+    for (int i = 1; i < clauses.count(); i++) {
+      if (groupOf(i, placement) != first) {
+        return "REFUSED: all keys of a transaction must be in one group, but these are in groups "
+            + first
+            + " and "
+            + groupOf(i, placement)
+            + "; give them the same part in braces, as in order:{42}:items and order:{42}:total";
+      }
+    }
+    return null;
+  }
+
+  private long groupOf(int clause, Placement placement) {
+    return placement.groupOf(
+        clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
+  }
+
+  private int unpaddedBytes() {
+    return LogEntry.OPERATION_PARTS + clausesBytes + 4 * clauses.count() + LAST_FIELDS_BYTES;
+  }
+
+  /** No entry is longer than the longest compare-and-set, for which all buffers are made. */
+  private int mostPayloadBytes() {
+    return 2 * maxValueBytes + Limits.MAX_KEY_BYTES + 128 - EntryCodec.HEADER_BYTES;
+  }
+
+  /** What a transaction may store and return: no more than the longest PUT stores. */
+  private int mostBytes() {
+    return Limits.MAX_KEY_BYTES + maxValueBytes;
+  }
+
+  /**
+   * Sets the bounds from a group's present state; returns the error for the client, or null.
+   *
+   * @param keepsResults whether a session will keep the results
+   */
+  public @Nullable String bound(Engine engine, boolean keepsResults) {
+    boolean mayGrow = false;
+    boolean stores = false;
+    for (int i = 0; i < clauses.count(); i++) {
+      ClauseKind kind = clauses.kind(i);
+      hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      boolean isFound = kind.keepsValue() && find(engine, i);
+      storedLengths[i] = isFound ? value.length() : 0;
+      mayGrow |= mayGrow(kind, isFound);
+      stores |= kind.stores();
+    }
+    isUpkeep = stores && !mayGrow;
+    int last = clauses.count() - 1;
+    boolean renews = clauses.kind(last) == ClauseKind.RENEW && find(engine, last);
+    renewalBytes = renews ? LeaseKeys.workBytes(engine, value.lease(), value) : 0;
+    long leastBytes = measure(false);
+    for (int i = 0; i < clauses.count(); i++) {
+      if (bounds[i] > maxValueBytes) {
+        return "TOO_LARGE: a value has at most "
+            + maxValueBytes
+            + " bytes, the transaction would make one of "
+            + bounds[i];
+      }
+    }
+    if (leastBytes > mostBytes()) {
+      return "TOO_LARGE: a transaction stores and returns at most "
+          + mostBytes()
+          + " bytes in both branches together, this one "
+          + leastBytes
+          + "; split it";
+    }
+    if (measure(true) > mostBytes()) {
+      measure(false);
+    }
+    listSlots(keepsResults);
+    if (!keepsResults) {
+      resultsBound = mostBytes() + Clauses.MOST * ResultCodes.ITEM_BYTES + 1; // it costs nothing
+    }
+    return null;
+  }
+
+  /** Whether a clause may take memory for good: for its item, or for a long result. */
+  private boolean mayGrow(ClauseKind kind, boolean isFound) {
+    return switch (kind) {
+      case RENEW_LOCK, UNLOCK, PERSIST -> false;
+      case EXPIRE, EXPIRE_IF -> isFound && value.expiresAtMillis() == Items.NEVER;
+      default -> kind.stores() || kind == ClauseKind.GET;
+    };
+  }
+
+  /** Nobody waits for a key here. If the guess is too low, the key is at hand the next time. */
+  private boolean find(Engine engine, int clause) {
+    ByteBuffer frame = clauses.buffer();
+    int key = clauses.keyOffset(clause);
+    int keyLength = clauses.keyLength(clause);
+    return engine.prefetch(frame, key, keyLength) == Engine.READY
+        && engine.get(hashes[clause], frame, key, keyLength, value);
+  }
+
+  /** Sets the bounds; returns the bytes of all keys and values that are stored or returned. */
+  private long measure(boolean withSlack) {
+    long bytes = 0;
+    int thenBytes = 1;
+    int elseBytes = 1;
+    for (int i = 0; i < clauses.count(); i++) {
+      ClauseKind kind = clauses.kind(i);
+      bounds[i] = valueBound(i, withSlack);
+      bytes += kind.stores() ? clauses.keyLength(i) + bounds[i] : 0;
+      bytes += kind == ClauseKind.GET ? bounds[i] : 0;
+      thenBytes += clauses.section(i) == Clauses.THEN ? resultBytes(i) : 0;
+      elseBytes += clauses.section(i) == Clauses.ELSE ? resultBytes(i) : 0;
+    }
+    resultsBound = Math.max(thenBytes, elseBytes);
+    return bytes;
+  }
+
+  private int valueBound(int clause, boolean withSlack) {
+    ClauseKind kind = clauses.kind(clause);
+    int own = ownBytes(clause);
+    if (!kind.keepsValue()) {
+      return kind == ClauseKind.INCR ? Math.min(Decimal.MOST_BYTES, maxValueBytes) : own;
+    }
+    int previous = clauses.previous(clause, hashes);
+    int stored = storedLengths[clause];
+    int slack = withSlack ? stored / 4 + SLACK_BYTES + SLACK_APPENDS * own : 0;
+    int bound = (previous < 0 ? stored + slack : bounds[previous]) + own;
+    return withSlack ? Math.min(bound, maxValueBytes) : bound;
+  }
+
+  /** What a clause itself adds to a value. */
+  private int ownBytes(int clause) {
+    boolean isLock = clauses.kind(clause) == ClauseKind.LOCK;
+    return isLock ? LockQueue.GROWTH_BYTES : clauses.valueLength(clause);
+  }
+
+  private int resultBytes(int clause) {
+    return switch (clauses.kind(clause)) {
+      case ABSENT, VALUE, VERSION, PRESENT, FENCE, LEASE -> 0;
+      case GET -> ResultCodes.ITEM_BYTES + bounds[clause];
+      case DEL, EXPIRE, EXPIRE_IF, PERSIST, RENEW, REVOKE, UNLOCK -> 1;
+      case PUT, PUT_KEEP_TTL, INCR, APPEND, TTL, GRANT, PUT_LEASED, LOCK, RENEW_LOCK ->
+          ResultCodes.NUMBER_BYTES;
+    };
+  }
+
+  private void listSlots(boolean keepsResults) {
+    slots = 0;
+    for (int i = 0; i < clauses.count(); i++) {
+      if (clauses.kind(i).stores()) {
+        slotBytes[slots++] = promisedBytes(clauses, i, bounds[i]);
+      }
+    }
+    if (keepsResults && KeptResults.slotBytes(resultsBound) > 0) {
+      slotBytes[slots++] = KeptResults.slotBytes(resultsBound);
+    }
+  }
+
+  /** The slot that is promised to a clause that stores. */
+  static int promisedBytes(Clauses clauses, int clause, int valueBound) {
+    boolean mayExpire = clauses.kind(clause) != ClauseKind.PUT || clauses.number(clause) != 0;
+    int expiryBytes = mayExpire ? Items.EXPIRY_SLOT_BYTES : 0;
+    int leaseBytes = clauses.kind(clause).mayLease() ? Items.LEASE_SLOT_BYTES : 0;
+    return Items.bytes(clauses.keyLength(clause), valueBound) + expiryBytes + leaseBytes;
+  }
+
+  /** How many slots the transaction may need. */
+  public int slots() {
+    return slots;
+  }
+
+  public int slotBytes(int slot) {
+    return slotBytes[slot];
+  }
+
+  /** The {@link Room} that it may need, in a session that has to grow. */
+  public long room(int sessionBytes) {
+    int bytes = 0;
+    for (int i = 0; i < slots; i++) {
+      bytes += slotBytes[i];
+    }
+    if (slots == 0) {
+      return Room.of(0, 0, sessionBytes);
+    }
+    bytes = Math.min(bytes, mostBytes());
+    return isUpkeep ? Room.ofUpkeep(bytes, sessionBytes) : Room.ofSlots(bytes, sessionBytes);
+  }
+
+  /** Memory that it may take for good. A value that is copied, as by APPEND, is freed. */
+  private int growthBytes() {
+    int bytes = 0;
+    for (int i = 0; i < slots; i++) {
+      bytes += slotBytes[i] + KEY_BYTES;
+    }
+    for (int i = 0; i < clauses.count(); i++) {
+      ClauseKind kind = clauses.kind(i);
+      bytes -= kind.stores() && kind.keepsValue() ? bounds[i] - ownBytes(i) : 0;
+    }
+    return bytes;
+  }
+
+  /** Makes the entry, behind the head of a COMMAND that begins at an offset. */
+  public void propose(ByteBuffer head, int offset, Proposal proposal) {
+    int end = unpaddedBytes();
+    if (payload.capacity() < end) {
+      payload = ByteBuffer.allocate(Math.min(2 * end, mostPayloadBytes()));
+    }
+    Bytes.copy(head, offset, payload, 0, LogEntry.OPERATION_PARTS);
+    Bytes.copy(clauses.buffer(), clausesOffset, payload, LogEntry.OPERATION_PARTS, clausesBytes);
+    for (int i = 0; i < clauses.count(); i++) {
+      payload.putInt(boundAt(end, i), bounds[i]);
+    }
+    payload.putInt(end - LAST_FIELDS_BYTES, resultsBound).putInt(end - 4, clausesBytes);
+    int paddedBytes = Math.max(growthBytes(), renewalBytes);
+    int zeros = Math.clamp(paddedBytes, end, mostPayloadBytes()) - end;
+    proposal
+        .set(EntryCodec.COMMAND, payload, 0, end)
+        .pad(LogEntry.OPERATION_PARTS + clausesBytes, zeros);
+  }
+}

@@ -1,0 +1,207 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.Records;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.wire.Clauses;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Applies the transactions of a group, each completely or not at all. All that may have to wait
+ * comes first, and changes nothing that anybody can see:
+ *
+ * <ol>
+ *   <li>{@link #prefetch} makes the keys resident.
+ *   <li>{@link #draft} computes the new items and the results.
+ *   <li>{@link #giveToSnapshot} saves the old items, if a snapshot needs them.
+ *   <li>{@link #takeRoom} takes all memory.
+ *   <li>{@link #commit} cannot fail. Or else {@link #giveRoomBack}.
+ * </ol>
+ *
+ * <p>After a wait the steps begin again, because other groups have used the {@link Draft}.
+ */
+final class Transactions {
+
+  private final Engine engine;
+  private final SessionTable sessions;
+  private final Slabs slabs;
+  private final Draft draft;
+  private final LeaseKeys leaseKeys;
+
+  /** The entry whose keys are being fetched, and how many of them are resident. */
+  private long fetchedIndex;
+
+  private int fetchedKeys;
+
+  // What the last draft needs; a stalled replica asks for it again when the entry has left memory.
+  private long session;
+  private long number;
+  private long lowestUnanswered;
+  private int items;
+  private int count;
+  private int leaseWorkBytes;
+
+  // By slot: first those of the items, in the order of their clauses, and then that of the results.
+  private long[] hashes = new long[0];
+  private int[] neededBytes = new int[0];
+  private int[] promisedBytes = new int[0];
+  private long[] slots = new long[0];
+
+  Transactions(Engine engine, SessionTable sessions, Slabs slabs, Draft draft) {
+    this.engine = engine;
+    this.sessions = sessions;
+    this.slabs = slabs;
+    this.draft = draft;
+    leaseKeys = new LeaseKeys(engine);
+  }
+
+  /** Takes up the flags in the header of the next entry. */
+  void flags(int flags) {
+    draft.flags(flags);
+  }
+
+  /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
+  long prefetch(long index, ByteBuffer entry, int payload, int length) {
+    Clauses clauses = draft.parse(entry, payload, length);
+    session = LogEntry.session(entry, payload);
+    number = LogEntry.number(entry, payload);
+    lowestUnanswered = LogEntry.lowestUnanswered(entry, payload);
+    fetchedKeys = index == fetchedIndex ? fetchedKeys : 0;
+    fetchedIndex = index;
+    for (; fetchedKeys < clauses.count(); fetchedKeys++) {
+      long ticket =
+          engine.prefetch(entry, clauses.keyOffset(fetchedKeys), clauses.keyLength(fetchedKeys));
+      if (ticket != Engine.READY) {
+        return ticket;
+      }
+    }
+    return Engine.READY;
+  }
+
+  /** Computes what the entry would do, and what it needs. */
+  void draft(long version, long logTimeMillis) {
+    draft.make(engine, version, logTimeMillis);
+    count = 0;
+    leaseWorkBytes = 0;
+    for (int i = 0; i < draft.clauses().count(); i++) {
+      if (draft.changes(i) && draft.item(i) != Draft.ABSENT) {
+        need(draft.hash(i), Items.slotBytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
+      }
+    }
+    items = count;
+    int resultsBytes = KeptResults.slotBytes(draft.resultsLength());
+    if (session != 0 && resultsBytes > 0 && !draft.isOutgrown()) {
+      need(0, resultsBytes, KeptResults.slotBytes(draft.resultsBound()));
+    }
+  }
+
+  private void need(long hash, int bytes, int promised) {
+    if (count == slots.length) {
+      int capacity = 2 * count + 2;
+      hashes = Arrays.copyOf(hashes, capacity);
+      neededBytes = Arrays.copyOf(neededBytes, capacity);
+      promisedBytes = Arrays.copyOf(promisedBytes, capacity);
+      slots = new long[capacity];
+    }
+    hashes[count] = hash;
+    neededBytes[count] = bytes;
+    promisedBytes[count++] = promised;
+  }
+
+  /** Gives a snapshot the items that will change; false if it has no room for all of them yet. */
+  boolean giveToSnapshot(SnapshotRoom snapshot) {
+    Clauses clauses = draft.clauses();
+    for (int i = 0; engine.isSweeping() && i < clauses.count(); i++) {
+      if (draft.changes(i)) {
+        if (!snapshot.mayChange()) {
+          return false;
+        }
+        engine.giveToSweep(
+            draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      }
+    }
+    long lease = draft.changedLease();
+    return lease == Items.NO_LEASE || leaseKeys.giveToSnapshot(lease, snapshot);
+  }
+
+  /** Takes all memory that the draft needs; false, and none is taken, if there is too little. */
+  boolean takeRoom() {
+    if (!sessions.makeRoom(session, number, lowestUnanswered)) {
+      return false;
+    }
+    for (int i = 0; i < count; i++) {
+      slots[i] = slabs.take(neededBytes[i], promisedBytes[i]);
+      if (slots[i] == Records.NONE) {
+        free(i);
+        return false;
+      }
+    }
+    if (!engine.hasRoomForKeys(hashes, items)) {
+      giveRoomBack();
+      return false;
+    }
+    return true;
+  }
+
+  /** Whether {@link #takeRoom} would succeed now, for the last draft of this group. */
+  boolean hasRoom() {
+    boolean hasRoom = takeRoom();
+    free(hasRoom ? count : 0);
+    return hasRoom;
+  }
+
+  /** The transaction is not applied. */
+  void giveRoomBack() {
+    free(count);
+  }
+
+  private void free(int taken) {
+    for (int i = taken - 1; i >= 0; i--) {
+      slabs.free(slots[i]);
+    }
+  }
+
+  /** Makes the draft the state. One that is outgrown leaves no trace, so that it can be retried. */
+  Outcome commit() {
+    if (draft.isOutgrown()) {
+      return Outcome.OUTGROWN;
+    }
+    Clauses clauses = draft.clauses();
+    int next = 0;
+    for (int i = 0; i < clauses.count(); i++) {
+      if (draft.changes(i) && draft.item(i) == Draft.ABSENT) {
+        engine.delete(draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      } else if (draft.changes(i)) {
+        engine.store(slots[next++], draft.hash(i), draft.items(), draft.item(i));
+      }
+    }
+    changeLease(draft.changedLease(), draft.changedLeaseEndMillis());
+    if (session != 0) {
+      long slot = count > items ? slots[items] : Records.NONE;
+      sessions.rememberResults(session, number, slot, draft.results(), draft.resultsLength());
+    }
+    return Outcome.RESULTS;
+  }
+
+  /** The results of the draft, from 0 to the position. */
+  ByteBuffer results() {
+    return draft.results();
+  }
+
+  private void changeLease(long lease, long endMillis) {
+    if (lease != Items.NO_LEASE) {
+      leaseWorkBytes =
+          endMillis == Draft.REVOKED ? leaseKeys.revoke(lease) : leaseKeys.renew(lease, endMillis);
+    }
+  }
+
+  /** The work of the last transaction, in bytes of entries that would take as long. */
+  int workBytes() {
+    return draft.workBytes() + leaseWorkBytes;
+  }
+}

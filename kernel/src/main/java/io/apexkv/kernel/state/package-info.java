@@ -1,0 +1,26 @@
+/**
+ * What an entry does. Everything here follows from the entries alone, so replicas are equal at an
+ * equal index. Nothing here knows a client or a leader.
+ *
+ * <ul>
+ *   <li>An {@code EntryMachine} prepares and applies entries. {@code StateMachine} is that of
+ *       partitions and of group 0, and {@code RegisterMachine} that of the local group.
+ *   <li>{@code LogEntry} and {@code TransactionEntry} have the formats of entries, and {@code Room}
+ *       what one may need.
+ *   <li>{@code Transactions} applies a {@code Draft} at once. A {@code LongTransaction} takes
+ *       several flushes.
+ *   <li>{@code DueKeys}, {@code LeaseKeys}, {@code FreshTime} and {@code DoubtfulNumbers} change
+ *       many keys for one entry.
+ * </ul>
+ *
+ * <p>Words:
+ *
+ * <ul>
+ *   <li><b>log time</b>: the time that entries carry. It is the only clock here.
+ *   <li><b>due</b>: log time has reached a key's expiry time.
+ *   <li><b>version</b>: the index of an entry plus an offset, which a <b>jump</b> raises.
+ *   <li><b>draft</b>: the results and the new items of a transaction, before anything changes.
+ *   <li><b>part</b>: a hidden key with a piece of a long transaction.
+ * </ul>
+ */
+package io.apexkv.kernel.state;
