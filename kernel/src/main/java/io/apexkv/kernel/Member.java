@@ -10,8 +10,11 @@ import io.apexkv.kernel.wire.Configuration;
  */
 public record Member(int node, String address) implements Configuration.Server {
 
+  /** The highest id of a server. */
+  public static final int MAX_NODE = 0xFFFF;
+
   public Member {
-    if (node < 1 || node > 0xFFFF) {
+    if (node < 1 || node > MAX_NODE) {
       throw new IllegalArgumentException("a node id is 1 to 65535, but got " + node);
     }
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -30,8 +31,10 @@ public interface Memory {
   void give(ByteBuffer chunk);
 
   /**
-   * Raises the budget, for the messages of a server that has joined. Only the hosts of clusters
-   * that never grow may ignore it.
+   * Raises the budget, for the messages of a server that has joined. A host whose cluster can grow
+   * must implement this.
    */
-  default void extend(int chunks) {}
+  default void extend(int chunks) {
+    Check.that(chunks == 0, "the memory of a cluster that grows can be extended", chunks);
+  }
 }

@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 public final class ForwardLink {
 
   private final int node;
-  private final int appendBytes;
   private final Outbox outbox;
 
   /** By peer: the boot counter that its handshake told; 0 while it is not connected. */
@@ -26,7 +25,6 @@ public final class ForwardLink {
 
   public ForwardLink(Config config, Outbox outbox) {
     node = config.node();
-    appendBytes = config.limits().appendBytes();
     this.outbox = outbox;
   }
 
@@ -59,8 +57,7 @@ public final class ForwardLink {
 
   /** Whether a frame of so many bytes would be sent now, either way. */
   public boolean hasRoom(int peer, int length) {
-    int left = outbox.room(peer) - Forward.FIXED_BYTES - length;
-    return left >= Math.max(appendBytes, outbox.wantedBytes(peer)) + Outbox.SMALL_MESSAGES_BYTES;
+    return outbox.roomBesideRaft(peer) >= Forward.FIXED_BYTES + length;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.apexkv.kernel.map;
 
 import static io.apexkv.kernel.map.FieldReader.require;
 
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.List;
  * docs/reference/map-format.md}.
  */
 public final class KeyspaceCodec {
-  private static final int MAX_SERVER_ID = 0xFFFF;
 
   private KeyspaceCodec() {}
 
@@ -192,7 +192,7 @@ public final class KeyspaceCodec {
     while (in.hasMore() && table.size() < Keyspace.PARTITIONS) {
       List<Integer> servers = new ArrayList<>();
       while (servers.size() < copies) {
-        servers.add(in.intUpTo(MAX_SERVER_ID));
+        servers.add(in.intUpTo(Member.MAX_NODE));
       }
       table.add(servers);
     }
@@ -214,7 +214,7 @@ public final class KeyspaceCodec {
     List<KeyspaceReport.Clock> clocks = new ArrayList<>();
     for (FieldReader table = in.row(); table.hasMore(); ) {
       require(clocks.size() < ClusterMap.MAX_PEERS);
-      clocks.add(new KeyspaceReport.Clock(table.intUpTo(MAX_SERVER_ID), table.bits()));
+      clocks.add(new KeyspaceReport.Clock(table.intUpTo(Member.MAX_NODE), table.bits()));
     }
     if (!in.hasMore()) {
       return new KeyspaceReport(wallMillis, lastStamp, holdings, counts, clocks);

@@ -4,6 +4,7 @@ import static io.apexkv.kernel.map.FieldReader.require;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Identity;
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.swim.Opinion;
@@ -23,7 +24,6 @@ import java.util.List;
 public final class MapCodec {
 
   private static final int FORMAT = 1;
-  private static final int MAX_SERVER_ID = 0xFFFF;
 
   private static final int JOIN = 1;
   private static final int LEAVE = 2;
@@ -116,7 +116,7 @@ public final class MapCodec {
     try {
       FieldReader in = new FieldReader(buffer, offset, length);
       long version = in.longUpTo(Long.MAX_VALUE);
-      int mapLeader = in.intUpTo(MAX_SERVER_ID);
+      int mapLeader = in.intUpTo(Member.MAX_NODE);
       List<Integer> connected = ids(in.row());
       ClusterMap map = map(in.row());
       List<Opinion> opinions = new ArrayList<>();
@@ -213,13 +213,13 @@ public final class MapCodec {
     List<Integer> servers = new ArrayList<>();
     while (in.hasMore()) {
       require(servers.size() <= Config.MAX_GROUPS);
-      servers.add(in.intUpTo(MAX_SERVER_ID));
+      servers.add(in.intUpTo(Member.MAX_NODE));
     }
     return servers;
   }
 
   private static Opinion opinion(FieldReader in) {
-    int server = in.intUpTo(MAX_SERVER_ID);
+    int server = in.intUpTo(Member.MAX_NODE);
     Opinion.State state = OPINIONS[in.intUpTo(OPINIONS.length - 1)];
     return new Opinion(server, state, in.longUpTo(Long.MAX_VALUE), ids(in.row()));
   }
@@ -243,7 +243,7 @@ public final class MapCodec {
 
   private static ClusterMap map(FieldReader in) {
     require(in.bits() == FORMAT);
-    int highestServer = in.intUpTo(MAX_SERVER_ID);
+    int highestServer = in.intUpTo(Member.MAX_NODE);
     long highestReplica = in.longUpTo(Long.MAX_VALUE);
     Policy policy = policy(in.row());
     List<ServerRow> servers = new ArrayList<>();
@@ -295,7 +295,7 @@ public final class MapCodec {
   }
 
   private static ServerRow server(FieldReader in) {
-    int id = in.intUpTo(MAX_SERVER_ID);
+    int id = in.intUpTo(Member.MAX_NODE);
     String address = in.text();
     String zone = in.text();
     int virtualNodes = in.intUpTo(ServerRow.MAX_VIRTUAL_NODES);
@@ -315,7 +315,7 @@ public final class MapCodec {
   private static List<Row> replicas(FieldReader in) {
     List<Row> rows = new ArrayList<>();
     while (in.hasMore()) {
-      int serverAndVotes = in.intUpTo(MAX_SERVER_ID << 2 | 3);
+      int serverAndVotes = in.intUpTo(Member.MAX_NODE << 2 | 3);
       int server = serverAndVotes >> 2;
       long replica = in.bits();
       require(server > 0 && Configuration.isIdOn(server, replica));

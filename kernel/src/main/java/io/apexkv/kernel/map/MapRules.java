@@ -1,6 +1,7 @@
 package io.apexkv.kernel.map;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.ClusterMap.Policy;
 import io.apexkv.kernel.map.ServerRow.State;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -36,7 +37,6 @@ public final class MapRules {
     }
   }
 
-  private static final int MAX_SERVER_ID = 0xFFFF;
   private static final int MAX_PORT = 0xFFFF;
 
   private MapRules() {}
@@ -129,7 +129,7 @@ public final class MapRules {
     if (map.servers().size() >= Config.MAX_SERVERS) {
       return "the cluster has " + Config.MAX_SERVERS + " servers, the most; remove one first";
     }
-    if (map.highestServer() >= MAX_SERVER_ID) {
+    if (map.highestServer() >= Member.MAX_NODE) {
       return "the server ids up to 65535 are used up; restore a backup into a new cluster";
     }
     return problemOfLabels(join.zone(), join.virtualNodes());

@@ -89,7 +89,7 @@ final class LogRecovery implements RecoverySink {
 
   @Override
   public void hardState(long group, long term, long votedFor) {
-    groups.recoverHardState(group, term, votedFor);
+    groups.group(group).recovery().hardState(term, votedFor);
   }
 
   @Override
@@ -100,19 +100,19 @@ final class LogRecovery implements RecoverySink {
   @Override
   public void start(long group, long firstIndex, long termBefore) {
     replayOrder.begins(place(group), firstIndex);
-    groups.recoverStart(group, firstIndex, termBefore);
+    groups.group(group).recovery().start(firstIndex, termBefore);
   }
 
   @Override
   public void truncate(long group, long fromIndex) {
-    groups.recoverTruncate(group, fromIndex);
+    groups.group(group).recovery().truncate(fromIndex);
     replayOrder.truncate(place(group), fromIndex);
   }
 
   @Override
   public void entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
-    if (!groups.recoverEntries(group, count, buffer, offset)) {
+    if (!groups.group(group).recovery().entries(count, buffer, offset)) {
       owner.halt(
           HaltReason.OUT_OF_MEMORY,
           "the log's tail does not fit into memory; give the node more memory");

@@ -43,6 +43,7 @@ public final class Outbox {
 
   private final ClusterId cluster;
   private final Memory memory;
+  private final int appendBytes;
   private final Crc crc = new Crc();
 
   /** The way to one other server. */
@@ -85,6 +86,7 @@ public final class Outbox {
   /** An outbox to every member but the node itself; memory is taken with the first frame. */
   public Outbox(Config config) {
     cluster = config.cluster();
+    appendBytes = config.limits().appendBytes();
     memory = config.memory();
     for (Member member : config.members()) {
       if (member.node() != config.node()) {
@@ -183,6 +185,11 @@ public final class Outbox {
   /** The most that an append to this peer {@linkplain #want wants}. */
   public int wantedBytes(int peer) {
     return slotOf(peer).wantedBytes;
+  }
+
+  /** The {@link #room} that is left if Raft keeps enough for an append and for small messages. */
+  public int roomBesideRaft(int peer) {
+    return room(peer) - Math.max(appendBytes, wantedBytes(peer)) - SMALL_MESSAGES_BYTES;
   }
 
   /**

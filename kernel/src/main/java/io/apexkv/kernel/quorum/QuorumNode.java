@@ -133,7 +133,7 @@ public final class QuorumNode {
    * Begins a client's GET, PUT or DEL.
    *
    * @param connection the requests of one connection and key take effect in their order
-   * @param request parsed from the frame; its key has at most {@link KeyspaceFrames#MAX_KEY_BYTES}
+   * @param request parsed from the frame; its key has at most {@code KeyspaceFrames.MAX_KEY_BYTES}
    * @return null, and the listener will hear the result; or else the whole message of an error
    */
   public @Nullable String begin(

@@ -14,7 +14,6 @@ final class RowWriter {
   static final int NO_ROOM = Outbox.NO_ROOM;
 
   private final int node;
-  private final int appendBytes;
   private final Outbox outbox;
 
   final FrameNumbers numbers = new FrameNumbers();
@@ -32,7 +31,6 @@ final class RowWriter {
 
   RowWriter(Config config, Outbox outbox) {
     node = config.node();
-    appendBytes = config.limits().appendBytes();
     this.outbox = outbox;
   }
 
@@ -45,8 +43,7 @@ final class RowWriter {
     peer = toPeer;
     kind = frameKind;
     usedBytes = 0;
-    int leftBytes = Math.max(appendBytes, outbox.wantedBytes(peer)) + Outbox.SMALL_MESSAGES_BYTES;
-    roomBytes = outbox.room(peer) - (kind == PeerFrame.HOLDINGS ? 0 : leftBytes);
+    roomBytes = kind == PeerFrame.HOLDINGS ? outbox.room(peer) : outbox.roomBesideRaft(peer);
   }
 
   /** Adds a row; returns where it is to be written in {@link #buffer}, or {@link #NO_ROOM}. */

@@ -215,6 +215,13 @@ final class AppendReceiver {
       listener.trace(Trace.TRUNCATED, group, index, log.lastIndex());
       log.truncateFrom(index);
     }
+    boolean fits = hasRoomFor(buffer, at) && log.appendEncoded(buffer, at);
+    took |= fits;
+    return fits;
+  }
+
+  /** A follower's gate: whether its disk and the log's budget take a leader's entry. */
+  private boolean hasRoomFor(ByteBuffer buffer, int at) {
     // The first entry of a term is what reads wait for, and small: a full disk has room for it.
     boolean first =
         (EntryCodec.kind(buffer, at) == EntryCodec.NOOP
@@ -228,11 +235,7 @@ final class AppendReceiver {
     // An uncommitted entry keeps its leader's log from forgetting. Two nodes that each refuse the
     // other's entries would wait for ever.
     isAllowed |= vainOffers == OVERDUE_OFFERS && room.takesOverdue();
-    boolean fits =
-        (first || (isAllowed && room.takes(EntryCodec.bytes(buffer, at))))
-            && log.appendEncoded(buffer, at);
-    took |= fits;
-    return fits;
+    return first || (isAllowed && room.takes(EntryCodec.bytes(buffer, at)));
   }
 
   /** Entries behind what was verified may still conflict with the leader's. */

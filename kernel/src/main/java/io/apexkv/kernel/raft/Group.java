@@ -3,6 +3,7 @@ package io.apexkv.kernel.raft;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.Ballot;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -62,9 +63,6 @@ public final class Group {
   private final GroupWriter writer;
   private final LeadershipTransfer transfer;
   private final Takeover takeover;
-  private final GroupVotes votes;
-  private final FollowerAnswers answers;
-  private final LeaderMessages fromLeader;
   private final Reconfiguration reconfiguration;
   private final Invariants invariants = new Invariants();
   private final Activity activity;
@@ -97,12 +95,7 @@ public final class Group {
         new LeadershipTransfer(node, view, replicas, standing, leadership, readIndex, successors);
     takeover = new Takeover(replicas, hardState, log, standing, transfer, electionTimeoutNanos);
     elections = new Elections(replicas, hardState, log, standing, takeover, time);
-    votes = new GroupVotes(elections, takeover, leadership, this::stepped);
-    answers =
-        new FollowerAnswers(
-            hardState, log, standing, replication, leadership, readIndex, this::stepped);
-    fromLeader =
-        new LeaderMessages(hardState, log, clock, standing, receiver, activity, this::stepped);
+
     reconfiguration = new Reconfiguration(this, node, leadership, successors);
     rest = new Rest(this, node, standing, leadership, activity);
   }
@@ -374,7 +367,158 @@ public final class Group {
     activity.happened();
   }
 
-  // Replication.
+  // Elections.
+
+  void onTransfer(long nowNanos, Replica from, long term) {
+    takeover.onTransfer(nowNanos, from, term);
+    stepped();
+  }
+
+  void onPreVote(
+      long nowNanos,
+      Replica from,
+      long askedTerm,
+      long lastIndex,
+      long lastTerm,
+      boolean takesOver) {
+    if (takesOver) {
+      takeover.onPreVote(nowNanos, from, askedTerm, lastIndex, lastTerm);
+    } else {
+      elections.onPreVote(nowNanos, from, askedTerm, lastIndex, lastTerm);
+    }
+    stepped();
+  }
+
+  void onVote(
+      long nowNanos, Replica from, long term, long lastIndex, long lastTerm, boolean takesOver) {
+    if (takesOver) {
+      takeover.beforeVote(nowNanos, term);
+    }
+    elections.onVote(nowNanos, from, term, lastIndex, lastTerm);
+    stepped();
+  }
+
+  void onPreVoteAnswer(long nowNanos, Replica from, long term, Ballot ballot, long asked) {
+    elections.onPreVoteAnswer(nowNanos, from, term, ballot, asked);
+    stepped();
+  }
+
+  void onVoteAnswer(
+      long nowNanos, long wallMillis, Replica from, long term, Ballot ballot, long asked) {
+    if (elections.onVoteAnswer(nowNanos, from, term, ballot, asked)) {
+      leadership.begin(nowNanos, wallMillis);
+    }
+    stepped();
+  }
+
+  // What a follower hears from leaders.
+
+  /** Entries, or a probe, of the leader of {@code term}; whole and valid. */
+  void onAppend(
+      long nowNanos,
+      Replica from,
+      long term,
+      long previousIndex,
+      long previousTerm,
+      long commit,
+      long readRound,
+      int count,
+      ByteBuffer buffer,
+      int offset) {
+    activity.happened(); // so that a full disk counts each entry before it takes the next one
+    if (term < hardState.term()) {
+      receiver.refuseStale(from);
+      return;
+    }
+    standing.follow(nowNanos, from, term);
+    standing.doubt().heard(commit);
+    if (readRound > receiver.readRound()) {
+      from.heartbeatOwed = true; // reads need not wait for this follower's disk
+    }
+    if (receiver.append(previousIndex, previousTerm, commit, readRound, count, buffer, offset)) {
+      clock.follow(nowNanos, log.lastLogTimeMillis());
+    }
+    stepped();
+  }
+
+  void onHeartbeat(long nowNanos, Replica from, long term, long commit, long readRound) {
+    from.heartbeatOwed = true;
+    if (term >= hardState.term()) {
+      standing.follow(nowNanos, from, term);
+      receiver.heartbeat(commit, readRound);
+    }
+    stepped();
+  }
+
+  /** A heartbeat that is for no replica here. It only tells this node where requests must go. */
+  void onLeaderSeen(long nowNanos, Replica from, long term) {
+    if (term >= hardState.term()) {
+      standing.follow(nowNanos, from, term);
+    } else {
+      from.heartbeatOwed = true; // else this node would never follow a leader of the group again
+    }
+    stepped();
+  }
+
+  // What a leader hears from followers.
+
+  void onAppendAnswer(
+      long nowNanos,
+      Replica from,
+      long term,
+      boolean accepted,
+      long index,
+      long hintTerm,
+      long readRound) {
+    if (!isAnswerToLeader(nowNanos, from, term)) {
+      return;
+    }
+    // First the reads: one that came before a write must not see it, also if both are decided here.
+    readIndex.answered(from, readRound);
+    if (accepted) {
+      replication.accepted(nowNanos, from, index);
+      leadership.advanceCommit();
+    } else {
+      replication.refused(from, index, hintTerm);
+    }
+    Invariants.matches(from.progress, log);
+    stepped();
+  }
+
+  void onHeartbeatAnswer(
+      long nowNanos,
+      Replica from,
+      long term,
+      long readRound,
+      int memoryLevel,
+      int diskLevel,
+      boolean canTakeOver) {
+    if (isAnswerToLeader(nowNanos, from, term)) {
+      readIndex.answered(from, readRound);
+      from.memoryLevel = memoryLevel;
+      from.diskLevel = diskLevel;
+      from.canTakeOver = canTakeOver;
+    }
+    stepped();
+  }
+
+  /** A node is in a term, which may be a later one. It need not have a replica. */
+  void onTerm(long nowNanos, long term) {
+    if (term > hardState.term()) {
+      standing.enterTerm(nowNanos, term);
+      stepped();
+    }
+  }
+
+  /** Whether a follower's answer is for this leader in this term; a later term deposes it. */
+  private boolean isAnswerToLeader(long nowNanos, Replica from, long term) {
+    onTerm(nowNanos, term);
+    if (!standing.isLeader() || term != hardState.term() || !from.isMember) {
+      return false;
+    }
+    replication.heard(nowNanos, from);
+    return true;
+  }
 
   /**
    * The answer of {@link LogReads}: whole entries from an index on, in this replica's own log as it
@@ -450,20 +594,8 @@ public final class Group {
     return replicas;
   }
 
-  GroupVotes votes() {
-    return votes;
-  }
-
-  LeaderMessages fromLeader() {
-    return fromLeader;
-  }
-
   Rest rest() {
     return rest;
-  }
-
-  FollowerAnswers answers() {
-    return answers;
   }
 
   /** What frames of heartbeats carry of this group: they have rows of many. */

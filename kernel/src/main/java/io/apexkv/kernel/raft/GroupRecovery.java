@@ -17,8 +17,8 @@ public final class GroupRecovery {
     this.standing = standing;
   }
 
-  /** Term and vote. */
-  void hardState(long term, long votedFor) {
+  /** Term and vote; whichever is newer of what several calls tell counts. */
+  public void hardState(long term, long votedFor) {
     hardState.recover(term, votedFor);
   }
 
@@ -38,12 +38,12 @@ public final class GroupRecovery {
   }
 
   /** The log begins at an index and is empty. */
-  void start(long firstIndex, long termBeforeFirst) {
+  public void start(long firstIndex, long termBeforeFirst) {
     log.recoverStart(firstIndex, termBeforeFirst);
   }
 
   /** Entries at and above an index are void. */
-  void truncate(long fromIndex) {
+  public void truncate(long fromIndex) {
     if (fromIndex <= log.lastIndex()) {
       log.truncateFrom(fromIndex);
       log.recoveredToEnd();
@@ -79,7 +79,7 @@ public final class GroupRecovery {
   }
 
   /** Encoded entries behind the last one; false if the tail has no memory for one. */
-  boolean entries(int count, ByteBuffer buffer, int offset) {
+  public boolean entries(int count, ByteBuffer buffer, int offset) {
     int at = offset;
     for (int i = 0; i < count; i++) {
       if (!log.appendEncoded(buffer, at)) {

@@ -161,29 +161,6 @@ public final class Groups implements PeerReceiver {
 
   // Recovery, in the order of the log.
 
-  /** Term and vote of a group; whichever is newer of what several calls tell counts. */
-  public void recoverHardState(long group, long term, long votedFor) {
-    group(group).recovery().hardState(term, votedFor);
-  }
-
-  /** A group's log begins here, and is empty so far. */
-  public void recoverStart(long group, long firstIndex, long termBeforeFirst) {
-    group(group).recovery().start(firstIndex, termBeforeFirst);
-  }
-
-  public void recoverTruncate(long group, long fromIndex) {
-    group(group).recovery().truncate(fromIndex);
-  }
-
-  /**
-   * Encoded entries of a group, which follow its last one.
-   *
-   * @return false if the memory budget does not even cover one of them
-   */
-  public boolean recoverEntries(long group, int count, ByteBuffer buffer, int offset) {
-    return group(group).recovery().entries(count, buffer, offset);
-  }
-
   /**
    * The state after an entry of a group will be loaded. If the log lacks that entry, it is for the
    * caller to judge whether it may: then {@link #snapshotArrived} says so.

@@ -120,72 +120,60 @@ final class RaftMessages {
     }
     switch (kind) {
       case PeerFrame.PRE_VOTE ->
-          group
-              .votes()
-              .onPreVote(
-                  nowNanos,
-                  sender,
-                  term,
-                  VoteRequest.lastIndex(buffer, body),
-                  VoteRequest.lastTerm(buffer, body),
-                  VoteRequest.isTakeover(buffer, body, bodyBytes));
+          group.onPreVote(
+              nowNanos,
+              sender,
+              term,
+              VoteRequest.lastIndex(buffer, body),
+              VoteRequest.lastTerm(buffer, body),
+              VoteRequest.isTakeover(buffer, body, bodyBytes));
       case PeerFrame.PRE_VOTE_ANSWER ->
-          group
-              .votes()
-              .onPreVoteAnswer(
-                  nowNanos,
-                  sender,
-                  term,
-                  VoteAnswer.ballot(buffer, body),
-                  VoteAnswer.asked(buffer, body));
+          group.onPreVoteAnswer(
+              nowNanos,
+              sender,
+              term,
+              VoteAnswer.ballot(buffer, body),
+              VoteAnswer.asked(buffer, body));
       case PeerFrame.VOTE ->
-          group
-              .votes()
-              .onVote(
-                  nowNanos,
-                  sender,
-                  term,
-                  VoteRequest.lastIndex(buffer, body),
-                  VoteRequest.lastTerm(buffer, body),
-                  VoteRequest.isTakeover(buffer, body, bodyBytes));
+          group.onVote(
+              nowNanos,
+              sender,
+              term,
+              VoteRequest.lastIndex(buffer, body),
+              VoteRequest.lastTerm(buffer, body),
+              VoteRequest.isTakeover(buffer, body, bodyBytes));
       case PeerFrame.VOTE_ANSWER ->
-          group
-              .votes()
-              .onVoteAnswer(
-                  nowNanos,
-                  wallMillis,
-                  sender,
-                  term,
-                  VoteAnswer.ballot(buffer, body),
-                  VoteAnswer.asked(buffer, body));
-      case PeerFrame.TRANSFER -> group.votes().onTransfer(nowNanos, sender, term);
+          group.onVoteAnswer(
+              nowNanos,
+              wallMillis,
+              sender,
+              term,
+              VoteAnswer.ballot(buffer, body),
+              VoteAnswer.asked(buffer, body));
+      case PeerFrame.TRANSFER -> group.onTransfer(nowNanos, sender, term);
       case PeerFrame.APPEND ->
-          group
-              .fromLeader()
-              .onAppend(
-                  nowNanos,
-                  sender,
-                  term,
-                  Append.previousIndex(buffer, body),
-                  Append.previousTerm(buffer, body),
-                  Append.commit(buffer, body),
-                  Append.readRound(buffer, body),
-                  Append.count(buffer, body),
-                  buffer,
-                  body + Append.FIXED_BYTES);
+          group.onAppend(
+              nowNanos,
+              sender,
+              term,
+              Append.previousIndex(buffer, body),
+              Append.previousTerm(buffer, body),
+              Append.commit(buffer, body),
+              Append.readRound(buffer, body),
+              Append.count(buffer, body),
+              buffer,
+              body + Append.FIXED_BYTES);
       case PeerFrame.SNAPSHOT ->
           group.snapshots().onOffer(nowNanos, sender, term, buffer, body, bodyBytes);
       default ->
-          group
-              .answers()
-              .onAppendAnswer(
-                  nowNanos,
-                  sender,
-                  term,
-                  AppendAnswer.accepted(buffer, body),
-                  AppendAnswer.index(buffer, body),
-                  AppendAnswer.hintTerm(buffer, body),
-                  AppendAnswer.readRound(buffer, body));
+          group.onAppendAnswer(
+              nowNanos,
+              sender,
+              term,
+              AppendAnswer.accepted(buffer, body),
+              AppendAnswer.index(buffer, body),
+              AppendAnswer.hintTerm(buffer, body),
+              AppendAnswer.readRound(buffer, body));
     }
     if (kind == PeerFrame.APPEND) {
       long lastIndex = Append.previousIndex(buffer, body) + Append.count(buffer, body);
@@ -224,7 +212,7 @@ final class RaftMessages {
       return FrameError.TERM;
     }
     if (kind == PeerFrame.HEARTBEAT_ANSWER && HeartbeatRow.sender(buffer, row) == Replicas.NONE) {
-      group.answers().onTerm(nowNanos, term);
+      group.onTerm(nowNanos, term);
       return null;
     }
     Replica sender = group.replicas().sender(peer, HeartbeatRow.sender(buffer, row));
@@ -238,27 +226,23 @@ final class RaftMessages {
       return FrameError.RECEIVER;
     }
     if (!isFor(group, receiver)) {
-      group.fromLeader().onLeaderSeen(nowNanos, sender, term);
+      group.onLeaderSeen(nowNanos, sender, term);
     } else if (kind == PeerFrame.HEARTBEAT) {
-      group
-          .fromLeader()
-          .onHeartbeat(
-              nowNanos,
-              sender,
-              term,
-              HeartbeatRow.commit(buffer, row),
-              HeartbeatRow.readRound(buffer, row));
+      group.onHeartbeat(
+          nowNanos,
+          sender,
+          term,
+          HeartbeatRow.commit(buffer, row),
+          HeartbeatRow.readRound(buffer, row));
     } else {
-      group
-          .answers()
-          .onHeartbeatAnswer(
-              nowNanos,
-              sender,
-              term,
-              HeartbeatRow.answeredRound(buffer, row),
-              HeartbeatRow.memoryLevel(buffer, row),
-              HeartbeatRow.diskLevel(buffer, row),
-              HeartbeatRow.canTakeOver(buffer, row));
+      group.onHeartbeatAnswer(
+          nowNanos,
+          sender,
+          term,
+          HeartbeatRow.answeredRound(buffer, row),
+          HeartbeatRow.memoryLevel(buffer, row),
+          HeartbeatRow.diskLevel(buffer, row),
+          HeartbeatRow.canTakeOver(buffer, row));
     }
     return null;
   }

@@ -333,12 +333,8 @@ final class Draft {
   }
 
   private boolean expireIf(int clause) {
-    long oldMillis = current.expiresAtMillis();
     long newMillis = logTimeMillis + ExpiryCondition.timeToLiveMillis(clauses.number(clause));
-    int keysCase =
-        oldMillis == Items.NEVER
-            ? ExpiryCondition.NEVER
-            : ExpiryCondition.caseOf(oldMillis, newMillis);
+    int keysCase = ExpiryCondition.caseOf(current.expiresAtMillis(), newMillis);
     if ((ExpiryCondition.cases(clauses.number(clause)) & keysCase) == 0) {
       return results.addFound(false);
     }

@@ -54,7 +54,7 @@ public enum ClauseKind {
   /** The longest time to live: a hundred years. */
   public static final long MOST_TIME_TO_LIVE_MILLIS = 36_525L * 86_400_000;
 
-  private static final ClauseKind[] BY_CODE = new ClauseKind[EXPIRE_IF.code + 1];
+  private static final ClauseKind[] BY_CODE = new ClauseKind[1 << Byte.SIZE];
 
   static {
     for (ClauseKind kind : values()) {

@@ -40,8 +40,15 @@ public final class ExpiryCondition {
     return number & ((1L << CASES_SHIFT) - 1);
   }
 
-  /** The case of a key that expires at one time, and would now expire at another. */
+  /**
+   * The case of a key that expires at one time, and would now expire at another.
+   *
+   * @param oldMillis {@link Long#MAX_VALUE} if it does not expire
+   */
   public static int caseOf(long oldMillis, long newMillis) {
+    if (oldMillis == Long.MAX_VALUE) {
+      return NEVER;
+    }
     if (oldMillis == newMillis) {
       return SAME;
     }

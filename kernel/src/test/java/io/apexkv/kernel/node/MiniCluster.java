@@ -344,4 +344,10 @@ final class MiniCluster {
       }
     }
   }
+
+  /** Cuts some servers off from the others, and lets them notice. */
+  void cutOff(Integer... side) {
+    fate = (from, to, frame) -> List.of(side).contains(from) == List.of(side).contains(to) ? 1 : 0;
+    run(400);
+  }
 }

@@ -36,12 +36,6 @@ class QuorumHistoryTest {
         cluster, operator, new KeyspaceSettings("carts", 3, 2, 2, isSloppy, 500));
   }
 
-  private void cutOff(Integer... side) {
-    cluster.fate =
-        (from, to, frame) -> List.of(side).contains(from) == List.of(side).contains(to) ? 1 : 0;
-    cluster.run(400);
-  }
-
   private void kill(int node) {
     cluster.kill(cluster.server(node));
   }
@@ -100,7 +94,7 @@ class QuorumHistoryTest {
     MiniKeyspace carts = create(false);
     String key = carts.keyOn(1, 2, 3);
     cluster.server(1).wallAheadMillis = YEAR_MILLIS;
-    cutOff(1);
+    cluster.cutOff(1);
     MiniClient client = operator.client(1);
     carts.send(client, ClientCommand.PUT, key, "from the future");
     cluster.run(5);
@@ -117,7 +111,7 @@ class QuorumHistoryTest {
     MiniKeyspace carts = create(true);
     String key = carts.keyOn(1, 2, 3);
     cluster.server(1).wallAheadMillis = YEAR_MILLIS;
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     String answer = carts.put(1, key, "from the future");
     cluster.server(1).wallAheadMillis = 0;
     cluster.healAll();
@@ -132,7 +126,7 @@ class QuorumHistoryTest {
     MiniKeyspace carts = create(true);
     String key = carts.keyOn(3, 4, 5);
     cluster.server(1).wallAheadMillis = YEAR_MILLIS;
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     String answer = carts.put(1, key, "from the future");
     cluster.server(1).wallAheadMillis = 0;
     cluster.healAll();
@@ -184,7 +178,7 @@ class QuorumHistoryTest {
   @Test
   void tiesEndTheSameEverywhere() {
     MiniKeyspace carts = create(true);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     for (int i = 0; i < 100; i++) {
       MiniClient left = operator.client(1);
       MiniClient right = operator.client(4);
@@ -207,7 +201,7 @@ class QuorumHistoryTest {
   @Test
   void oldHintsOfDeadStandInsBringNothingBack() {
     MiniKeyspace carts = create(true);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     putAll(carts, 1, "old");
     kill(1);
     kill(2);
@@ -304,7 +298,7 @@ class QuorumHistoryTest {
     MiniKeyspace carts = create(true);
     operator.join(1);
     operator.settle(1);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     putAll(carts, 1, "v");
     assertEquals("OK", operator.ask(3, new MapChange.Leave(4)));
     cluster.run(1000);
@@ -321,7 +315,7 @@ class QuorumHistoryTest {
     MiniKeyspace carts = create(true);
     operator.join(1);
     operator.settle(1);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     putAll(carts, 1, "v");
     assertEquals("OK", operator.ask(3, new MapChange.Leave(1)));
     assertEquals("OK", operator.ask(3, new MapChange.Replace(2)));
@@ -445,7 +439,7 @@ class QuorumHistoryTest {
   @Test
   void hintsOfADroppedKeyspaceDoNotReachItsSuccessor() {
     MiniKeyspace old = create(true);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     putAll(old, 1, "old");
     kill(1);
     kill(2);

@@ -28,13 +28,6 @@ class QuorumKeyspaceTest {
         cluster, operator, new KeyspaceSettings("carts", 3, 2, 2, isSloppy, GRACE_MILLIS));
   }
 
-  /** Nothing passes between some servers and the others, and nobody is told. */
-  private void cutOff(Integer... side) {
-    cluster.fate =
-        (from, to, frame) -> List.of(side).contains(from) == List.of(side).contains(to) ? 1 : 0;
-    cluster.run(400);
-  }
-
   private static void assertBegins(String beginning, String text) {
     assertTrue(text.startsWith(beginning), text);
   }
@@ -102,7 +95,7 @@ class QuorumKeyspaceTest {
     MiniKeyspace carts = create(false);
     String key = carts.keyOn(1, 2, 3);
     carts.put(1, key, "before");
-    cutOff(3, 4, 5);
+    cluster.cutOff(3, 4, 5);
     assertEquals("-", carts.put(1, key, "during"));
     assertEquals(
         "NO_QUORUM: a write in 'carts' needs 2 of 3 copies; this node reaches 1. Try again, or ask"
@@ -119,7 +112,7 @@ class QuorumKeyspaceTest {
   @Test
   void aSloppyKeyspaceTakesWritesOnBothSidesOfACut() {
     MiniKeyspace carts = create(true);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     for (int i = 0; i < 100; i++) {
       assertBegins("-", carts.put(1 + i % 2, "key" + i, "left"));
       assertBegins("left", carts.get(2 - i % 2, "key" + i));
@@ -148,7 +141,7 @@ class QuorumKeyspaceTest {
     MiniKeyspace carts = create(true);
     String key = carts.keyOn(3, 4, 5);
     carts.put(3, key, "v");
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     assertBegins("NO_QUORUM", carts.get(1, key));
   }
 
@@ -169,7 +162,7 @@ class QuorumKeyspaceTest {
   @Test
   void writesAndHintsSurviveARestartOfAllServers() {
     MiniKeyspace carts = create(true);
-    cutOff(1, 2);
+    cluster.cutOff(1, 2);
     String large = "v".repeat(8000);
     for (int i = 0; i < 1500; i++) { // enough for snapshots
       assertBegins("-", carts.put(1, "key" + i % 200, i + large));
@@ -195,7 +188,7 @@ class QuorumKeyspaceTest {
     plain.put("committed", "v");
     assertEquals("OK", plain.text());
     plain.put("uncommitted", "v");
-    cutOff(leader.node, follower.node);
+    cluster.cutOff(leader.node, follower.node);
     long lastIndex = follower.kernel.view(1).lastIndex();
     String large = "v".repeat(8000);
     for (int i = 0; i < 3000; i++) { // three times the log's budget
@@ -215,7 +208,7 @@ class QuorumKeyspaceTest {
     String key = carts.keyOn(1, 2, 3);
     carts.put(1, key, "v");
     cluster.run(10);
-    cutOff(3);
+    cluster.cutOff(3);
     carts.delete(1, key);
     cluster.run(20 * (int) GRACE_MILLIS);
     assertEquals(2, carts.sum(Holding::tombstones));

@@ -41,7 +41,7 @@ class ActiveGroupsTest {
   @Test
   void aVacantGroupKeepsItsTermAndNeverCampaigns() {
     Group dropped = node.group(7);
-    dropped.votes().onVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
+    dropped.onVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
     node.flush();
     node.diskDone();
     dropped.drain(node.nowNanos);
@@ -57,7 +57,7 @@ class ActiveGroupsTest {
   @Test
   void aGroupIsVisitedUntilItHasSaidAll() {
     node.flush();
-    node.group(7).votes().onVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
+    node.group(7).onVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
     assertEquals(List.of(6), active());
     assertEquals(List.of(), node.flushed(), "its vote is not durable");
     assertEquals(List.of(), active(), "until the disk has it, there is nothing to do");
@@ -71,7 +71,7 @@ class ActiveGroupsTest {
   void aGroupWhoseMessageFoundNoRoomIsVisitedAgain() {
     node.flush();
     node.outbox.peerUp(2); // without credit
-    node.group(7).votes().onPreVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
+    node.group(7).onPreVote(node.nowNanos, node.from(7, 1), 5, 0, 0, false);
     assertEquals(List.of(), node.flushed());
     assertEquals(List.of(6), active());
     node.outbox.sendSpace(2, 1 << 20);

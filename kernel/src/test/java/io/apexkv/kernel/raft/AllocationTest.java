@@ -70,12 +70,8 @@ class AllocationTest {
     node.groups.send(node.nowNanos);
     node.outbox.emit(host);
     long round = group.heartbeats().readRound();
-    group
-        .answers()
-        .onAppendAnswer(node.nowNanos, node.from(Scenario.SECOND), 1, true, index, 0, round);
-    group
-        .answers()
-        .onAppendAnswer(node.nowNanos, node.from(Scenario.THIRD), 1, true, index, 0, round);
+    group.onAppendAnswer(node.nowNanos, node.from(Scenario.SECOND), 1, true, index, 0, round);
+    group.onAppendAnswer(node.nowNanos, node.from(Scenario.THIRD), 1, true, index, 0, round);
     node.groups.batchDurable(node.nowNanos);
     while (group.pollRead(read)) {
       served += read.confirmed() ? 1 : 0;

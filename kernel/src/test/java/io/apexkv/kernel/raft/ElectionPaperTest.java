@@ -43,7 +43,7 @@ class ElectionPaperTest {
     TestNode node = withLog(3, 1);
     for (int i = 0; i < 20; i++) {
       node.elapse(TIMEOUT - 1);
-      node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+      node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
       node.flush();
     }
     assertEquals(Role.FOLLOWER, node.group(1).view().role());
@@ -121,19 +121,19 @@ class ElectionPaperTest {
   void votesOfAnotherTermDoNotCount() {
     TestNode node = fresh(3);
     timeOut(node);
-    node.group(1).votes().onPreVoteAnswer(node.nowNanos, node.from(SECOND), 0, Ballot.GRANTED, 7);
+    node.group(1).onPreVoteAnswer(node.nowNanos, node.from(SECOND), 0, Ballot.GRANTED, 7);
     assertEquals(Role.PRE_CANDIDATE, node.group(1).view().role());
     preVoteFrom(node, SECOND);
     node.flush();
     node.diskDone();
-    node.group(1).votes().onVoteAnswer(node.nowNanos, 0, node.from(SECOND), 1, Ballot.GRANTED, 0);
+    node.group(1).onVoteAnswer(node.nowNanos, 0, node.from(SECOND), 1, Ballot.GRANTED, 0);
     assertEquals(Role.CANDIDATE, node.group(1).view().role());
   }
 
   @Test
   void aVoteIsAnsweredOnlyWhenItIsDurable() {
     TestNode node = fresh(3);
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
     assertEquals(List.of(), node.flushed());
     assertEquals(List.of(), node.flushed());
     node.diskDone();
@@ -143,9 +143,9 @@ class ElectionPaperTest {
   @Test
   void anAnswerDoesNotTakeTheDurabilityOfAnEarlierVoteForItsOwn() {
     TestNode node = fresh(3);
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
     node.flush();
-    node.group(1).votes().onVote(node.nowNanos, node.from(THIRD), 4, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(THIRD), 4, 0, 0, false);
     node.diskDone(); // term 3 and the vote for the second
     assertEquals(List.of(), node.flushed());
     node.diskDone();
@@ -157,33 +157,33 @@ class ElectionPaperTest {
   @Test
   void aServerVotesForAtMostOneCandidateInATerm() {
     TestNode node = fresh(3);
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
-    node.group(1).votes().onVote(node.nowNanos, node.from(THIRD), 3, 9, 2, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(THIRD), 3, 9, 2, false);
     node.flush();
     node.diskDone();
     assertEquals(
         List.of("2: VOTE_ANSWER term 3, granted 3", "3: VOTE_ANSWER term 3, refused 3"),
         node.flushed());
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
     assertEquals(List.of("2: VOTE_ANSWER term 3, granted 3"), node.flushed(), "asked again");
   }
 
   @Test
   void aVoteSurvivesARestart() {
     TestNode node = fresh(3);
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 3, 0, 0, false);
     node.flush();
     node.diskDone();
     TestNode again = new TestNode(1, 3, 1, TestNode.LIMITS, node.disk, 42, node.nowNanos);
     assertEquals(3, again.group(1).view().term());
-    again.group(1).votes().onVote(again.nowNanos, again.from(THIRD), 3, 9, 2, false);
+    again.group(1).onVote(again.nowNanos, again.from(THIRD), 3, 9, 2, false);
     assertEquals(List.of("3: VOTE_ANSWER term 3, refused 3"), again.flushed());
   }
 
   @Test
   void aRequestOfAnOldTermIsToldTheNewOne() {
     TestNode node = withLog(3, 1, 5);
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 4, 9, 4, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 4, 9, 4, false);
     append(node, THIRD, 4, 0, 0);
     assertEquals(
         List.of(
@@ -208,10 +208,8 @@ class ElectionPaperTest {
     for (Row row : rows) {
       TestNode node = withLog(3, 1, 2, 2);
       node.group(1)
-          .votes()
           .onPreVote(node.nowNanos, node.from(THIRD), 4, row.lastIndex(), row.lastTerm(), false);
       node.group(1)
-          .votes()
           .onVote(node.nowNanos, node.from(SECOND), 4, row.lastIndex(), row.lastTerm(), false);
       node.flush();
       node.diskDone();
@@ -238,7 +236,7 @@ class ElectionPaperTest {
   @Test
   void aLeaderThatLearnsOfALaterTermStepsDown() {
     TestNode node = elected(fresh(3));
-    node.group(1).answers().onAppendAnswer(node.nowNanos, node.from(SECOND), 9, false, 0, 0, 0);
+    node.group(1).onAppendAnswer(node.nowNanos, node.from(SECOND), 9, false, 0, 0, 0);
     assertEquals(Role.FOLLOWER, node.group(1).view().role());
     assertEquals(9, node.group(1).view().term());
     assertEquals(0, node.group(1).view().leaderReplica());
@@ -257,7 +255,7 @@ class ElectionPaperTest {
     TestNode node = elected(fresh(5));
     node.elapse(TIMEOUT - 1);
     node.flush();
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, 0, true);
     node.elapse(1);
     assertEquals(Role.FOLLOWER, node.group(1).view().role(), "one of four is no majority");
     assertTrue(node.traces.contains(Trace.QUORUM_LOST));
@@ -269,8 +267,8 @@ class ElectionPaperTest {
     for (int i = 0; i < 10; i++) {
       node.elapse(TIMEOUT - 1);
       node.flush();
-      node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, 0, true);
-      node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0, true);
+      node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, 0, true);
+      node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0, true);
     }
     assertEquals(Role.LEADER, node.group(1).view().role());
   }
@@ -280,7 +278,7 @@ class ElectionPaperTest {
   @Test
   void aPreVoteChangesNothing() {
     TestNode node = withLog(3, 1);
-    node.group(1).votes().onPreVote(node.nowNanos, node.from(SECOND), 9, 5, 5, false);
+    node.group(1).onPreVote(node.nowNanos, node.from(SECOND), 9, 5, 5, false);
     assertEquals(List.of("2: PRE_VOTE_ANSWER term 1, granted 9"), node.flushed());
     assertEquals(1, node.group(1).view().term());
     assertEquals(0, node.group(1).view().votedFor());
@@ -290,30 +288,30 @@ class ElectionPaperTest {
   @Test
   void aPreVoteForATermThatIsNotLaterIsRefused() {
     TestNode node = withLog(3, 4);
-    node.group(1).votes().onPreVote(node.nowNanos, node.from(SECOND), 4, 9, 9, false);
+    node.group(1).onPreVote(node.nowNanos, node.from(SECOND), 4, 9, 9, false);
     assertEquals(List.of("2: PRE_VOTE_ANSWER term 4, refused 4"), node.flushed());
   }
 
   @Test
   void whoHeardALeaderLatelyGrantsNeitherPreVoteNorVote() {
     TestNode node = withLog(3, 1);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
     node.flush();
     node.elapse(TIMEOUT - 1);
-    node.group(1).votes().onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
-    node.group(1).votes().onVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
+    node.group(1).onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
+    node.group(1).onVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
     assertEquals(List.of("3: PRE_VOTE_ANSWER term 1, refused 2"), node.flushed());
     assertEquals(1, node.group(1).view().term());
     node.nowNanos += 1; // exactly the least election timeout after the heartbeat
-    node.group(1).votes().onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
+    node.group(1).onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
     assertEquals(List.of("3: PRE_VOTE_ANSWER term 1, granted 2"), node.flushed());
   }
 
   @Test
   void aLeaderRefusesPreVotesAndIsNotDeposedByAVote() {
     TestNode node = elected(fresh(3));
-    node.group(1).votes().onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
-    node.group(1).votes().onVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
+    node.group(1).onPreVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
+    node.group(1).onVote(node.nowNanos, node.from(THIRD), 2, 9, 9, false);
     assertEquals(List.of("3: PRE_VOTE_ANSWER term 1, refused 2"), node.flushed());
     assertEquals(Role.LEADER, node.group(1).view().role());
   }
@@ -332,7 +330,7 @@ class ElectionPaperTest {
   void aPreCandidateWhoseTermIsOldLearnsTheLaterOne() {
     TestNode node = withLog(3, 1);
     timeOut(node);
-    node.group(1).votes().onPreVoteAnswer(node.nowNanos, node.from(SECOND), 6, Ballot.REFUSED, 2);
+    node.group(1).onPreVoteAnswer(node.nowNanos, node.from(SECOND), 6, Ballot.REFUSED, 2);
     assertEquals(Role.FOLLOWER, node.group(1).view().role());
     assertEquals(6, node.group(1).view().term());
   }
@@ -355,7 +353,7 @@ class ElectionPaperTest {
     assertFalse(node.group(1).isLeader());
     node.elapse(10 * TIMEOUT);
     assertEquals(Role.FOLLOWER, node.group(1).view().role());
-    node.group(1).votes().onVote(node.nowNanos, node.from(SECOND), 2, 9, 9, false);
+    node.group(1).onVote(node.nowNanos, node.from(SECOND), 2, 9, 9, false);
     node.elapse(10 * TIMEOUT);
     node.flush();
     node.diskDone();

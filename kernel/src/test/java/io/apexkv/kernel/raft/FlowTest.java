@@ -142,7 +142,7 @@ class FlowTest {
     node.propose(1, 10);
     node.propose(1, 10);
     assertEquals(2, entries(appendsTo(2, node.flush())));
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 0, 0, 0, true);
     node.elapse(TIMEOUT / 2 - 1);
     assertEquals(0, entries(appendsTo(2, node.flush())));
     node.elapse(1);
@@ -442,7 +442,7 @@ class FlowTest {
   @Test
   void aHeartbeatOfAnOldTermIsAnsweredWithTheNewOne() {
     TestNode node = withLog(3, 5);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 3, 0, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 3, 0, 0);
     assertEquals(List.of("2: HEARTBEAT_ANSWER (group 1 term 5 round 0)"), node.flushed());
     assertEquals(0, node.group(1).view().leaderReplica());
   }

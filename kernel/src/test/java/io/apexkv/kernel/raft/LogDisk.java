@@ -81,13 +81,13 @@ final class LogDisk implements LogSink {
   void recover(Groups groups) {
     for (int i = 0; i < images.size(); i++) {
       Image image = images.get(i);
-      groups.recoverStart(i + 1, image.before + 1, image.termBefore);
+      groups.group(i + 1).recovery().start(image.before + 1, image.termBefore);
       for (byte[] entry : image.entries) {
-        if (!groups.recoverEntries(i + 1, 1, ByteBuffer.wrap(entry), 0)) {
+        if (!groups.group(i + 1).recovery().entries(1, ByteBuffer.wrap(entry), 0)) {
           throw new IllegalStateException("no memory for recovery");
         }
       }
-      groups.recoverHardState(i + 1, image.term, image.votedFor);
+      groups.group(i + 1).recovery().hardState(image.term, image.votedFor);
     }
   }
 

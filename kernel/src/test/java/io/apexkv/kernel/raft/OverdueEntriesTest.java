@@ -16,7 +16,7 @@ final class OverdueEntriesTest {
     ByteBuffer entry = ByteBuffer.allocate(EntryCodec.HEADER_BYTES);
     EntryCodec.putHeader(entry, 0, 0, EntryCodec.COMMAND, 1, 0);
     for (int offer = 0; offer < offers; offer++) {
-      node.group(1).fromLeader().onAppend(0, node.from(1), 1, 1, 1, leaderCommit, 0, 1, entry, 0);
+      node.group(1).onAppend(0, node.from(1), 1, 1, 1, leaderCommit, 0, 1, entry, 0);
     }
     return node.group(1).view().lastIndex();
   }
@@ -34,7 +34,7 @@ final class OverdueEntriesTest {
     ByteBuffer entries = ByteBuffer.allocate(2 * EntryCodec.HEADER_BYTES);
     EntryCodec.putHeader(entries, 0, 0, EntryCodec.NOOP, 2, 0);
     EntryCodec.putHeader(entries, EntryCodec.HEADER_BYTES, 0, EntryCodec.NOOP, 2, 0);
-    node.group(1).fromLeader().onAppend(0, node.from(1), 2, 1, 1, 1, 0, 2, entries, 0);
+    node.group(1).onAppend(0, node.from(1), 2, 1, 1, 1, 0, 2, entries, 0);
     assertEquals(2, node.group(1).view().lastIndex());
   }
 

@@ -50,10 +50,10 @@ class ReadIndexTest {
             "4: HEARTBEAT (group 1 term 1 commit 1 round 1)",
             "5: HEARTBEAT (group 1 term 1 commit 1 round 1)"),
         node.flushed());
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of(), polled(node), "one voter counts once");
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
     assertEquals(List.of("77 at 1"), polled(node));
   }
 
@@ -63,12 +63,12 @@ class ReadIndexTest {
     node.group(1).registerRead(0, 1);
     node.flush();
     node.group(1).registerRead(0, 2); // after the messages of round 1
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1"), polled(node));
     assertEquals(2, node.flush().size(), "a new round begins");
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of(), polled(node));
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
     assertEquals(List.of("2 at 1"), polled(node));
   }
 
@@ -77,7 +77,6 @@ class ReadIndexTest {
     TestNode node = ready(3);
     node.group(1).registerRead(0, 1);
     node.group(1)
-        .answers()
         .onHeartbeatAnswer(
             node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true); // of a round that did not begin
     node.flush();
@@ -92,7 +91,7 @@ class ReadIndexTest {
     }
     assertEquals(2, node.flush().size());
     assertEquals(List.of(), node.flushed(), "the round was announced");
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(THIRD), 1, 1, 0, 0, true);
     assertEquals(List.of("1 at 1", "2 at 1", "3 at 9", "4 at 1"), polled(node));
   }
 
@@ -102,7 +101,7 @@ class ReadIndexTest {
     TestNode node = elected(withLog(3, 1, 1));
     node.group(1).registerRead(0, 1);
     node.flush();
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 2, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 2, 1, 0, 0, true);
     assertEquals(0, node.group(1).view().commitIndex());
     assertEquals(List.of("1 at 3"), polled(node));
   }
@@ -114,7 +113,7 @@ class ReadIndexTest {
     node.flush();
     node.group(1).registerRead(0, 2);
     append(node, THIRD, 2, 1, 1);
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     assertEquals(List.of("1 failed", "2 failed"), polled(node));
     assertFalse(node.group(1).registerRead(0, 3));
   }
@@ -124,7 +123,7 @@ class ReadIndexTest {
     TestNode node = ready(3);
     node.group(1).registerRead(0, 1);
     node.flush();
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 1, 0, 0, true);
     node.group(1).registerRead(0, 2);
     append(node, THIRD, 2, 1, 1);
     assertEquals(List.of("1 at 1", "2 failed"), polled(node));
@@ -141,10 +140,10 @@ class ReadIndexTest {
     assertEquals(3, node.group(1).view().term());
     node.group(1).registerRead(0, 2);
     node.flush();
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 1, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 2, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 1, 0, 0, true);
     assertEquals(List.of(), polled(node));
-    node.group(1).answers().onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 2, 0, 0, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 3, 2, 0, 0, true);
     assertEquals(List.of("2 at 2"), polled(node));
   }
 
@@ -190,13 +189,13 @@ class ReadIndexTest {
   @Test
   void aFollowerEchoesTheLatestRoundAtOnceAndAgainWhenEntriesAreDurable() {
     TestNode node = fresh(3);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
     node.flush();
     node.diskDone(); // the term
     node.flush();
     appendCommitting(node, SECOND, 1, 0, 0, 0, 4, 1);
     assertEquals(List.of("2: HEARTBEAT_ANSWER (group 1 term 1 round 4)"), node.flushed());
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 3);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 3);
     assertEquals(
         List.of("2: HEARTBEAT_ANSWER (group 1 term 1 round 4)"),
         node.flushed(),
@@ -208,8 +207,8 @@ class ReadIndexTest {
   @Test
   void aRoundOfAnotherTermIsNotEchoed() {
     TestNode node = fresh(3);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 7);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(THIRD), 2, 0, 1);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 7);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(THIRD), 2, 0, 1);
     node.flush();
     node.diskDone();
     assertEquals(

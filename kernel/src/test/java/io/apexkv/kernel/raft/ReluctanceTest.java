@@ -31,9 +31,7 @@ class ReluctanceTest {
 
   /** An answer of node 2 to a heartbeat. */
   private static void answer(TestNode node, int diskLevel) {
-    node.group(1)
-        .answers()
-        .onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, diskLevel, true);
+    node.group(1).onHeartbeatAnswer(node.nowNanos, node.from(SECOND), 1, 0, 0, diskLevel, true);
   }
 
   @Test
@@ -95,9 +93,9 @@ class ReluctanceTest {
       if (isInDoubt) {
         node.groups.recoverInDoubt();
       }
-      node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
+      node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
       assertEquals(!isInDoubt, node.group(1).heartbeats().canTakeOver());
-      node.group(1).votes().onTransfer(node.nowNanos, node.from(SECOND), 1);
+      node.group(1).onTransfer(node.nowNanos, node.from(SECOND), 1);
       assertEquals(!isInDoubt, node.flushed().toString().contains("PRE_VOTE"));
       node.groups.peerDown(node.nowNanos, 2);
       node.flush();

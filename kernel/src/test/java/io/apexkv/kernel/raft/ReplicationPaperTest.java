@@ -87,7 +87,7 @@ class ReplicationPaperTest {
   void anAnswerOfAnEarlierTermIsNotCounted() {
     TestNode node = elected(withLog(3, 1, 2));
     assertEquals(3, node.group(1).view().term());
-    node.group(1).answers().onAppendAnswer(node.nowNanos, node.from(SECOND), 2, true, 3, 0, 0);
+    node.group(1).onAppendAnswer(node.nowNanos, node.from(SECOND), 2, true, 3, 0, 0);
     assertEquals(0, node.group(1).view().commitIndex());
     accept(node, SECOND, 3);
     assertEquals(3, node.group(1).view().commitIndex());
@@ -161,7 +161,7 @@ class ReplicationPaperTest {
   @Test
   void nobodyHearsOfATermThatACrashMightTake() {
     TestNode node = fresh(3);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 5, 0, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 5, 0, 0);
     append(node, THIRD, 4, 0, 0);
     assertEquals(List.of(), node.flushed());
     node.diskDone();
@@ -202,7 +202,7 @@ class ReplicationPaperTest {
     TestNode node = withLog(3, 1, 1, 1, 1);
     appendCommitting(node, SECOND, 2, 1, 1, 9, 0);
     assertEquals(1, node.group(1).view().commitIndex());
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(SECOND), 2, 9, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 2, 9, 0);
     assertEquals(1, node.group(1).view().commitIndex());
     appendCommitting(node, SECOND, 2, 1, 1, 9, 0, 1);
     assertEquals(2, node.group(1).view().commitIndex());
@@ -245,7 +245,7 @@ class ReplicationPaperTest {
     assertEquals(List.of("3: APPEND_ANSWER term 3, accepted 5"), node.flushed());
     assertEquals(3, node.group(1).view().termAt(4), "the entry that conflicted gave way");
     append(node, THIRD, 3, 9, 3);
-    node.group(1).fromLeader().onHeartbeat(node.nowNanos, node.from(THIRD), 3, 5, 0);
+    node.group(1).onHeartbeat(node.nowNanos, node.from(THIRD), 3, 5, 0);
     node.group(1).applied(5);
     node.groups.forgetTo(1, 5, 3);
     assertEquals(
@@ -351,7 +351,6 @@ class ReplicationPaperTest {
     long index = 0;
     while (node.group(1).view().lastIndex() == index && index < 100) {
       node.group(1)
-          .fromLeader()
           .onAppend(
               0,
               node.from(SECOND),

@@ -68,7 +68,6 @@ final class Scenario {
       long round,
       long... terms) {
     node.group(1)
-        .fromLeader()
         .onAppend(
             node.nowNanos,
             node.from(leader),
@@ -88,18 +87,14 @@ final class Scenario {
 
   static void accept(TestNode node, int voter, long index, long round) {
     Group group = node.group(1);
-    group
-        .answers()
-        .onAppendAnswer(
-            node.nowNanos, node.from(voter), group.view().term(), true, index, 0, round);
+    group.onAppendAnswer(
+        node.nowNanos, node.from(voter), group.view().term(), true, index, 0, round);
   }
 
   static void refuse(TestNode node, int voter, long hintIndex, long hintTerm) {
     Group group = node.group(1);
-    group
-        .answers()
-        .onAppendAnswer(
-            node.nowNanos, node.from(voter), group.view().term(), false, hintIndex, hintTerm, 0);
+    group.onAppendAnswer(
+        node.nowNanos, node.from(voter), group.view().term(), false, hintIndex, hintTerm, 0);
   }
 
   /** Silence until it campaigns, and a flush. */
@@ -115,9 +110,7 @@ final class Scenario {
   static void preVoteFrom(TestNode node, long id, int voter) {
     Group group = node.group(id);
     long term = group.view().term();
-    group
-        .votes()
-        .onPreVoteAnswer(node.nowNanos, node.from(id, voter), term, Ballot.GRANTED, term + 1);
+    group.onPreVoteAnswer(node.nowNanos, node.from(id, voter), term, Ballot.GRANTED, term + 1);
   }
 
   static void voteFrom(TestNode node, int voter) {
@@ -127,10 +120,8 @@ final class Scenario {
   static void voteFrom(TestNode node, long id, int voter) {
     Group group = node.group(id);
     long term = group.view().term();
-    group
-        .votes()
-        .onVoteAnswer(
-            node.nowNanos, node.wallMillis, node.from(id, voter), term, Ballot.GRANTED, term);
+    group.onVoteAnswer(
+        node.nowNanos, node.wallMillis, node.from(id, voter), term, Ballot.GRANTED, term);
   }
 
   /** Elects the node, with the help of as many as it takes; its first entry is durable and sent. */

@@ -11,6 +11,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One copy of the superblock: whose directory this is, how often it was booted, which segments
@@ -190,110 +191,32 @@ public record Superblock(
 
   /** The same content in the copy with another sequence. */
   public Superblock withSequence(long otherSequence) {
-    return new Superblock(
-        otherSequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        log,
-        durableSequence,
-        mapCommitIndex,
-        voters,
-        hardStates,
-        descent);
+    return but(copy -> copy.sequence = otherSequence);
   }
 
   /** The same with other hard states. */
   public Superblock withHardStates(List<HardState> otherHardStates) {
-    return new Superblock(
-        sequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        log,
-        durableSequence,
-        mapCommitIndex,
-        voters,
-        otherHardStates,
-        descent);
+    return but(copy -> copy.hardStates = otherHardStates);
   }
 
   /** The same with other segments. */
   Superblock withLog(LogFiles otherLog) {
-    return new Superblock(
-        sequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        otherLog,
-        durableSequence,
-        mapCommitIndex,
-        voters,
-        hardStates,
-        descent);
+    return but(copy -> copy.log = otherLog);
   }
 
   /** The same, knowing that the log is durable up to a batch. */
   Superblock withDurableSequence(long otherDurableSequence) {
-    return new Superblock(
-        sequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        log,
-        otherDurableSequence,
-        mapCommitIndex,
-        voters,
-        hardStates,
-        descent);
+    return but(copy -> copy.durableSequence = otherDurableSequence);
   }
 
   /** The same, knowing that the log of group 0 is committed up to an entry. */
   Superblock withMapCommitIndex(long index) {
-    return new Superblock(
-        sequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        log,
-        durableSequence,
-        index,
-        voters,
-        hardStates,
-        descent);
+    return but(copy -> copy.mapCommitIndex = index);
   }
 
   /** The same, with what is known of the members. */
   Superblock withVoters(List<Voter> otherVoters) {
-    return new Superblock(
-        sequence,
-        cluster,
-        node,
-        bootCounter,
-        flags,
-        partitions,
-        groups,
-        log,
-        durableSequence,
-        mapCommitIndex,
-        otherVoters,
-        hardStates,
-        descent);
+    return but(copy -> copy.voters = otherVoters);
   }
 
   /** The lineage of the cluster; 0 if this directory knows none yet. */
@@ -308,22 +231,9 @@ public record Superblock(
 
   /** The same with another descent, which only level 2 has. An unknown one changes nothing. */
   Superblock with(Descent otherDescent) {
-    return !otherDescent.isKnown()
-        ? this
-        : new Superblock(
-            sequence,
-            cluster,
-            node,
-            bootCounter,
-            flags | AT_LEVEL_2,
-            partitions,
-            groups,
-            log,
-            durableSequence,
-            mapCommitIndex,
-            voters,
-            hardStates,
-            otherDescent);
+    return otherDescent.isKnown()
+        ? with(AT_LEVEL_2).but(copy -> copy.descent = otherDescent)
+        : this;
   }
 
   /** The same, booted once more. */
@@ -349,20 +259,39 @@ public record Superblock(
   }
 
   Superblock with(long newBootCounter, int newFlags) {
+    return but(copy -> copy.bootCounter = newBootCounter).but(copy -> copy.flags = newFlags);
+  }
+
+  /** The components that change. */
+  private final class Copy {
+    long sequence = sequence();
+    long bootCounter = bootCounter();
+    int flags = flags();
+    LogFiles log = log();
+    long durableSequence = durableSequence();
+    long mapCommitIndex = mapCommitIndex();
+    List<Voter> voters = voters();
+    List<HardState> hardStates = hardStates();
+    Descent descent = descent();
+  }
+
+  private Superblock but(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new Superblock(
-        sequence,
+        copy.sequence,
         cluster,
         node,
-        newBootCounter,
-        newFlags,
+        copy.bootCounter,
+        copy.flags,
         partitions,
         groups,
-        log,
-        durableSequence,
-        mapCommitIndex,
-        voters,
-        hardStates,
-        descent);
+        copy.log,
+        copy.durableSequence,
+        copy.mapCommitIndex,
+        copy.voters,
+        copy.hardStates,
+        copy.descent);
   }
 
   /** Where in the file the copy with this sequence stands. */

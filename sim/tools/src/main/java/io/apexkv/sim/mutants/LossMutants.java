@@ -60,7 +60,7 @@ final class LossMutants {
               "A heartbeat commits only what the follower has (memory-and-log.md).",
               List.of(
                   new Edit(
-                      "io.apexkv.kernel.raft.LeaderMessages",
+                      "io.apexkv.kernel.raft.Group",
                       "receiver.heartbeat(commit, readRound);",
                       "receiver.heartbeat(commit, readRound); standing.doubt().heard(commit);")),
               Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS, FaultFamily.MEMORY),

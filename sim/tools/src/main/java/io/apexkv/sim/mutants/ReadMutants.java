@@ -11,7 +11,6 @@ import java.util.Set;
 /** Bugs of reads: stale answers. */
 final class ReadMutants {
 
-  private static final String ANSWERS = "io.apexkv.kernel.raft.FollowerAnswers";
   private static final String READ_INDEX = "io.apexkv.kernel.raft.ReadIndex";
   private static final String PROCESS = "io.apexkv.sim.world.Process";
 
@@ -66,7 +65,7 @@ final class ReadMutants {
               "Thesis, 6.4, step 3: the leader issues a new round of heartbeats.",
               List.of(
                   new Edit(
-                      ANSWERS,
+                      "io.apexkv.kernel.raft.Group",
                       "readIndex.answered(from, readRound);\n      from.memoryLevel",
                       "readIndex.answered(from, readIndex.sentRound());\n      from.memoryLevel")),
               Set.of(PARTITION, PAUSE, NOISE),

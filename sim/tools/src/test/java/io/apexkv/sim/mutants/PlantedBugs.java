@@ -109,7 +109,7 @@ final class PlantedBugs {
           "raft.AppendReceiver", "    if (term == hardState.term()) {\n      return;\n    }\n", "");
 
   static final List<Edit> REFUSALS_ARE_IGNORED =
-      edit("raft.FollowerAnswers", "      replication.refused(from, index, hintTerm);\n", "");
+      edit("raft.Group", "      replication.refused(from, index, hintTerm);\n", "");
 
   static final List<Edit> NOTHING_IS_SENT_AGAIN =
       edit(
