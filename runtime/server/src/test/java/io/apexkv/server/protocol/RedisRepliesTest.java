@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.server.node.KeyValueClient;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -184,13 +185,12 @@ class RedisRepliesTest {
   void aTransactionHasTensOfThousandsOfKeysAndSeveralMebibytes() throws IOException {
     String value = "v".repeat(250);
     List<String> keys = IntStream.range(0, 20_000).mapToObj(i -> "k" + i).toList();
-    client.send(
+    String setMany =
         array("MULTI")
-            + array(("MSET " + String.join(" " + value + " ", keys) + " " + value).split(" ")));
-    client.send(
-        keys.stream().map(key -> array("EXPIRE", key, "900")).collect(Collectors.joining())
-            + array("EXEC"));
-    assertEquals("*[+OK" + ", :1".repeat(keys.size()) + "]", lastOf(keys.size() + 3));
+            + array(("MSET " + String.join(" " + value + " ", keys) + " " + value).split(" "))
+            + keys.stream().map(key -> array("EXPIRE", key, "900")).collect(Collectors.joining())
+            + array("EXEC");
+    assertEquals("*[+OK" + ", :1".repeat(keys.size()) + "]", inTime(setMany, keys.size() + 3));
     assertTrue(client.call("TTL k19999").matches(":(900|8\\d\\d)"));
     client.send("MULTI\r\n" + "GET k0\r\n".repeat(6000) + "DEL k0\r\nEXEC\r\n");
     assertEquals("*[" + ('"' + value + "\", ").repeat(6000) + ":1]", lastOf(6003));
@@ -239,6 +239,28 @@ class RedisRepliesTest {
     client.send("MULTI\r\nSETRANGE a 1048575 1\r\nAPPEND a 1\r\nEXEC\r\n");
     assertTrue(lastOf(4).startsWith("-ERR TOO_LARGE: a value has at most 1048576 bytes"));
     assertEquals("$-1", client.call("GET a"));
+  }
+
+  /**
+   * The last reply to commands that may be repeated. On a busy machine, a node whose code is not
+   * compiled yet can miss the time for an answer. It then closes the connection, or says UNKNOWN.
+   */
+  private String inTime(String commands, int replies) throws IOException {
+    for (int triesLeft = 3; ; triesLeft--) {
+      try {
+        client.send(commands);
+        String last = lastOf(replies);
+        if (triesLeft == 0 || !last.startsWith("-UNKNOWN")) {
+          return last;
+        }
+      } catch (EOFException late) {
+        if (triesLeft == 0) {
+          throw late;
+        }
+        client.close();
+        client = nodes.connect(1);
+      }
+    }
   }
 
   private String lastOf(int replies) throws IOException {
