@@ -53,7 +53,8 @@ public final class NodeOptions {
       defaultValue = "8g",
       converter = ByteSize.class,
       description =
-          "Most disk space for the log, like 512m. Snapshots keep the log smaller, and take"
+          "Disk space for the log, like 512m. Only a slow snapshot lets the log grow beyond it."
+              + " Snapshots keep the log smaller, and take"
               + " about 2.6 times the size of the data besides. Default: ${DEFAULT-VALUE}.")
   private long logBudgetBytes;
 

@@ -14,10 +14,12 @@ import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +60,8 @@ class AddressesTest {
     NodeSettings before = start(3, founders, "3");
     await(new OwnAddress(before, false)::isSettled);
     assertFalse(third(first).hasMoved());
+    long risen = report(old).version();
+    await(() -> keptMap(directory.resolve("3")) >= risen); // else it would forget the level
 
     running.removeLast().close();
     List<Member> itsView = List.of(founders.get(0), founders.get(1), new Member(3, moved));
@@ -91,6 +95,13 @@ class AddressesTest {
     NodeSettings settings = RunningNode.settings(node, members, data);
     running.add(RunningNode.start(settings));
     return settings;
+  }
+
+  /** The version of the map that a node has after a restart, without any other. */
+  private static long keptMap(Path data) throws IOException {
+    byte[] file = Files.readAllBytes(data.resolve("superblock"));
+    return Objects.requireNonNull(SuperblockFile.read(ByteBuffer.wrap(file)).newest())
+        .mapCommitIndex();
   }
 
   private static ServerRow third(String address) throws IOException {
