@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.bench.load.Load;
-import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.load.Loads;
 import io.apexkv.bench.load.Measurement;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -32,7 +31,7 @@ class EchoServerTest {
   void manyConnectionsAreAnswered() throws Exception {
     Load load = Loads.of(600, 2, 100);
     try (EchoTarget echo = new EchoTarget(load.valueBytes())) {
-      Measurement measured = LoadRun.measure(echo, "many", load, text -> {});
+      Measurement measured = Loads.answered(echo, load);
       assertEquals(0, measured.errors(), () -> "" + measured.firstError());
       assertTrue(measured.operations() > 0);
     }

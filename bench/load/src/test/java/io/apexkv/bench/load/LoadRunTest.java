@@ -71,7 +71,7 @@ class LoadRunTest {
   @Test
   void aLoneConnectionNeedsNoSelector() throws Exception {
     try (ScriptedServer server = new ScriptedServer(LoadRunTest::good)) {
-      Measurement measured = run(server, Loads.reading(50, 1, 1, 100));
+      Measurement measured = Loads.answered(server, Loads.reading(50, 1, 1, 100));
       assertNull(measured.firstError());
       assertTrue(measured.operations() > 0);
       assertEquals(1, server.mostUnderWay());

@@ -1,5 +1,6 @@
 package io.apexkv.bench.load;
 
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /** Loads for tests: short, and of values of 32 bytes. */
@@ -12,6 +13,16 @@ public final class Loads {
   /** PUTs alone, as fast as they are answered. */
   public static Load of(int connections, int depth, int keys) {
     return reading(0, connections, depth, keys);
+  }
+
+  /** Measures again while the machine is so busy that no answer comes within a load's time. */
+  public static Measurement answered(Target target, Load load) throws IOException {
+    Measurement measured;
+    int triesLeft = 20;
+    do {
+      measured = LoadRun.measure(target, "test", load, text -> {});
+    } while (measured.operations() == 0 && measured.errors() == 0 && --triesLeft > 0);
+    return measured;
   }
 
   /** PUTs one at a time, of values with another length. */

@@ -14,7 +14,9 @@ import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.map.MapReport;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.DataDirectory;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -99,7 +101,7 @@ class AddressesTest {
 
   /** The version of the map that a node has after a restart, without any other. */
   private static long keptMap(Path data) throws IOException {
-    byte[] file = Files.readAllBytes(data.resolve("superblock"));
+    byte[] file = Files.readAllBytes(data.resolve(FileNames.of(Superblock.FILE)));
     return Objects.requireNonNull(SuperblockFile.read(ByteBuffer.wrap(file)).newest())
         .mapCommitIndex();
   }
