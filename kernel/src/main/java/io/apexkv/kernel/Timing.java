@@ -18,6 +18,10 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
    */
   public static final long LATE_ANSWER_NANOS = 4_500 * MILLI;
 
+  /** A server that has not answered for so many election timeouts is overdue. */
+  public static final int OVERDUE_TIMEOUTS = 4;
+
+  private static final long MOST_OVERDUE_NANOS = 1_000 * MILLI;
   private static final int PATIENCE_TIMEOUTS = 16;
   private static final long MOST_PATIENCE_NANOS = 4_000 * MILLI;
 
@@ -46,6 +50,11 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
    */
   public long patienceNanos() {
     return Math.min(PATIENCE_TIMEOUTS * electionTimeoutNanos, MOST_PATIENCE_NANOS);
+  }
+
+  /** When a request finds a server overdue: within 1 s, so that it has time left to ask others. */
+  public long overdueNanos() {
+    return Math.min(OVERDUE_TIMEOUTS * electionTimeoutNanos, MOST_OVERDUE_NANOS);
   }
 
   /** The same with other clocks of gossip. */

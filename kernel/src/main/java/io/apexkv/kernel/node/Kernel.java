@@ -276,7 +276,6 @@ public final class Kernel implements Inputs {
   public void time(long nowNanos, long wallMillis) {
     time.set(nowNanos, wallMillis);
     groups.clock().setWallMillis(wallMillis);
-    keyspaces.time();
   }
 
   @Override

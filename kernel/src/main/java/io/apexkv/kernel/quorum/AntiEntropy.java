@@ -1,6 +1,9 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ServerRow;
 import java.nio.ByteBuffer;
@@ -55,14 +58,31 @@ final class AntiEntropy {
     }
   }
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
   private final Pull pull;
   private final List<Source> sources = new ArrayList<>();
   private @Nullable Source current;
 
-  AntiEntropy(QuorumContext context) {
-    this.context = context;
-    pull = new Pull(context);
+  AntiEntropy(
+      Config config,
+      KernelClock clock,
+      TraceQueue traces,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      Pull pull) {
+    this.config = config;
+    this.clock = clock;
+    this.traces = traces;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.pull = pull;
   }
 
   /** A keyspace has other lists; null if it is gone. */
@@ -78,8 +98,8 @@ final class AntiEntropy {
     lists.keyspace.copies().forEach(servers::addAll);
     for (int server : servers) {
       long shared = lists.held & lists.keyspace.partitionsHeldBy(server);
-      if (shared != 0 && server != context.config.node()) {
-        sources.add(new Source(lists, server, shared, context.nowNanos));
+      if (shared != 0 && server != config.node()) {
+        sources.add(new Source(lists, server, shared, clock.nowNanos()));
       }
     }
   }
@@ -88,10 +108,10 @@ final class AntiEntropy {
   void tick() {
     Source first = null;
     for (Source source : sources) {
-      Shelf shelf = context.served(source.lists);
+      Shelf shelf = registers.served(source.lists);
       if (shelf == null || !source.isReachable()) {
         source.stale = source.partitions;
-        source.dueNanos = Math.min(source.dueNanos, context.nowNanos);
+        source.dueNanos = Math.min(source.dueNanos, clock.nowNanos());
         continue;
       }
       if (source.closed < shelf.note.horizons().closed()) {
@@ -99,7 +119,7 @@ final class AntiEntropy {
       }
       first = first == null || source.dueNanos < first.dueNanos ? source : first;
     }
-    if (current == null && first != null && first.dueNanos <= context.nowNanos) {
+    if (current == null && first != null && first.dueNanos <= clock.nowNanos()) {
       current = first;
       pull.begin(first.lists, first.server, first.partitions);
     }
@@ -108,7 +128,7 @@ final class AntiEntropy {
   /** Takes COMPARE_ANSWER; false if it is malformed. */
   boolean accept(int peer, ByteBuffer buffer, int body, int end) {
     Source source = current;
-    Shelf shelf = source == null ? null : context.served(source.lists);
+    Shelf shelf = source == null ? null : registers.served(source.lists);
     return source == null
         || shelf == null
         || pull.accept(source.lists, shelf, peer, buffer, body, end);
@@ -119,7 +139,7 @@ final class AntiEntropy {
     if (source == null) {
       return;
     }
-    Shelf shelf = context.served(source.lists);
+    Shelf shelf = registers.served(source.lists);
     Pull.State state = shelf == null ? Pull.State.FAILED : pull.goOn(source.lists, shelf);
     if (state == Pull.State.ASKED || state == Pull.State.STORING) {
       return;
@@ -127,15 +147,15 @@ final class AntiEntropy {
     current = null;
     boolean isDone = state == Pull.State.DONE;
     source.closed = Math.max(source.closed, isDone ? pull.closed() : -1);
-    source.foundNoRoom =
-        pull.hasSkipped() && context.log.freeBytes() < context.config.memory().chunkBytes();
+    source.foundNoRoom = pull.hasSkipped() && log.freeBytes() < config.memory().chunkBytes();
     source.stale = pull.stalePartitions() | (isDone ? 0 : source.stale);
     int pauseTimeouts = source.foundNoRoom ? FULL_TIMEOUTS : 1;
-    source.pausedUntilNanos = context.nowNanos + pauseTimeouts * context.timeoutNanos;
+    source.pausedUntilNanos =
+        clock.nowNanos() + pauseTimeouts * config.timing().electionTimeoutNanos();
     int timeouts = isDone && source.stale == 0 ? PERIOD_TIMEOUTS : pauseTimeouts;
-    source.dueNanos = context.nowNanos + timeouts * context.timeoutNanos;
+    source.dueNanos = clock.nowNanos() + timeouts * config.timing().electionTimeoutNanos();
     if (isDone && pull.taken() > 0 && !pull.hasSkipped()) {
-      context.traces.add(Trace.COPIES_REPAIRED, 0, source.lists.keyspace.id(), pull.taken());
+      traces.add(Trace.COPIES_REPAIRED, 0, source.lists.keyspace.id(), pull.taken());
     }
     tick();
   }
@@ -192,7 +212,7 @@ final class AntiEntropy {
   }
 
   private boolean isLost(int server) {
-    ServerRow row = context.map.server(server);
+    ServerRow row = copyMap.map().server(server);
     return row == null || row.state() == ServerRow.State.LOST;
   }
 }

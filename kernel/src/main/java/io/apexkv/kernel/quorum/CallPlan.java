@@ -1,5 +1,8 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
+
 /**
  * Whom a call asks, as time passes:
  *
@@ -14,12 +17,16 @@ package io.apexkv.kernel.quorum;
  * are asked only if the call would fail without them.
  */
 final class CallPlan {
-  private final QuorumContext context;
+  private final Timing timing;
+  private final KernelClock clock;
+  private final StampClock stamps;
   private final Neighbours neighbours;
 
-  CallPlan(QuorumContext context, Neighbours neighbours) {
+  CallPlan(Timing timing, KernelClock clock, StampClock stamps, Neighbours neighbours) {
     this.neighbours = neighbours;
-    this.context = context;
+    this.timing = timing;
+    this.clock = clock;
+    this.stamps = stamps;
   }
 
   /**
@@ -29,23 +36,23 @@ final class CallPlan {
     if (isStampInDoubt(call, lists)) {
       return false;
     }
-    long ageNanos = context.nowNanos - call.runsSinceNanos;
+    long ageNanos = clock.nowNanos() - call.runsSinceNanos;
     askAgain(call, lists, ageNanos);
     int partition = call.partition;
     int needed = call.needed(lists.keyspace.settings());
     long copies = lists.copies(partition) & lists.reachable;
     long standIns = call.standIns.answered;
     if (mayStandIn(call, lists)) {
-      boolean isOverdue = ageNanos >= context.overdueNanos;
+      boolean isOverdue = ageNanos >= timing.overdueNanos();
       long trusted = call.copies.answered | call.rejecting | (isOverdue ? 0 : copies);
       // A stand-in can be overdue too.
-      int spare = ageNanos >= 2 * context.overdueNanos ? 1 : 0;
+      int spare = ageNanos >= 2 * timing.overdueNanos() ? 1 : 0;
       standIns |= lists.standIns(partition, trusted, needed + spare);
     }
     if (!lists.isMet(partition, copies | call.copies.answered, standIns, needed)) {
       return false;
     }
-    boolean isYoung = ageNanos < context.config.timing().heartbeatNanos();
+    boolean isYoung = ageNanos < timing.heartbeatNanos();
     boolean needsFew = call.kind == RegisterOp.Kind.READ && isYoung && call.refuser == 0;
     call.copies.ask(needsFew ? lists.nearest(partition, needed) : copies);
     call.standIns.ask(standIns);
@@ -61,7 +68,7 @@ final class CallPlan {
     return call.kind == RegisterOp.Kind.WRITE
         && !call.isSent
         && (1 + neighbours.nearClocks() < lists.keyspace.settings().write()
-            || Stamp.isAhead(call.time, context.stampMillis()));
+            || Stamp.isAhead(call.time, stamps.millis()));
   }
 
   private static boolean mayStandIn(QuorumCall call, PreferenceLists lists) {
@@ -71,12 +78,12 @@ final class CallPlan {
 
   private void askAgain(QuorumCall call, PreferenceLists lists, long ageNanos) {
     long again = ~lists.reachable; // what was sent to them may be lost
-    if (context.nowNanos >= call.retryAtNanos) {
-      call.retryAtNanos = context.nowNanos + Math.min(ageNanos, context.overdueNanos) + 1;
+    if (clock.nowNanos() >= call.retryAtNanos) {
+      call.retryAtNanos = clock.nowNanos() + Math.min(ageNanos, timing.overdueNanos()) + 1;
       again |= call.copies.refused | call.standIns.refused;
     }
-    if (context.nowNanos >= call.resendAtNanos) {
-      call.resendAtNanos = context.nowNanos + context.overdueNanos;
+    if (clock.nowNanos() >= call.resendAtNanos) {
+      call.resendAtNanos = clock.nowNanos() + timing.overdueNanos();
       again |= ~lists.self; // its own log loses nothing
     }
     call.copies.forget(again);

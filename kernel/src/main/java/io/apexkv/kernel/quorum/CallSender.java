@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 
 /** Sends the questions of all calls: one ASK to each server in a flush, oldest first. */
 final class CallSender {
-  private final QuorumContext context;
+  private final CopyMap copyMap;
+  private final RowWriter out;
   private final KeptFrames kept;
 
   /** The calls that have a question to send. */
@@ -17,8 +18,9 @@ final class CallSender {
   /** Hears of a call that has left this list. */
   private final Consumer<QuorumCall> released;
 
-  CallSender(QuorumContext context, KeptFrames kept, Consumer<QuorumCall> released) {
-    this.context = context;
+  CallSender(CopyMap copyMap, RowWriter out, KeptFrames kept, Consumer<QuorumCall> released) {
+    this.copyMap = copyMap;
+    this.out = out;
     this.kept = kept;
     this.released = released;
   }
@@ -59,13 +61,13 @@ final class CallSender {
   }
 
   private void sendTo(int place) {
-    context.out.begin(context.map.servers().get(place).id(), PeerFrame.ASK);
+    out.begin(copyMap.map().servers().get(place).id(), PeerFrame.ASK);
     boolean hasRoom = true;
     for (int i = 0; i < calls.size() && hasRoom; i++) {
       QuorumCall call = calls.get(i);
       hasRoom = send(call, call.copies, 1L << place) && send(call, call.standIns, 1L << place);
     }
-    context.out.end();
+    out.end();
   }
 
   /** False if there was no room. */
@@ -74,11 +76,11 @@ final class CallSender {
     if ((role.unsent & server) == 0 || lists == null) {
       return true;
     }
-    int row = context.out.add(Copies.ASK_HEAD_BYTES + call.opBytes(kept));
+    int row = out.add(Copies.ASK_HEAD_BYTES + call.opBytes(kept));
     if (row < 0) {
       return false;
     }
-    ByteBuffer buffer = context.out.buffer().putLong(row, call.id);
+    ByteBuffer buffer = out.buffer().putLong(row, call.id);
     int op = row + Copies.ASK_HEAD_BYTES;
     call.putOp(kept, buffer, op, lists.keyspace.epoch(), role == call.standIns);
     call.sent();

@@ -1,9 +1,13 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
 
 /**
  * Removes what a server needs no more: forgotten tombstones, partitions that have moved away, and
@@ -18,7 +22,13 @@ final class Cleaner {
 
   private static final long PAUSE_NANOS = 1_000_000;
 
-  private final QuorumContext context;
+  private final Timing timing;
+  private final KernelClock clock;
+  private final TraceQueue traces;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final ByteBuffer scratch;
   private final KeyCursor cursor = new KeyCursor();
   private final ValueRef item = new ValueRef();
 
@@ -38,27 +48,40 @@ final class Cleaner {
   private long lastIndex;
   private long stepAtNanos = TimerQueue.NONE;
 
-  Cleaner(QuorumContext context) {
-    this.context = context;
+  Cleaner(
+      Timing timing,
+      KernelClock clock,
+      TraceQueue traces,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      ByteBuffer scratch) {
+    this.timing = timing;
+    this.clock = clock;
+    this.traces = traces;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.scratch = scratch;
   }
 
   /** Begins a walk, if there is none and a keyspace needs one. */
   void tick() {
-    if (keyspace != 0 || !context.log.isReady()) {
+    if (keyspace != 0 || !log.isReady()) {
       return;
     }
-    long[] all = context.registers.keyspaces();
+    long[] all = registers.keyspaces();
     for (int i = 0; i < all.length; i++) {
       long id = all[(int) ((walks + i) % all.length)];
-      PreferenceLists lists = context.keyspaces.get(id);
-      Shelf shelf = context.registers.shelf((int) id);
-      isDropped = context.map.keyspaces().isDropped((int) id);
+      PreferenceLists lists = copyMap.placed().get(id);
+      Shelf shelf = registers.shelf((int) id);
+      isDropped = copyMap.map().keyspaces().isDropped((int) id);
       if (shelf != null && (isDropped || (lists != null && hasGarbage(lists)))) {
         keyspace = (int) id;
         note = shelf.note;
         keptPartitions = lists == null ? 0 : lists.held;
         isAtEnd = false;
-        stepAtNanos = context.nowNanos;
+        stepAtNanos = clock.nowNanos();
         cursor.moveTo(keyspace, StoredKey.COPY, 0);
         shelf.beginWalk();
         walks++;
@@ -68,7 +91,7 @@ final class Cleaner {
   }
 
   private boolean hasGarbage(PreferenceLists lists) {
-    Shelf shelf = context.served(lists);
+    Shelf shelf = registers.served(lists);
     return shelf != null
         && ((shelf.copiedPartitions() & ~lists.held) != 0
             || shelf.oldestTombstone() <= shelf.note.horizons().forgotten());
@@ -80,15 +103,15 @@ final class Cleaner {
 
   /** Does the next step, if the last one is applied. */
   void flush() {
-    if (context.nowNanos < stepAtNanos) {
+    if (clock.nowNanos() < stepAtNanos) {
       return;
     }
-    stepAtNanos = context.nowNanos + PAUSE_NANOS;
-    Shelf shelf = context.registers.shelf(keyspace);
-    if (shelf == null || shelf.note.epoch() != note.epoch() || !context.log.isReady()) {
+    stepAtNanos = clock.nowNanos() + PAUSE_NANOS;
+    Shelf shelf = registers.shelf(keyspace);
+    if (shelf == null || shelf.note.epoch() != note.epoch() || !log.isReady()) {
       end();
-    } else if (context.log.appliedIndex() < lastIndex) {
-      stepAtNanos = context.nowNanos + context.config.timing().heartbeatNanos() / 8;
+    } else if (log.appliedIndex() < lastIndex) {
+      stepAtNanos = clock.nowNanos() + timing.heartbeatNanos() / 8;
     } else if (isAtEnd) {
       shelf.endWalk();
       end();
@@ -98,7 +121,7 @@ final class Cleaner {
   }
 
   private void step(Shelf shelf) {
-    Engine engine = context.registers.engine();
+    Engine engine = registers.engine();
     boolean hasItem = cursor.first(engine, item);
     for (int i = 0; i < STEP_ITEMS && hasItem && isOfWalk(); i++) {
       boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(item));
@@ -106,7 +129,7 @@ final class Cleaner {
       long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());
       if (isForgotten || (keptPartitions & partition) == 0) {
         if (!remove()) {
-          stepAtNanos = context.nowNanos + context.timeoutNanos;
+          stepAtNanos = clock.nowNanos() + timing.electionTimeoutNanos();
           return;
         }
         forgotten += isForgotten ? 1 : 0;
@@ -126,15 +149,15 @@ final class Cleaner {
   }
 
   private boolean remove() {
-    RegisterOp.putItem(context.scratch, 0, RegisterOp.Kind.REMOVE, note.epoch(), item, false);
-    long index = context.log.append(context.scratch, 0);
+    RegisterOp.putItem(scratch, 0, RegisterOp.Kind.REMOVE, note.epoch(), item, false);
+    long index = log.append(scratch, 0);
     lastIndex = Math.max(lastIndex, index);
     return index != LocalLog.NO_ROOM;
   }
 
   private void end() {
     if (forgotten > 0) {
-      context.traces.add(Trace.TOMBSTONES_FORGOTTEN, 0, keyspace, forgotten);
+      traces.add(Trace.TOMBSTONES_FORGOTTEN, 0, keyspace, forgotten);
     }
     forgotten = 0;
     keyspace = 0;

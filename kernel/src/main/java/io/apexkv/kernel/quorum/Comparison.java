@@ -38,12 +38,16 @@ final class Comparison {
 
   private static final int FETCH_BYTES = 256 << 10;
 
-  private final QuorumContext context;
+  private final Limits limits;
+  private final Registers registers;
+  private final RowWriter out;
   private final KeyCursor cursor = new KeyCursor();
   private final ValueRef item = new ValueRef();
 
-  Comparison(QuorumContext context) {
-    this.context = context;
+  Comparison(Limits limits, Registers registers, RowWriter out) {
+    this.limits = limits;
+    this.registers = registers;
+    this.out = out;
   }
 
   static void putQuestionHead(ByteBuffer buffer, int body, long id, int step, Keyspace keyspace) {
@@ -57,12 +61,11 @@ final class Comparison {
     if (question > end || !isWellFormed(buffer.get(body + 8), buffer, body, end)) {
       return false;
     }
-    RowWriter out = context.out;
     out.begin(peer, PeerFrame.COMPARE_ANSWER);
     int head = out.add(REST_AT);
     if (head >= 0) {
       int keyspace = buffer.getChar(body + 9);
-      Shelf shelf = context.log.isReady() ? context.registers.shelf(keyspace) : null;
+      Shelf shelf = registers.served(keyspace);
       long number = -1;
       if (shelf != null && shelf.note.epoch() == buffer.getInt(body + 11)) {
         number =
@@ -88,16 +91,15 @@ final class Comparison {
           end - key >= StoredKey.PREFIX_BYTES
               && end - key <= Limits.MAX_KEY_BYTES
               && StoredKey.leaf(buffer, key) < StoredKey.LEAVES;
-      case FETCH -> areItems(context, buffer, question, end, buffer.getChar(body + 9));
+      case FETCH -> areItems(limits, buffer, question, end, buffer.getChar(body + 9));
       default -> false;
     };
   }
 
   /** Whether a range has whole operations on the copies of a keyspace. */
-  static boolean areItems(
-      QuorumContext context, ByteBuffer buffer, int from, int end, int keyspace) {
+  static boolean areItems(Limits limits, ByteBuffer buffer, int from, int end, int keyspace) {
     for (int op = from; op < end; op += RegisterOp.bytes(buffer, op)) {
-      if (!context.isWhole(buffer, op, end)
+      if (!RegisterOp.isWhole(buffer, op, end - op, limits.maxValueBytes())
           || RegisterOp.kind(buffer, op).isForStandIn()
           || !RegisterOp.hasKey(buffer, op)
           || StoredKey.keyspace(buffer, RegisterOp.key(op)) != keyspace) {
@@ -110,9 +112,9 @@ final class Comparison {
   // Each step returns its number, or -1 if it has no room.
 
   private long digests(Shelf shelf) {
-    int at = context.out.add(DIGESTS_BYTES);
+    int at = out.add(DIGESTS_BYTES);
     for (int partition = 0; at >= 0 && partition < Keyspace.PARTITIONS; partition++) {
-      context.out.buffer().putLong(at + partition * Long.BYTES, shelf.digest(partition));
+      out.buffer().putLong(at + partition * Long.BYTES, shelf.digest(partition));
     }
     return at < 0 ? -1 : shelf.note.horizons().closed();
   }
@@ -125,7 +127,7 @@ final class Comparison {
     do {
       long asked = buffer.getLong(digests + leaf % StoredKey.LEAVES_OF_PARTITION * Long.BYTES);
       if (asked != shelf.leafDigest(leaf) && !listLeaf(keyspace, leaf)) {
-        return context.out.usedBytes() > REST_AT ? 1 : -1;
+        return out.usedBytes() > REST_AT ? 1 : -1;
       }
       cursor.moveTo(keyspace, StoredKey.COPY, ++leaf);
     } while (leaf % StoredKey.LEAVES_OF_PARTITION != 0);
@@ -134,12 +136,12 @@ final class Comparison {
 
   /** False if the answer is full before the leaf's end. */
   private boolean listLeaf(int keyspace, int leaf) {
-    Engine engine = context.registers.engine();
+    Engine engine = registers.engine();
     boolean hasItem = cursor.first(engine, item);
     while (hasItem
         && KeyCursor.isIn(item, keyspace, StoredKey.COPY)
         && StoredKey.leaf(item.buffer(), item.keyOffset()) == leaf) {
-      if (!add(false, Math.min(LIST_BYTES, context.config.limits().appendBytes()))) {
+      if (!add(false, Math.min(LIST_BYTES, limits.appendBytes()))) {
         return false;
       }
       hasItem = engine.step(false, item);
@@ -149,7 +151,7 @@ final class Comparison {
 
   private long fetch(ByteBuffer buffer, int heads, int end) {
     int op = heads;
-    while (op < end && (!context.registers.find(buffer, op, item) || add(true, FETCH_BYTES))) {
+    while (op < end && (!registers.find(buffer, op, item) || add(true, FETCH_BYTES))) {
       op += RegisterOp.bytes(buffer, op);
     }
     return op == heads ? -1 : op - heads;
@@ -157,7 +159,6 @@ final class Comparison {
 
   /** Adds the item to the answer, unless that has so many bytes, or no room. */
   private boolean add(boolean withValue, int fullBytes) {
-    RowWriter out = context.out;
     boolean isFull = out.usedBytes() - REST_AT >= fullBytes;
     int op = isFull ? RowWriter.NO_ROOM : out.add(RegisterOp.bytes(item, withValue));
     if (op >= 0) {

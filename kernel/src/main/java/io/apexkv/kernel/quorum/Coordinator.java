@@ -1,12 +1,16 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.map.KeyspaceReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * Takes calls to their quorum. Any node coordinates the requests that it gets.
@@ -27,13 +31,18 @@ final class Coordinator implements Copies.AnswerSink {
   /** Values that one flush reads, so that it does not take long. */
   private static final int FLUSH_BYTES = 4 << 20;
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final StampClock stamps;
+  private final CopyMap copyMap;
+  private final RowWriter out;
+  private final ByteBuffer scratch;
   private final KeptFrames kept;
   private final Copies local;
   private final CallPlan plan;
   private final CallSender sender;
   private final KeyLanes lanes = new KeyLanes(this::start);
-  private final long patienceNanos;
+  private final Timing timing;
 
   /** By id: those that run. */
   private final LongMap<QuorumCall> calls = new LongMap<>();
@@ -52,13 +61,27 @@ final class Coordinator implements Copies.AnswerSink {
   private long repairs;
   private long failed;
 
-  Coordinator(QuorumContext context, Neighbours neighbours, KeptFrames kept) {
-    this.context = context;
+  Coordinator(
+      Config config,
+      KernelClock clock,
+      StampClock stamps,
+      CopyMap copyMap,
+      RowWriter out,
+      ByteBuffer scratch,
+      KeptFrames kept,
+      CallPlan plan,
+      Function<Copies.AnswerSink, Copies> copies) {
+    this.config = config;
+    this.clock = clock;
+    this.stamps = stamps;
+    this.copyMap = copyMap;
+    this.out = out;
+    this.scratch = scratch;
     this.kept = kept;
-    local = new Copies(context, this);
-    plan = new CallPlan(context, neighbours);
-    sender = new CallSender(context, kept, this::recycle);
-    patienceNanos = context.patienceNanos;
+    local = copies.apply(this);
+    this.plan = plan;
+    sender = new CallSender(copyMap, out, kept, this::recycle);
+    timing = config.timing();
   }
 
   /** This server's side as a copy. */
@@ -77,7 +100,7 @@ final class Coordinator implements Copies.AnswerSink {
    * @return false, and the listener hears nothing, if there is no room
    */
   boolean begin(CallListener listener, int cookie, long lane) {
-    ByteBuffer op = context.scratch;
+    ByteBuffer op = scratch;
     int frame = kept.isNearlyFull() ? KeptFrames.NONE : kept.add(op, 0, RegisterOp.bytes(op, 0));
     if (frame == KeptFrames.NONE) {
       return false;
@@ -94,9 +117,9 @@ final class Coordinator implements Copies.AnswerSink {
     call.origin = RegisterOp.origin(op, 0);
     call.isSent = false;
     call.unrefused = 0;
-    call.isNumbered = context.out.isNumbering;
+    call.isNumbered = out.isNumbering;
     call.refuser = 0;
-    call.beganNanos = context.nowNanos;
+    call.beganNanos = clock.nowNanos();
     if (lane == 0) {
       start(call);
     } else {
@@ -105,13 +128,23 @@ final class Coordinator implements Copies.AnswerSink {
     return true;
   }
 
+  /** As {@link #begin}, for a read of a client's key that needs no lane. */
+  boolean beginRead(CallListener listener, int cookie, int keyspace, byte[] key) {
+    RegisterOp.putRead(scratch, keyspace, key);
+    boolean hasBegun = begin(listener, cookie, 0);
+    if (hasBegun) {
+      local.expect(scratch, 0);
+    }
+    return hasBegun;
+  }
+
   // Answers.
 
   /** Takes ASK_ANSWER; false if it is malformed. */
   boolean accept(int peer, boolean isNumbered, ByteBuffer buffer, int body, int end) {
     for (int row = body; row < end; ) {
       int op = row + Copies.ANSWER_HEAD_BYTES;
-      if (!context.isWhole(buffer, op, end)
+      if (!RegisterOp.isWhole(buffer, op, end - op, config.limits().maxValueBytes())
           || (buffer.get(op - 1) & 0xFF) >= CopyAnswer.ALL.length) {
         return false;
       }
@@ -144,7 +177,7 @@ final class Coordinator implements Copies.AnswerSink {
       call.rejecting |= answer.isRejection() && role == call.copies ? from : 0;
       if (!isFutile(call)) {
         call.refusal = result;
-        call.refuser = result == answer ? server : context.config.node();
+        call.refuser = result == answer ? server : config.node();
       }
     } else {
       role.asked |= from;
@@ -184,7 +217,7 @@ final class Coordinator implements Copies.AnswerSink {
       call.holders = 0;
       readBytes += kept.length(frame);
       call.sawHint = !isCopy;
-      context.see(time);
+      stamps.see(time);
     }
     call.holders |= isCopy ? from : 0;
     return answer;
@@ -193,11 +226,11 @@ final class Coordinator implements Copies.AnswerSink {
   /** Whether a peer's answer has the key that was asked for. It may be written back. */
   private boolean hasKeyOf(QuorumCall call, ByteBuffer buffer, int op) {
     boolean isHint = RegisterOp.kind(buffer, op).isForStandIn();
-    call.copy(kept, context.scratch, 0, call.headBytes);
-    StoredKey.putArea(context.scratch, RegisterOp.key(0), isHint ? StoredKey.HINT : StoredKey.COPY);
-    int keyLength = RegisterOp.keyLength(context.scratch, 0);
+    call.copy(kept, scratch, 0, call.headBytes);
+    StoredKey.putArea(scratch, RegisterOp.key(0), isHint ? StoredKey.HINT : StoredKey.COPY);
+    int keyLength = RegisterOp.keyLength(scratch, 0);
     return RegisterOp.keyLength(buffer, op) == keyLength
-        && Bytes.equal(context.scratch, RegisterOp.key(0), buffer, RegisterOp.key(op), keyLength);
+        && Bytes.equal(scratch, RegisterOp.key(0), buffer, RegisterOp.key(op), keyLength);
   }
 
   // The flush.
@@ -226,7 +259,7 @@ final class Coordinator implements Copies.AnswerSink {
 
   /** Whether {@link #flush} has something to do at once. */
   boolean hasMore() {
-    int largestBytes = RegisterOp.MAX_HEAD_BYTES + context.config.limits().maxValueBytes();
+    int largestBytes = RegisterOp.MAX_HEAD_BYTES + config.limits().maxValueBytes();
     return !newReads.isEmpty() && (calls.isEmpty() || kept.fits(largestBytes));
   }
 
@@ -242,16 +275,16 @@ final class Coordinator implements Copies.AnswerSink {
   }
 
   private void advance(QuorumCall call) {
-    PreferenceLists lists = context.keyspaces.get(call.keyspace);
-    long ageNanos = context.nowNanos - call.beganNanos;
-    if (lists == null || (call.id == 0 && ageNanos >= patienceNanos / 2)) {
+    PreferenceLists lists = copyMap.placed().get(call.keyspace);
+    long ageNanos = clock.nowNanos() - call.beganNanos;
+    if (lists == null || (call.id == 0 && ageNanos >= timing.patienceNanos() / 2)) {
       fail(call, lists == null ? CallErrors.dropped(call) : CallErrors.neverRan());
       return;
     }
     if (call.id == 0) {
-      call.runsSinceNanos = context.nowNanos;
-      call.retryAtNanos = context.nowNanos + 1;
-      call.resendAtNanos = context.nowNanos + context.overdueNanos;
+      call.runsSinceNanos = clock.nowNanos();
+      call.retryAtNanos = clock.nowNanos() + 1;
+      call.resendAtNanos = clock.nowNanos() + timing.overdueNanos();
     }
     if (lists != call.lists) {
       call.restart(lists);
@@ -265,10 +298,10 @@ final class Coordinator implements Copies.AnswerSink {
       return;
     }
     boolean isHopeless = plan.ask(call, lists) ? isRejected(call, lists) : isHopeless(call, lists);
-    boolean isLate = isHopeless || context.nowNanos - call.runsSinceNanos >= context.overdueNanos;
+    boolean isLate = isHopeless || clock.nowNanos() - call.runsSinceNanos >= timing.overdueNanos();
     if (isLate && call.kind == RegisterOp.Kind.REPAIR && lists.keyspace.settings().isSloppy()) {
       succeed(call, true);
-    } else if (isHopeless || ageNanos >= patienceNanos) {
+    } else if (isHopeless || ageNanos >= timing.patienceNanos()) {
       boolean reachesEnough = Long.bitCount(lists.reachable) >= lists.keyspace.settings().write();
       boolean isClock = reachesEnough && plan.isStampInDoubt(call, lists);
       fail(call, isClock ? CallErrors.WRONG_CLOCK : CallErrors.noQuorum(call, lists));
@@ -285,7 +318,7 @@ final class Coordinator implements Copies.AnswerSink {
   private boolean isHopeless(QuorumCall call, PreferenceLists lists) {
     long sinceNanos = Math.min(call.beganNanos, lists.reachableSinceNanos);
     return (call.isRead() || !call.isSent)
-        && context.nowNanos - sinceNanos >= TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos;
+        && clock.nowNanos() - sinceNanos >= TIMEOUTS_WITHOUT_QUORUM * timing.electionTimeoutNanos();
   }
 
   /**
@@ -305,10 +338,10 @@ final class Coordinator implements Copies.AnswerSink {
         call.isNumbered
             && call.unrefused > 0
             && (call.copies.answered | call.standIns.answered) == 0;
-    long waitNanos = context.timeoutNanos + (mayBeRefused ? context.overdueNanos : 0);
+    long waitNanos = timing.electionTimeoutNanos() + (mayBeRefused ? timing.overdueNanos() : 0);
     return rejecting != 0
         && !call.isRead()
-        && context.nowNanos - call.runsSinceNanos >= waitNanos
+        && clock.nowNanos() - call.runsSinceNanos >= waitNanos
         && !lists.isMet(
             call.partition, ~rejecting, call.standIns.asked, lists.keyspace.settings().write());
   }
@@ -344,26 +377,26 @@ final class Coordinator implements Copies.AnswerSink {
   /** Gives a call a new id: answers to its earlier questions are ignored. */
   private void rename(QuorumCall call) {
     calls.remove(call.id);
-    call.id = context.nextId();
+    call.id = out.nextId();
     calls.put(call.id, call);
   }
 
   private void askLocal(QuorumCall call, Canvass role, PreferenceLists lists) {
     if ((role.unsent & lists.self) != 0) {
       role.unsent &= ~lists.self;
-      call.putOp(kept, context.scratch, 0, lists.keyspace.epoch(), role == call.standIns);
+      call.putOp(kept, scratch, 0, lists.keyspace.epoch(), role == call.standIns);
       call.sent();
-      local.ask(context.config.node(), call.id, context.scratch, 0);
+      local.ask(config.node(), call.id, scratch, 0);
     }
   }
 
   private void succeed(QuorumCall call, boolean isSloppy) {
     boolean hasValue = call.isRead() && !Stamp.isTombstone(call.origin);
-    call.copy(kept, context.scratch, 0, hasValue ? kept.length(call.frame) : call.headBytes);
+    call.copy(kept, scratch, 0, hasValue ? kept.length(call.frame) : call.headBytes);
     reads += call.isRead() ? 1 : 0;
     writes += call.kind == RegisterOp.Kind.WRITE ? 1 : 0;
     sloppy += isSloppy ? 1 : 0;
-    end(call).succeeded(call.cookie, context.scratch, isSloppy);
+    end(call).succeeded(call.cookie, scratch, isSloppy);
   }
 
   private void fail(QuorumCall call, String error) {

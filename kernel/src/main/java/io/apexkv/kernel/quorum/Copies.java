@@ -1,5 +1,6 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -36,7 +37,13 @@ final class Copies {
     void answered(int server, long id, CopyAnswer answer, ByteBuffer buffer, int op);
   }
 
-  private final QuorumContext context;
+  private final Config config;
+  private final StampClock stamps;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final RowWriter out;
+  private final ByteBuffer scratch;
   private final AnswerSink own;
   private final ValueRef item = new ValueRef();
   private final ByteBuffer stamp = ByteBuffer.allocate(RegisterOp.STAMP_BYTES);
@@ -47,9 +54,28 @@ final class Copies {
   /** By peer: the answers that are not sent yet; id, and then kind and answer. */
   private final LongMap<LongQueue> owed = new LongMap<>();
 
-  Copies(QuorumContext context, AnswerSink own) {
-    this.context = context;
+  Copies(
+      Config config,
+      StampClock stamps,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      RowWriter out,
+      ByteBuffer scratch,
+      AnswerSink own) {
+    this.config = config;
+    this.stamps = stamps;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.out = out;
+    this.scratch = scratch;
     this.own = own;
+  }
+
+  /** The key of an operation will soon be looked up. */
+  void expect(ByteBuffer buffer, int op) {
+    registers.ahead().add(registers.hash(buffer, op));
   }
 
   /** Takes ASK; false if it is malformed. */
@@ -60,15 +86,15 @@ final class Copies {
         return false;
       }
       if (RegisterOp.kind(buffer, op).isRead()) {
-        context.ahead.add(context.registers.hash(buffer, op));
+        expect(buffer, op);
       }
     }
-    context.ahead.touch();
-    context.out.begin(peer, PeerFrame.ASK_ANSWER);
+    registers.ahead().touch();
+    out.begin(peer, PeerFrame.ASK_ANSWER);
     for (int row = body; row < end; row = nextRow(buffer, row)) {
       ask(peer, buffer.getLong(row), buffer, row + ASK_HEAD_BYTES);
     }
-    context.out.end();
+    out.end();
     return true;
   }
 
@@ -77,7 +103,7 @@ final class Copies {
   }
 
   private boolean isAsk(ByteBuffer buffer, int op, int end) {
-    return context.isWhole(buffer, op, end)
+    return RegisterOp.isWhole(buffer, op, end - op, config.limits().maxValueBytes())
         && RegisterOp.hasKey(buffer, op)
         && switch (RegisterOp.kind(buffer, op)) {
           case FILL, REMOVE, NOTE -> false;
@@ -91,9 +117,9 @@ final class Copies {
   void ask(int server, long id, ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     int keyspace = StoredKey.keyspace(buffer, RegisterOp.key(op));
-    Note note = context.registers.note(keyspace);
+    Note note = registers.note(keyspace);
     CopyAnswer atOnce;
-    if (!context.log.isReady() || !context.keyspaces.containsKey(keyspace)) {
+    if (!log.isReady() || !copyMap.placed().containsKey(keyspace)) {
       atOnce = CopyAnswer.NOT_READY;
     } else if (kind.isRead()) {
       atOnce = read(server, id, note, buffer, op);
@@ -111,21 +137,19 @@ final class Copies {
    */
   private @Nullable CopyAnswer write(int server, long id, ByteBuffer buffer, int op) {
     if (RegisterOp.kind(buffer, op).isNew()
-        && Stamp.isAhead(RegisterOp.time(buffer, op), context.stampMillis())) {
+        && Stamp.isAhead(RegisterOp.time(buffer, op), stamps.millis())) {
       return CopyAnswer.AHEAD;
     }
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     if (kind == RegisterOp.Kind.HINT
-        && context.registers.hintBytes() * FREE_TIMES_HINTS > context.log.freeBytes()) {
+        && registers.hintBytes() * FREE_TIMES_HINTS > log.freeBytes()) {
       return CopyAnswer.NO_ROOM;
     }
-    long index = context.log.append(buffer, op);
+    long index = log.append(buffer, op);
     if (index == LocalLog.NO_ROOM) {
-      return !kind.isNew() && context.registers.isKnown(buffer, op)
-          ? CopyAnswer.HAS
-          : CopyAnswer.NO_ROOM;
+      return !kind.isNew() && registers.isKnown(buffer, op) ? CopyAnswer.HAS : CopyAnswer.NO_ROOM;
     }
-    context.see(RegisterOp.time(buffer, op));
+    stamps.see(RegisterOp.time(buffer, op));
     waiting.addLast(index);
     waiting.addLast(server);
     waiting.addLast(id);
@@ -146,16 +170,16 @@ final class Copies {
     if (refusal != null) {
       return refusal;
     }
-    boolean has = context.registers.find(buffer, op, item);
+    boolean has = registers.find(buffer, op, item);
     boolean isNewer = has && RegisterOp.compare(buffer, op, item) < 0;
-    boolean isOwn = server == context.config.node();
+    boolean isOwn = server == config.node();
     int bytes = isNewer ? RegisterOp.bytes(item, true) : RegisterOp.STAMP_BYTES;
     CopyAnswer answer = has ? CopyAnswer.HAS : CopyAnswer.LACKS;
     int at = isOwn ? 0 : addRow(id, answer, bytes);
     if (at < 0) {
       return CopyAnswer.NO_ROOM;
     }
-    ByteBuffer target = isOwn ? context.scratch : context.out.buffer();
+    ByteBuffer target = isOwn ? scratch : out.buffer();
     if (isNewer) {
       RegisterOp.putItem(target, at, kind, 0, item, true);
     } else if (has) {
@@ -171,7 +195,7 @@ final class Copies {
 
   /** An answer that has no stamp. */
   private void answer(int server, long id, RegisterOp.Kind kind, CopyAnswer answer) {
-    if (server == context.config.node()) {
+    if (server == config.node()) {
       putStamp(stamp, 0, kind, 0, 0);
       own.answered(server, id, answer, stamp, 0);
       return;
@@ -191,7 +215,7 @@ final class Copies {
   void flush() {
     for (int i = owed.first(); i >= 0; i = owed.next(i)) {
       int peer = (int) owed.keyAt(i);
-      if (!context.out.isConnected(peer)) {
+      if (!out.isConnected(peer)) {
         owed.remove(peer);
       } else if (!owed.valueAt(i).isEmpty()) {
         send(peer, owed.valueAt(i));
@@ -200,27 +224,27 @@ final class Copies {
   }
 
   private void send(int peer, LongQueue queue) {
-    context.out.begin(peer, PeerFrame.ASK_ANSWER);
+    out.begin(peer, PeerFrame.ASK_ANSWER);
     while (!queue.isEmpty()) {
       int codes = (int) queue.get(1);
       int op = addRow(queue.first(), CopyAnswer.ALL[codes & 0xFF], RegisterOp.STAMP_BYTES);
       if (op < 0) {
         break;
       }
-      putStamp(context.out.buffer(), op, KINDS[codes >> 8], 0, 0);
+      putStamp(out.buffer(), op, KINDS[codes >> 8], 0, 0);
       queue.removeFirst();
       queue.removeFirst();
     }
-    context.out.end();
+    out.end();
   }
 
   /** Begins a row of ASK_ANSWER; returns where its operation begins, or less than 0. */
   private int addRow(long id, CopyAnswer answer, int opBytes) {
-    int row = context.out.add(ANSWER_HEAD_BYTES + opBytes);
+    int row = out.add(ANSWER_HEAD_BYTES + opBytes);
     if (row < 0) {
       return row;
     }
-    context.out.buffer().putLong(row, id).put(row + Long.BYTES, (byte) answer.ordinal());
+    out.buffer().putLong(row, id).put(row + Long.BYTES, (byte) answer.ordinal());
     return row + ANSWER_HEAD_BYTES;
   }
 

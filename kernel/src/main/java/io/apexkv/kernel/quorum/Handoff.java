@@ -1,6 +1,7 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -18,7 +19,11 @@ final class Handoff implements CallListener {
 
   private static final int WINDOW_BYTES = 256 << 10;
 
-  private final QuorumContext context;
+  private final TraceQueue traces;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final ByteBuffer scratch;
   private final Coordinator coordinator;
   private final KeyCursor cursor = new KeyCursor();
   private final ValueRef item = new ValueRef();
@@ -36,22 +41,32 @@ final class Handoff implements CallListener {
   /** The last removal of a hint in the log. */
   private long lastIndex;
 
-  Handoff(QuorumContext context, Coordinator coordinator) {
-    this.context = context;
+  Handoff(
+      TraceQueue traces,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      ByteBuffer scratch,
+      Coordinator coordinator) {
+    this.traces = traces;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.scratch = scratch;
     this.coordinator = coordinator;
   }
 
   /** Begins a round in the next keyspace that has something to deliver, if the last one is over. */
   void tick() {
-    if (partitions != 0 || underWay > 0 || context.log.appliedIndex() < lastIndex) {
+    if (partitions != 0 || underWay > 0 || log.appliedIndex() < lastIndex) {
       return;
     }
     if (delivered > 0) {
-      context.traces.add(Trace.HINTS_DELIVERED, 0, keyspace, delivered);
+      traces.add(Trace.HINTS_DELIVERED, 0, keyspace, delivered);
       delivered = 0;
     }
     int last = keyspace;
-    for (long id : context.keyspaces.keysAscending()) {
+    for (long id : copyMap.placed().keysAscending()) {
       long deliverable = deliverable((int) id);
       if (deliverable != 0 && (partitions == 0 || (keyspace <= last && id > last))) {
         keyspace = (int) id;
@@ -63,8 +78,8 @@ final class Handoff implements CallListener {
 
   /** The partitions of a keyspace that have hints, and W copies within reach. */
   private long deliverable(int id) {
-    PreferenceLists lists = context.keyspaces.get(id);
-    Shelf shelf = lists == null ? null : context.served(lists);
+    PreferenceLists lists = copyMap.placed().get(id);
+    Shelf shelf = lists == null ? null : registers.served(lists);
     if (lists == null || shelf == null || shelf.hints() == 0) {
       return 0;
     }
@@ -90,7 +105,7 @@ final class Handoff implements CallListener {
         beginPartition();
         continue;
       }
-      int bytes = RegisterOp.putItem(context.scratch, 0, RegisterOp.Kind.DELIVERY, 0, item, true);
+      int bytes = RegisterOp.putItem(scratch, 0, RegisterOp.Kind.DELIVERY, 0, item, true);
       if (!coordinator.begin(this, bytes, 0)) {
         break;
       }
@@ -102,7 +117,7 @@ final class Handoff implements CallListener {
   }
 
   private boolean findHint() {
-    return cursor.first(context.registers.engine(), item)
+    return cursor.first(registers.engine(), item)
         && KeyCursor.isIn(item, keyspace, StoredKey.HINT)
         && StoredKey.partition(item.buffer(), item.keyOffset())
             == Long.numberOfTrailingZeros(partitions);
@@ -111,9 +126,9 @@ final class Handoff implements CallListener {
   @Override
   public void succeeded(int bytes, ByteBuffer op, boolean isSloppy) {
     ended(bytes);
-    RegisterOp.putKind(op, 0, RegisterOp.Kind.REMOVE, context.registers.note(keyspace).epoch());
+    RegisterOp.putKind(op, 0, RegisterOp.Kind.REMOVE, registers.note(keyspace).epoch());
     StoredKey.putArea(op, RegisterOp.key(0), StoredKey.HINT);
-    long index = context.log.append(op, 0);
+    long index = log.append(op, 0);
     lastIndex = Math.max(lastIndex, index);
     delivered += index == LocalLog.NO_ROOM ? 0 : 1;
   }

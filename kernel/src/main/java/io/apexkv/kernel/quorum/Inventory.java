@@ -1,10 +1,13 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +15,13 @@ import java.util.List;
  * Keeps this server's {@link Note}s in step with the map, and tells what it has done about them.
  */
 final class Inventory {
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final StampClock stamps;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final ByteBuffer scratch;
   private final AntiEntropy antiEntropy;
 
   /** By keyspace: the last sealed time at which this server was found without hints. */
@@ -21,25 +30,39 @@ final class Inventory {
   /** The last note in the log. */
   private long lastIndex;
 
-  Inventory(QuorumContext context, AntiEntropy antiEntropy) {
-    this.context = context;
+  Inventory(
+      Config config,
+      KernelClock clock,
+      StampClock stamps,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      ByteBuffer scratch,
+      AntiEntropy antiEntropy) {
+    this.config = config;
+    this.clock = clock;
+    this.stamps = stamps;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.scratch = scratch;
     this.antiEntropy = antiEntropy;
   }
 
   /** Logs the notes that differ from a newer map. */
   void note(long mapVersion) {
-    if (!context.log.isReady() || context.log.appliedIndex() < lastIndex) {
+    if (!log.isReady() || log.appliedIndex() < lastIndex) {
       return;
     }
-    ServerRow self = context.map.server(context.config.node());
-    for (Keyspace keyspace : context.map.keyspaces().rows()) {
+    ServerRow self = copyMap.map().server(config.node());
+    for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
       Note note = new Note(keyspace.epoch(), keyspace.horizons(), self == null || !self.isMember());
-      Shelf shelf = context.registers.shelf(keyspace.id());
+      Shelf shelf = registers.shelf(keyspace.id());
       boolean isNews =
           shelf == null || (shelf.noteVersion < mapVersion && !shelf.note.equals(note));
       if (keyspace.isPlaced() && isNews) {
-        note.putOp(context.scratch, keyspace.id(), mapVersion);
-        lastIndex = Math.max(lastIndex, context.log.append(context.scratch, 0));
+        note.putOp(scratch, keyspace.id(), mapVersion);
+        lastIndex = Math.max(lastIndex, log.append(scratch, 0));
       }
     }
   }
@@ -47,8 +70,8 @@ final class Inventory {
   /** The highest {@link Shelf#newestTime} of the keyspaces that this server serves. */
   long newestTime() {
     long newest = 0;
-    for (int i = context.keyspaces.first(); i >= 0; i = context.keyspaces.next(i)) {
-      Shelf shelf = context.registers.shelf((int) context.keyspaces.keyAt(i));
+    for (int i = copyMap.placed().first(); i >= 0; i = copyMap.placed().next(i)) {
+      Shelf shelf = registers.shelf((int) copyMap.placed().keyAt(i));
       newest = shelf == null ? newest : Math.max(newest, shelf.newestTime());
     }
     return newest;
@@ -57,18 +80,18 @@ final class Inventory {
   /** How this server's stamps stand to its clock. */
   KeyspaceReport.Lead lead() {
     long newest = newestTime();
-    long stampMillis = context.stampMillis();
+    long stampMillis = stamps.millis();
     return new KeyspaceReport.Lead(
-        stampMillis - context.wallMillis, Stamp.isAhead(newest, stampMillis) ? newest : 0);
+        stampMillis - clock.wallMillis(), Stamp.isAhead(newest, stampMillis) ? newest : 0);
   }
 
   /** What this server has of each keyspace that it serves. */
   List<Holding> holdings(boolean withDigests) {
     List<Holding> holdings = new ArrayList<>();
-    for (Keyspace keyspace : context.map.keyspaces().rows()) {
-      PreferenceLists lists = context.keyspaces.get(keyspace.id());
-      Shelf shelf = context.registers.shelf(keyspace.id());
-      if (lists != null && shelf != null && context.log.isReady()) {
+    for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
+      PreferenceLists lists = copyMap.placed().get(keyspace.id());
+      Shelf shelf = registers.shelf(keyspace.id());
+      if (lists != null && shelf != null && log.isReady()) {
         holdings.add(holding(lists, shelf, withDigests));
       }
     }

@@ -1,8 +1,11 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,16 +21,36 @@ final class Lister {
 
   private record Asked(int server, Listing.Question question, long atNanos) {}
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final CopyMap copyMap;
+  private final LocalLog log;
+  private final Registers registers;
+  private final RowWriter out;
+  private final ByteBuffer scratch;
   private final AnswerSink own;
   private final SortedKeys sorted;
   private final ValueRef item = new ValueRef();
   private final List<Asked> waiting = new ArrayList<>();
 
-  Lister(QuorumContext context, AnswerSink own) {
-    this.context = context;
+  Lister(
+      Config config,
+      KernelClock clock,
+      CopyMap copyMap,
+      LocalLog log,
+      Registers registers,
+      RowWriter out,
+      ByteBuffer scratch,
+      AnswerSink own) {
+    this.config = config;
+    this.clock = clock;
+    this.copyMap = copyMap;
+    this.log = log;
+    this.registers = registers;
+    this.out = out;
+    this.scratch = scratch;
     this.own = own;
-    sorted = new SortedKeys(context);
+    sorted = new SortedKeys(config, clock, registers);
   }
 
   /** Takes a question, which a flush will answer. False if too many wait. */
@@ -38,7 +61,7 @@ final class Lister {
       }
     }
     return waiting.size() < MOST_WAITING
-        && waiting.add(new Asked(server, question, context.nowNanos));
+        && waiting.add(new Asked(server, question, clock.nowNanos()));
   }
 
   /** Whether {@link #flush} has something to do at once. */
@@ -54,7 +77,7 @@ final class Lister {
     sorted.step();
     for (int i = 0; i < waiting.size(); i++) {
       Asked asked = waiting.get(i);
-      if (context.nowNanos - asked.atNanos() >= context.patienceNanos || answer(asked)) {
+      if (clock.nowNanos() - asked.atNanos() >= config.timing().patienceNanos() || answer(asked)) {
         waiting.remove(i--);
       }
     }
@@ -66,19 +89,19 @@ final class Lister {
     if (answer == null) {
       return false;
     }
-    if (asked.server() == context.config.node()) {
+    if (asked.server() == config.node()) {
       own.answered(asked.server(), answer);
       return true;
     }
-    return context.out.send(asked.server(), PeerFrame.LIST_ANSWER, answer.encode())
-        || !context.out.isConnected(asked.server());
+    return out.send(asked.server(), PeerFrame.LIST_ANSWER, answer.encode())
+        || !out.isConnected(asked.server());
   }
 
   /** Null until there is a window for the question. */
   private Listing.@Nullable Answer list(Listing.Question question) {
-    if (!context.log.isReady()
-        || !context.keyspaces.containsKey(question.keyspace())
-        || context.registers.note(question.keyspace()).epoch() != question.epoch()) {
+    if (!log.isReady()
+        || !copyMap.placed().containsKey(question.keyspace())
+        || registers.note(question.keyspace()).epoch() != question.epoch()) {
       return new Listing.Answer(question.id(), false, KeyRange.NO_BOUND, List.of());
     }
     KeyWindow window = sorted.windowFor(question);
@@ -89,7 +112,7 @@ final class Lister {
     KeyRange range = question.range();
     byte[] end = range.endsAfter(window.range().end()) ? window.range().end() : KeyRange.NO_BOUND;
     List<byte[]> keys = new ArrayList<>();
-    int roomBytes = Math.min(Comparison.LIST_BYTES, context.config.limits().appendBytes());
+    int roomBytes = Math.min(Comparison.LIST_BYTES, config.limits().appendBytes());
     int valueBytes = 0;
     for (byte[] key : from(window, range)) {
       if (!range.contains(key)) {
@@ -101,8 +124,8 @@ final class Lister {
         end = range.endBefore(key);
         break;
       }
-      RegisterOp.putRead(context.scratch, question.keyspace(), key);
-      if (context.registers.find(context.scratch, 0, item)) {
+      RegisterOp.putRead(scratch, question.keyspace(), key);
+      if (registers.find(scratch, 0, item)) {
         keys.add(key);
         roomBytes -= Listing.bytes(key);
         valueBytes += item.length();

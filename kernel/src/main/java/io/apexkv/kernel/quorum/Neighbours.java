@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.KeyspaceCodec;
@@ -21,7 +23,11 @@ final class Neighbours {
   /** A server's last report, and when it came. */
   private record Heard(KeyspaceReport report, long atNanos) {}
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final StampClock stamps;
+  private final CopyMap copyMap;
+  private final RowWriter out;
 
   /** By server, including this one. */
   private final LongMap<Heard> heard = new LongMap<>();
@@ -32,16 +38,20 @@ final class Neighbours {
   private int nearClocks;
   private int farClocks;
 
-  Neighbours(QuorumContext context) {
-    this.context = context;
+  Neighbours(Config config, KernelClock clock, StampClock stamps, CopyMap copyMap, RowWriter out) {
+    this.config = config;
+    this.clock = clock;
+    this.stamps = stamps;
+    this.copyMap = copyMap;
+    this.out = out;
   }
 
   /** Takes HOLDINGS; false if it is malformed. */
   boolean accept(int peer, ByteBuffer buffer, int body, int end) {
     KeyspaceReport report = KeyspaceCodec.decodeReport(buffer, body, end - body);
     if (report != null) {
-      heard.put(peer, new Heard(report, context.nowNanos));
-      context.see(report.lastStamp());
+      heard.put(peer, new Heard(report, clock.nowNanos()));
+      stamps.see(report.lastStamp());
       countedMillis = Long.MIN_VALUE;
     }
     return report != null;
@@ -49,10 +59,10 @@ final class Neighbours {
 
   /** Tells all others what this server has. */
   void tell(KeyspaceReport own) {
-    heard.put(context.config.node(), new Heard(own, context.nowNanos));
+    heard.put(config.node(), new Heard(own, clock.nowNanos()));
     ByteBuffer bytes = KeyspaceCodec.encode(own);
-    for (ServerRow server : context.map.servers()) {
-      context.out.send(server.id(), PeerFrame.HOLDINGS, bytes);
+    for (ServerRow server : copyMap.map().servers()) {
+      out.send(server.id(), PeerFrame.HOLDINGS, bytes);
     }
   }
 
@@ -68,7 +78,8 @@ final class Neighbours {
   }
 
   private boolean isRecent(Heard last) {
-    return context.nowNanos - last.atNanos() < AWAY_TIMEOUTS * context.timeoutNanos;
+    return clock.nowNanos() - last.atNanos()
+        < AWAY_TIMEOUTS * config.timing().electionTimeoutNanos();
   }
 
   /** The servers that serve a keyspace, and are not away. */
@@ -84,7 +95,7 @@ final class Neighbours {
   /** The clocks of the other servers that are not away, in the order of the map. */
   List<KeyspaceReport.Clock> clocks() {
     List<KeyspaceReport.Clock> clocks = new ArrayList<>();
-    for (ServerRow server : context.map.servers()) {
+    for (ServerRow server : copyMap.map().servers()) {
       Heard last = heard.get(server.id());
       if (last != null && isOther(server.id(), last)) {
         clocks.add(new KeyspaceReport.Clock(server.id(), aheadMillis(last)));
@@ -109,10 +120,10 @@ final class Neighbours {
   }
 
   private void countClocks() {
-    if (countedMillis == context.wallMillis) {
+    if (countedMillis == clock.wallMillis()) {
       return;
     }
-    countedMillis = context.wallMillis;
+    countedMillis = clock.wallMillis();
     nearClocks = 0;
     farClocks = 0;
     for (int i = heard.first(); i >= 0; i = heard.next(i)) {
@@ -125,11 +136,11 @@ final class Neighbours {
   }
 
   private boolean isOther(long server, Heard last) {
-    return server != context.config.node() && isRecent(last);
+    return server != config.node() && isRecent(last);
   }
 
   private long aheadMillis(Heard last) {
-    long sinceMillis = (context.nowNanos - last.atNanos()) / NANOS_PER_MILLI;
-    return last.report().wallMillis() + sinceMillis - context.wallMillis;
+    long sinceMillis = (clock.nowNanos() - last.atNanos()) / NANOS_PER_MILLI;
+    return last.report().wallMillis() + sinceMillis - clock.wallMillis();
   }
 }

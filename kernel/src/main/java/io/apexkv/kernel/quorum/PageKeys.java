@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -10,7 +12,9 @@ import io.apexkv.kernel.wire.PeerFrame;
  * key is missing up to the place where the shortest list ends.
  */
 final class PageKeys {
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final RowWriter out;
   private final PreferenceLists lists;
   private final Listing.Question question;
   private final KeyWindow window;
@@ -30,12 +34,16 @@ final class PageKeys {
    * @param mostValueBytes about what the values of all keys may have together
    */
   PageKeys(
-      QuorumContext context,
+      Config config,
+      KernelClock clock,
+      RowWriter out,
       PreferenceLists lists,
       KeyRange range,
       int mostKeys,
       int mostValueBytes) {
-    this.context = context;
+    this.config = config;
+    this.clock = clock;
+    this.out = out;
     this.lists = lists;
     long all = 0;
     for (int partition = 0; partition < Keyspace.PARTITIONS; partition++) {
@@ -46,9 +54,9 @@ final class PageKeys {
     int shareBytes = 1 + mostValueBytes / Long.bitCount(holders) * keyspace.settings().copies();
     question =
         new Listing.Question(
-            context.nextId(), keyspace.id(), keyspace.epoch(), range, mostKeys, shareBytes);
-    window = new KeyWindow(range, mostKeys, context.config.memory().chunkBytes());
-    resendAtNanos = context.nowNanos + context.overdueNanos;
+            out.nextId(), keyspace.id(), keyspace.epoch(), range, mostKeys, shareBytes);
+    window = new KeyWindow(range, mostKeys, config.memory().chunkBytes());
+    resendAtNanos = clock.nowNanos() + config.timing().overdueNanos();
   }
 
   /** What its sets of servers refer to. */
@@ -61,9 +69,9 @@ final class PageKeys {
     for (long left = holders & lists.reachable & ~asked; left != 0; left &= left - 1) {
       int server = lists.servers().get(Long.numberOfTrailingZeros(left)).id();
       boolean isSent =
-          server == context.config.node()
+          server == config.node()
               ? local.ask(server, question)
-              : context.out.send(server, PeerFrame.LIST, question.encode());
+              : out.send(server, PeerFrame.LIST, question.encode());
       asked |= isSent ? Long.lowestOneBit(left) : 0;
     }
   }
@@ -72,8 +80,8 @@ final class PageKeys {
   void tick() {
     asked &= lists.reachable & ~refused;
     refused = 0;
-    if (context.nowNanos >= resendAtNanos) {
-      resendAtNanos = context.nowNanos + context.overdueNanos;
+    if (clock.nowNanos() >= resendAtNanos) {
+      resendAtNanos = clock.nowNanos() + config.timing().overdueNanos();
       asked = 0;
     }
     asked |= answered;

@@ -21,7 +21,6 @@ final class PageReads implements CallListener {
 
   private static final byte[] ABSENT = {};
 
-  private final QuorumContext context;
   private final int keyspace;
   private final KeyWindow window;
   private final int options;
@@ -47,8 +46,7 @@ final class PageReads implements CallListener {
    * @param options those of SCAN
    * @param mostBytes of the rows, unless there is only one
    */
-  PageReads(QuorumContext context, int keyspace, KeyWindow window, int options, int mostBytes) {
-    this.context = context;
+  PageReads(int keyspace, KeyWindow window, int options, int mostBytes) {
     this.keyspace = keyspace;
     this.window = window;
     this.options = options;
@@ -59,15 +57,13 @@ final class PageReads implements CallListener {
   }
 
   /** Begins further reads, as far as there is room. */
-  void goOn(Coordinator coordinator) {
+  void goOn(Coordinator coordinator, int chunkBytes) {
     hasNews = false;
-    int most = context.config.memory().chunkBytes() / KeptFrames.BLOCK_BYTES / PARTS_OF_CHUNK;
+    int most = chunkBytes / KeptFrames.BLOCK_BYTES / PARTS_OF_CHUNK;
     while (begun < end && underWay < most && error == null) {
-      RegisterOp.putRead(context.scratch, keyspace, keys.get(begun));
-      if (!coordinator.begin(this, begun, 0)) {
+      if (!coordinator.beginRead(this, begun, keyspace, keys.get(begun))) {
         return;
       }
-      context.ahead.add(context.registers.hash(context.scratch, 0));
       begun++;
       underWay++;
     }

@@ -1,5 +1,8 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.ValueRef;
@@ -24,7 +27,13 @@ final class Pull {
     FAILED
   }
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final StampClock stamps;
+  private final LocalLog log;
+  private final Registers registers;
+  private final RowWriter out;
+  private final ByteBuffer scratch;
   private final KeyCursor cursor = new KeyCursor();
   private final ValueRef item = new ValueRef();
 
@@ -50,8 +59,21 @@ final class Pull {
   private long taken;
   private boolean hasSkipped;
 
-  Pull(QuorumContext context) {
-    this.context = context;
+  Pull(
+      Config config,
+      KernelClock clock,
+      StampClock stamps,
+      LocalLog log,
+      Registers registers,
+      RowWriter out,
+      ByteBuffer scratch) {
+    this.config = config;
+    this.clock = clock;
+    this.stamps = stamps;
+    this.log = log;
+    this.registers = registers;
+    this.out = out;
+    this.scratch = scratch;
   }
 
   void begin(PreferenceLists lists, int fromPeer, long sharedPartitions) {
@@ -63,7 +85,7 @@ final class Pull {
     taken = 0;
     hasSkipped = false;
     ask(lists, Comparison.DIGESTS, 0);
-    context.out.end();
+    out.end();
   }
 
   /** Whether it has left writes out for want of room. */
@@ -104,7 +126,7 @@ final class Pull {
     if (step == Comparison.DIGESTS) {
       return end - rest == Comparison.DIGESTS_BYTES && compare(lists, shelf, number, buffer, rest);
     }
-    return Comparison.areItems(context, buffer, rest, end, lists.keyspace.id())
+    return Comparison.areItems(config.limits(), buffer, rest, end, lists.keyspace.id())
         && (step == Comparison.LIST
             ? choose(lists, shelf, number != 0, buffer, rest, end)
             : store(lists, number, buffer, rest, end));
@@ -137,7 +159,7 @@ final class Pull {
     wantedFrom = 0;
     wantedEnd = 0;
     for (int op = heads; op < end; op += RegisterOp.bytes(buffer, op)) {
-      if (!context.registers.find(buffer, op, item) || RegisterOp.compare(buffer, op, item) > 0) {
+      if (!registers.find(buffer, op, item) || RegisterOp.compare(buffer, op, item) > 0) {
         want(lists, shelf, buffer, op);
       }
       cursor.moveBehind(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
@@ -162,8 +184,8 @@ final class Pull {
       return;
     }
     wantedEnd += bytes;
-    long ageMillis = context.stampMillis() - Stamp.millis(RegisterOp.time(buffer, op));
-    if (ageMillis > context.overdueNanos / 1_000_000) {
+    long ageMillis = stamps.millis() - Stamp.millis(RegisterOp.time(buffer, op));
+    if (ageMillis > config.timing().overdueNanos() / 1_000_000) {
       stale |= 1L << StoredKey.partition(buffer, RegisterOp.key(op));
       taken++;
     }
@@ -175,11 +197,11 @@ final class Pull {
       return false;
     }
     for (int op = items; op < end; op += RegisterOp.bytes(buffer, op)) {
-      Bytes.copy(buffer, op, context.scratch, 0, RegisterOp.bytes(buffer, op));
-      setKind(lists, context.scratch, 0);
-      long index = context.log.append(context.scratch, 0);
+      Bytes.copy(buffer, op, scratch, 0, RegisterOp.bytes(buffer, op));
+      setKind(lists, scratch, 0);
+      long index = log.append(scratch, 0);
       if (index == LocalLog.NO_ROOM) {
-        skip(context.scratch, 0);
+        skip(scratch, 0);
       }
       lastIndex = Math.max(lastIndex, index);
     }
@@ -205,11 +227,11 @@ final class Pull {
 
   /** Asks the next question when its time has come. */
   State goOn(PreferenceLists lists, Shelf shelf) {
-    long patienceNanos = QuorumContext.OVERDUE_TIMEOUTS * context.timeoutNanos;
-    if (state == State.ASKED && context.nowNanos - askedNanos >= patienceNanos) {
+    long patienceNanos = Timing.OVERDUE_TIMEOUTS * config.timing().electionTimeoutNanos();
+    if (state == State.ASKED && clock.nowNanos() - askedNanos >= patienceNanos) {
       state = State.FAILED;
     }
-    if (state != State.STORING || context.log.appliedIndex() < lastIndex) {
+    if (state != State.STORING || log.appliedIndex() < lastIndex) {
       return state;
     }
     if (wantedFrom < wantedEnd) {
@@ -225,14 +247,14 @@ final class Pull {
   private void askToList(PreferenceLists lists, Shelf shelf) {
     int at = ask(lists, Comparison.LIST, Comparison.LEAVES_BYTES + cursor.length());
     if (at >= 0) {
-      ByteBuffer buffer = context.out.buffer();
+      ByteBuffer buffer = out.buffer();
       int first = Long.numberOfTrailingZeros(partitions) * StoredKey.LEAVES_OF_PARTITION;
       for (int i = 0; i < StoredKey.LEAVES_OF_PARTITION; i++) {
         buffer.putLong(at + i * Long.BYTES, shelf.leafDigest(first + i));
       }
       Bytes.copy(cursor.key(), 0, buffer, at + Comparison.LEAVES_BYTES, cursor.length());
     }
-    context.out.end();
+    out.end();
   }
 
   /** Asks for as many items as there is room for on the way. */
@@ -240,26 +262,26 @@ final class Pull {
     int bytes = RegisterOp.bytes(wanted, wantedFrom);
     int at = ask(lists, Comparison.FETCH, bytes);
     for (int op = wantedFrom; at >= 0; ) {
-      Bytes.copy(wanted, op, context.out.buffer(), at, bytes);
+      Bytes.copy(wanted, op, out.buffer(), at, bytes);
       op += bytes;
       bytes = op < wantedEnd ? RegisterOp.bytes(wanted, op) : 0;
-      at = bytes > 0 ? context.out.add(bytes) : RowWriter.NO_ROOM;
+      at = bytes > 0 ? out.add(bytes) : RowWriter.NO_ROOM;
     }
-    context.out.end();
+    out.end();
   }
 
   /** Begins a COMPARE; returns where its question begins, or less than 0 if there is no room. */
   private int ask(PreferenceLists lists, int nextStep, int questionBytes) {
-    id = context.nextId();
+    id = out.nextId();
     step = nextStep;
-    askedNanos = context.nowNanos;
-    context.out.begin(peer, PeerFrame.COMPARE);
-    int body = context.out.add(Comparison.QUESTION_AT + questionBytes);
+    askedNanos = clock.nowNanos();
+    out.begin(peer, PeerFrame.COMPARE);
+    int body = out.add(Comparison.QUESTION_AT + questionBytes);
     state = body < 0 ? State.FAILED : State.ASKED;
     if (body < 0) {
       return body;
     }
-    Comparison.putQuestionHead(context.out.buffer(), body, id, step, lists.keyspace);
+    Comparison.putQuestionHead(out.buffer(), body, id, step, lists.keyspace);
     return body + Comparison.QUESTION_AT;
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KeptFrames;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
@@ -23,6 +24,7 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * All that one server does for the quorum keyspaces. This class only joins the parts, and orders
@@ -32,7 +34,13 @@ public final class QuorumNode {
   /** A server reports so many times in an election timeout. */
   private static final int REPORTS_IN_TIMEOUT = 3;
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final ByteBuffer scratch;
+  private final CopyMap copyMap = new CopyMap();
+  private final StampClock stamps;
+  private final Registers registers;
+  private final RowWriter out;
   private final Neighbours neighbours;
   private final Coordinator coordinator;
   private final QuorumScans scans;
@@ -63,67 +71,76 @@ public final class QuorumNode {
    */
   public QuorumNode(
       Config config,
+      KernelClock clock,
       LocalLog log,
       Engine engine,
       Outbox outbox,
       TraceQueue traces,
       KeptFrames kept,
       ByteBuffer scratch) {
-    context = new QuorumContext(config, log, engine, outbox, traces, scratch);
-    neighbours = new Neighbours(context);
-    coordinator = new Coordinator(context, neighbours, kept);
-    scans = new QuorumScans(context, coordinator);
-    handoff = new Handoff(context, coordinator);
-    comparison = new Comparison(context);
-    antiEntropy = new AntiEntropy(context);
-    cleaner = new Cleaner(context);
-    inventory = new Inventory(context, antiEntropy);
+    this.config = config;
+    this.clock = clock;
+    this.scratch = scratch;
+    stamps =
+        new StampClock(
+            config.node(), () -> copyMap.map().keyspaces().stampMillis(clock.wallMillis()));
+    registers = new Registers(engine, stamps::see, log::isReady);
+    out = new RowWriter(config, outbox);
+    neighbours = new Neighbours(config, clock, stamps, copyMap, out);
+    CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours);
+    Function<Copies.AnswerSink, Copies> copies =
+        own -> new Copies(config, stamps, copyMap, log, registers, out, scratch, own);
+    coordinator = new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, copies);
+    Function<Lister.AnswerSink, Lister> lister =
+        own -> new Lister(config, clock, copyMap, log, registers, out, scratch, own);
+    scans = new QuorumScans(config, clock, copyMap, out, coordinator, lister);
+    handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator);
+    comparison = new Comparison(config.limits(), registers, out);
+    Pull pull = new Pull(config, clock, stamps, log, registers, out, scratch);
+    antiEntropy = new AntiEntropy(config, clock, traces, copyMap, log, registers, pull);
+    cleaner = new Cleaner(config.timing(), clock, traces, copyMap, log, registers, scratch);
+    inventory = new Inventory(config, clock, stamps, copyMap, log, registers, scratch, antiEntropy);
   }
 
-  /** The log is read. Only then may anything but {@link #time} and the log's methods be called. */
+  /** The log is read. Only then may anything but the log's methods be called. */
   public void booted(long bootCounter) {
-    context.booted(bootCounter);
-    tickAtNanos = context.nowNanos;
-    reportAtNanos = context.nowNanos;
-  }
-
-  /** Sets the time of what follows. */
-  public void time(long nowNanos, long wallMillis) {
-    context.nowNanos = nowNanos;
-    context.wallMillis = wallMillis;
+    stamps.booted(bootCounter);
+    out.booted(bootCounter);
+    tickAtNanos = clock.nowNanos();
+    reportAtNanos = clock.nowNanos();
   }
 
   // The local group's log.
 
   /** What snapshots save and load. */
   public Engine engine() {
-    return context.registers.engine();
+    return registers.engine();
   }
 
   /** Whether there is memory to apply an entry now. */
   public boolean hasRoom(ByteBuffer buffer, int op) {
-    return context.registers.hasRoom(buffer, op);
+    return registers.hasRoom(buffer, op);
   }
 
   /** Whether an entry, applied now, would remove an item or replace one of the same size. */
   public boolean needsNoRoom(ByteBuffer buffer, int op) {
-    return context.registers.needsNoRoom(buffer, op);
+    return registers.needsNoRoom(buffer, op);
   }
 
   /** See {@link ReserveUse}. */
   public int reserveParts(ByteBuffer buffer, int op) {
     boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
     return ReserveUse.parts(
-        RegisterOp.kind(buffer, op), isTombstone, context.registers.hasValue(buffer, op));
+        RegisterOp.kind(buffer, op), isTombstone, registers.hasValue(buffer, op));
   }
 
   /** Applies an entry that is on disk, and that {@link #hasRoom}. */
   public void apply(long index, ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
-    coordinator.local().applied(index, kind, context.registers.apply(buffer, op));
+    coordinator.local().applied(index, kind, registers.apply(buffer, op));
     if (kind == RegisterOp.Kind.NOTE) {
-      tickAtNanos = context.nowNanos;
-      reportAtNanos = context.nowNanos;
+      tickAtNanos = clock.nowNanos();
+      reportAtNanos = clock.nowNanos();
     }
   }
 
@@ -144,13 +161,13 @@ public final class QuorumNode {
       CallListener listener,
       int cookie) {
     boolean isRead = request.code() == ClientCommand.GET;
-    if (!context.keyspaces.containsKey(keyspace.id())) {
-      return CallErrors.unplaced(keyspace, context.map.keyspaces());
+    if (!copyMap.placed().containsKey(keyspace.id())) {
+      return CallErrors.unplaced(keyspace, copyMap.map().keyspaces());
     }
     if (!isRead && neighbours.isOwnClockWrong()) {
       return CallErrors.WRONG_CLOCK;
     }
-    ByteBuffer op = context.scratch;
+    ByteBuffer op = scratch;
     int key = RegisterOp.key(0);
     int keyLength = StoredKey.PREFIX_BYTES + request.keyLength();
     int leaf = Keyspace.leafOf(frame, request.keyOffset(), request.keyLength());
@@ -163,12 +180,12 @@ public final class QuorumNode {
           frame, request.valueOffset(), op, RegisterOp.headBytes(op, 0), request.valueLength());
     }
     if (!isRead) {
-      long time = context.clock.next(context.stampMillis());
-      RegisterOp.putStamp(op, 0, time, context.clock.origin(request.code() == ClientCommand.DEL));
+      long time = stamps.next();
+      RegisterOp.putStamp(op, 0, time, stamps.origin(request.code() == ClientCommand.DEL));
     }
-    long hash = context.registers.hash(op, 0);
+    long hash = registers.hash(op, 0);
     if (isRead) {
-      context.ahead.add(hash);
+      registers.ahead().add(hash);
     }
     long lane = (hash + Mix.mix64(connection)) | 1;
     return coordinator.begin(listener, cookie, lane) ? null : CallErrors.NO_ROOM;
@@ -181,9 +198,9 @@ public final class QuorumNode {
    */
   public @Nullable String scan(
       Keyspace keyspace, ScanRange range, PageListener listener, int cookie) {
-    return context.keyspaces.containsKey(keyspace.id())
+    return copyMap.placed().containsKey(keyspace.id())
         ? scans.begin(keyspace.id(), range, listener, cookie)
-        : CallErrors.unplaced(keyspace, context.map.keyspaces());
+        : CallErrors.unplaced(keyspace, copyMap.map().keyspaces());
   }
 
   /** The answer to GET_KEYSPACES. */
@@ -194,13 +211,13 @@ public final class QuorumNode {
   private KeyspaceReport report(
       List<Holding> holdings, List<KeyspaceReport.Clock> clocks, boolean withLead) {
     return new KeyspaceReport(
-        context.wallMillis,
-        context.clock.last(),
+        clock.wallMillis(),
+        stamps.last(),
         holdings,
         coordinator.counts(),
         clocks,
         withLead ? inventory.lead() : KeyspaceReport.Lead.NONE,
-        context.map.keyspaces().droppedNames().isEmpty() ? 0 : keptMapVersion);
+        copyMap.map().keyspaces().droppedNames().isEmpty() ? 0 : keptMapVersion);
   }
 
   // Other servers.
@@ -209,7 +226,7 @@ public final class QuorumNode {
   public boolean accept(int peer, ByteBuffer buffer, int offset, int length) {
     int body = offset + PeerFrame.HEADER_BYTES;
     int end = offset + length;
-    FrameNumbers numbers = context.out.numbers;
+    FrameNumbers numbers = out.numbers;
     long number = PeerFrame.term(buffer, offset);
     return switch (PeerFrame.kind(buffer, offset)) {
       case PeerFrame.ASK ->
@@ -229,15 +246,15 @@ public final class QuorumNode {
 
   public void peerDown(int peer) {
     neighbours.peerDown(peer);
-    context.out.numbers.peerDown(peer);
-    tickAtNanos = context.nowNanos;
+    out.numbers.peerDown(peer);
+    tickAtNanos = clock.nowNanos();
   }
 
   // The leader of group 0.
 
   /** The map with the next step of each keyspace's move, and of its forgetting. */
   public ClusterMap plan(ClusterMap map, Liveness.Seen seen) {
-    moves.time(context.nowNanos);
+    moves.time(clock.nowNanos());
     KeyspaceTable table = StampLead.next(map, neighbours::reportOf);
     if (!table.droppedNames().isEmpty() && droppedNames.areFree(map, neighbours::reportOf)) {
       table = table.withDroppedNames(List.of());
@@ -255,7 +272,7 @@ public final class QuorumNode {
   /** Whether a server may keep hints, or take some. */
   public boolean mayHaveHints(int server) {
     KeyspaceReport report = neighbours.reportOf(server);
-    for (Keyspace keyspace : context.map.keyspaces().rows()) {
+    for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
       Holding holding = report == null ? null : report.holding(keyspace.id());
       if (keyspace.settings().isSloppy() && (holding == null || !holding.steps().isRetired())) {
         return true;
@@ -276,9 +293,9 @@ public final class QuorumNode {
     if (version != mapVersion) {
       mapVersion = version;
       follow(map);
-      tickAtNanos = context.nowNanos;
+      tickAtNanos = clock.nowNanos();
     }
-    if (context.nowNanos >= tickAtNanos) {
+    if (clock.nowNanos() >= tickAtNanos) {
       tick();
     } else if (hasNews) {
       findReachable();
@@ -286,7 +303,7 @@ public final class QuorumNode {
     antiEntropy.flush();
     cleaner.flush();
     scans.flush();
-    context.ahead.touch();
+    registers.ahead().touch();
     coordinator.flush();
     if (handoff.flush()) {
       coordinator.flush();
@@ -294,36 +311,22 @@ public final class QuorumNode {
   }
 
   private void follow(ClusterMap map) {
-    context.map = map;
-    context.out.isNumbering = map.level() >= ClusterLevel.TWO;
+    out.isNumbering = map.level() >= ClusterLevel.TWO;
     droppedNames.follow(map.keyspaces(), mapVersion);
-    for (long id : context.keyspaces.keysAscending()) {
-      if (map.keyspaces().find((int) id) == null) {
-        context.keyspaces.remove(id);
-        antiEntropy.replace((int) id, null);
-      }
-    }
-    for (Keyspace keyspace : map.keyspaces().rows()) {
-      PreferenceLists known = context.keyspaces.get(keyspace.id());
-      if (keyspace.isPlaced() && (known == null || !known.areOf(keyspace, map.servers()))) {
-        PreferenceLists lists = new PreferenceLists(keyspace, map.servers(), context.config.node());
-        lists.reachableSinceNanos = context.nowNanos;
-        context.keyspaces.put(keyspace.id(), lists);
-        antiEntropy.replace(keyspace.id(), lists);
-      }
-    }
+    copyMap.follow(map, config.node(), clock.nowNanos(), antiEntropy::replace);
   }
 
   private void tick() {
-    boolean isIdle = context.map.keyspaces().isIdle();
+    boolean isIdle = copyMap.map().keyspaces().isIdle();
     tickAtNanos =
-        context.nowNanos
-            + (isIdle ? context.timeoutNanos : context.config.timing().heartbeatNanos());
+        clock.nowNanos()
+            + (isIdle ? config.timing().electionTimeoutNanos() : config.timing().heartbeatNanos());
     inventory.note(mapVersion);
-    context.see(inventory.newestTime()); // it may have been too far ahead when it was stored
-    if (context.nowNanos >= reportAtNanos && !isIdle) {
-      reportAtNanos = context.nowNanos + context.timeoutNanos / REPORTS_IN_TIMEOUT;
-      boolean withLead = context.map.level() >= ClusterLevel.TWO;
+    stamps.see(inventory.newestTime()); // it may have been too far ahead when it was stored
+    if (clock.nowNanos() >= reportAtNanos && !isIdle) {
+      reportAtNanos =
+          clock.nowNanos() + config.timing().electionTimeoutNanos() / REPORTS_IN_TIMEOUT;
+      boolean withLead = copyMap.map().level() >= ClusterLevel.TWO;
       neighbours.tell(report(inventory.holdings(false), List.of(), withLead));
     }
     findReachable();
@@ -336,13 +339,13 @@ public final class QuorumNode {
 
   private void findReachable() {
     hasNews = false;
-    LongMap<PreferenceLists> all = context.keyspaces;
+    LongMap<PreferenceLists> all = copyMap.placed();
     for (int i = all.first(); i >= 0; i = all.next(i)) {
       PreferenceLists lists = all.valueAt(i);
       long reachable = neighbours.reachable(lists);
       if (reachable != lists.reachable) {
         lists.reachable = reachable;
-        lists.reachableSinceNanos = context.nowNanos;
+        lists.reachableSinceNanos = clock.nowNanos();
       }
     }
   }
@@ -350,7 +353,7 @@ public final class QuorumNode {
   /** When {@link #flush} must run at the latest. */
   public long nextDeadlineNanos() {
     if (coordinator.hasMore() || scans.hasMore()) {
-      return context.nowNanos;
+      return clock.nowNanos();
     }
     return Math.min(tickAtNanos, cleaner.nextDeadlineNanos());
   }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ScanRange;
@@ -7,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Coordinates the pages of scans that this node is asked for. A page first finds its keys ({@link
@@ -51,7 +54,10 @@ final class QuorumScans {
     }
   }
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final CopyMap copyMap;
+  private final RowWriter out;
   private final Coordinator coordinator;
   private final Lister lister;
   private final int pageBytes;
@@ -61,21 +67,30 @@ final class QuorumScans {
   /** Whether a server has listed keys since the pages were last looked at. */
   private boolean hasNews;
 
-  QuorumScans(QuorumContext context, Coordinator coordinator) {
-    this.context = context;
+  QuorumScans(
+      Config config,
+      KernelClock clock,
+      CopyMap copyMap,
+      RowWriter out,
+      Coordinator coordinator,
+      Function<Lister.AnswerSink, Lister> listers) {
+    this.config = config;
+    this.clock = clock;
+    this.copyMap = copyMap;
+    this.out = out;
     this.coordinator = coordinator;
-    lister = new Lister(context, this::answered);
-    pageBytes = Math.min(MOST_BYTES, context.config.limits().maxValueBytes());
+    lister = listers.apply(this::answered);
+    pageBytes = Math.min(MOST_BYTES, config.limits().maxValueBytes());
   }
 
   /** Returns null, and the listener will hear the result; or else the message of an error. */
   @Nullable
   String begin(int keyspace, ScanRange parsed, PageListener listener, int cookie) {
-    if (context.map.level() < KeyspaceFrames.SCAN_LEVEL) {
+    if (copyMap.map().level() < KeyspaceFrames.SCAN_LEVEL) {
       return TOO_EARLY;
     }
     Page page = new Page(listener, cookie, keyspace, parsed);
-    page.beganNanos = context.nowNanos;
+    page.beganNanos = clock.nowNanos();
     waiting.addLast(page);
     return null;
   }
@@ -133,7 +148,7 @@ final class QuorumScans {
     hasNews = false;
     while (!waiting.isEmpty()) {
       Page page = waiting.getFirst();
-      if (context.nowNanos - page.beganNanos >= context.patienceNanos / 2) {
+      if (clock.nowNanos() - page.beganNanos >= config.timing().patienceNanos() / 2) {
         fail(waiting.removeFirst(), TOO_SLOW);
       } else if (running.size() < MOST_RUNNING) {
         running.add(waiting.removeFirst());
@@ -153,24 +168,25 @@ final class QuorumScans {
   // Each of these returns whether the request has ended.
 
   private boolean findKeys(Page page) {
-    PreferenceLists lists = context.keyspaces.get(page.keyspace);
+    PreferenceLists lists = copyMap.placed().get(page.keyspace);
     if (lists == null) {
       return fail(page, "REFUSED: the keyspace was dropped");
     }
     PageKeys keys = page.keys;
     if (keys == null || keys.lists() != lists) {
       int times = (page.options & ScanRange.VALUES) != 0 ? 1 : UNWANTED_VALUES_TIMES;
-      keys = new PageKeys(context, lists, page.range, page.limit, times * pageBytes);
+      keys = new PageKeys(config, clock, out, lists, page.range, page.limit, times * pageBytes);
       page.keys = keys;
     }
     if (keys.isWhole() || page.range.isEmpty()) {
-      page.reads = new PageReads(context, page.keyspace, keys.window(), page.options, pageBytes);
+      page.reads = new PageReads(page.keyspace, keys.window(), page.options, pageBytes);
       return read(page, page.reads);
     }
-    long unchangedNanos = context.nowNanos - Math.min(page.beganNanos, lists.reachableSinceNanos);
+    long unchangedNanos = clock.nowNanos() - Math.min(page.beganNanos, lists.reachableSinceNanos);
     if (isLate(page)
         || (!keys.hasHope()
-            && unchangedNanos >= Coordinator.TIMEOUTS_WITHOUT_QUORUM * context.timeoutNanos)) {
+            && unchangedNanos
+                >= Coordinator.TIMEOUTS_WITHOUT_QUORUM * config.timing().electionTimeoutNanos())) {
       return fail(page, keys.noQuorum());
     }
     keys.ask(lister);
@@ -189,7 +205,7 @@ final class QuorumScans {
     if (error != null || isLate(page)) {
       return fail(page, error == null ? TOO_SLOW : error);
     }
-    reads.goOn(coordinator);
+    reads.goOn(coordinator, config.memory().chunkBytes());
     return false;
   }
 
@@ -199,6 +215,6 @@ final class QuorumScans {
   }
 
   private boolean isLate(Page page) {
-    return context.nowNanos - page.beganNanos >= context.patienceNanos;
+    return clock.nowNanos() - page.beganNanos >= config.timing().patienceNanos();
   }
 }

@@ -3,11 +3,13 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -24,6 +26,7 @@ final class Registers {
   }
 
   private final Engine engine;
+  private final Ahead ahead;
   private final ValueRef item = new ValueRef();
 
   /** By keyspace. */
@@ -32,10 +35,14 @@ final class Registers {
   /** Hears the time of each write that is stored. */
   private final LongConsumer times;
 
+  /** See {@link LocalLog#isReady}. */
+  private final BooleanSupplier isReady;
+
   private KeyListener newKeys = (buffer, key, keyLength) -> {};
   private long hintBytes;
 
-  Registers(Engine empty, LongConsumer times) {
+  Registers(Engine empty, LongConsumer times, BooleanSupplier isReady) {
+    this.isReady = isReady;
     this.times = times;
     engine =
         new ForwardingEngine(empty) {
@@ -56,6 +63,7 @@ final class Registers {
             return super.clear();
           }
         };
+    ahead = new Ahead(engine);
   }
 
   /** Sets who hears of each key that an entry adds. */
@@ -72,6 +80,24 @@ final class Registers {
   @Nullable
   Shelf shelf(int keyspace) {
     return shelves.get(keyspace);
+  }
+
+  /** A keyspace's shelf, if it has one and the log is ready; else null. */
+  @Nullable
+  Shelf served(int keyspace) {
+    return isReady.getAsBoolean() ? shelf(keyspace) : null;
+  }
+
+  /** The same, but only in the epoch of these lists. */
+  @Nullable
+  Shelf served(PreferenceLists lists) {
+    Shelf shelf = served(lists.keyspace.id());
+    return shelf != null && shelf.note.epoch() == lists.keyspace.epoch() ? shelf : null;
+  }
+
+  /** Takes the hashes of the keys that will soon be read. */
+  Ahead ahead() {
+    return ahead;
   }
 
   /** The keyspaces of which there is anything, ascending. */

@@ -21,6 +21,7 @@ final class RowWriter {
   /** Frames have numbers from level 2 of the cluster on. Before, they have 0. */
   boolean isNumbering;
 
+  private long lastId;
   private int peer;
   private int kind;
   private int roomBytes;
@@ -32,6 +33,16 @@ final class RowWriter {
   RowWriter(Config config, Outbox outbox) {
     node = config.node();
     this.outbox = outbox;
+  }
+
+  void booted(long bootCounter) {
+    numbers.booted(bootCounter);
+    lastId = bootCounter << 40;
+  }
+
+  /** A number for a question to other servers, which no earlier one had. */
+  long nextId() {
+    return ++lastId;
   }
 
   boolean isConnected(int server) {

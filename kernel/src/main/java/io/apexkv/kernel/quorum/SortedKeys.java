@@ -1,5 +1,7 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
@@ -43,7 +45,9 @@ final class SortedKeys {
     }
   }
 
-  private final QuorumContext context;
+  private final Config config;
+  private final KernelClock clock;
+  private final Registers registers;
   private final ByteBuffer stored = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
   private final ValueRef item = new ValueRef();
 
@@ -52,9 +56,11 @@ final class SortedKeys {
 
   private @Nullable Walk current;
 
-  SortedKeys(QuorumContext context) {
-    this.context = context;
-    context.registers.onNewKey(this::added);
+  SortedKeys(Config config, KernelClock clock, Registers registers) {
+    this.config = config;
+    this.clock = clock;
+    this.registers = registers;
+    registers.onNewKey(this::added);
   }
 
   /** A whole window with the start of a question's range. Else null, and a walk is under way. */
@@ -64,7 +70,7 @@ final class SortedKeys {
       Walk walk = whole.get(i);
       if (walk.question.keyspace() == question.keyspace()
           && walk.window.range().hasStartOf(question.range())) {
-        walk.usedAtNanos = context.nowNanos;
+        walk.usedAtNanos = clock.nowNanos();
         whole.add(whole.remove(i));
         return walk.window;
       }
@@ -72,7 +78,7 @@ final class SortedKeys {
     if (current == null) {
       // Most scans end with their first page, and a small window is filled faster.
       int mostKeys = goesOn(question) ? Integer.MAX_VALUE : 2 * question.mostKeys();
-      int mostBytes = context.config.memory().chunkBytes() / PARTS_OF_CHUNK;
+      int mostBytes = config.memory().chunkBytes() / PARTS_OF_CHUNK;
       current = new Walk(question, new KeyWindow(question.range(), mostKeys, mostBytes));
     }
     return null;
@@ -106,7 +112,7 @@ final class SortedKeys {
     }
     if (walk.nextLeaf == StoredKey.LEAVES) {
       current = null;
-      walk.usedAtNanos = context.nowNanos;
+      walk.usedAtNanos = clock.nowNanos();
       whole.add(walk);
       if (whole.size() > MOST_WINDOWS) {
         whole.removeFirst();
@@ -116,7 +122,7 @@ final class SortedKeys {
 
   /** Takes the keys of the next leaf, and skips empty ones. Returns how many it has looked at. */
   private int collectLeaf(Walk walk) {
-    Engine engine = context.registers.engine();
+    Engine engine = registers.engine();
     int keyspace = walk.question.keyspace();
     int leaf = walk.nextLeaf;
     byte[] lower = walk.window.range().lower();
@@ -162,8 +168,8 @@ final class SortedKeys {
 
   /** Forgets the windows that nobody has asked for lately. */
   void tick() {
-    long idleNanos = IDLE_TIMEOUTS * context.timeoutNanos;
-    while (!whole.isEmpty() && context.nowNanos - whole.getFirst().usedAtNanos > idleNanos) {
+    long idleNanos = IDLE_TIMEOUTS * config.timing().electionTimeoutNanos();
+    while (!whole.isEmpty() && clock.nowNanos() - whole.getFirst().usedAtNanos > idleNanos) {
       whole.removeFirst();
     }
   }

@@ -17,6 +17,7 @@
  *   <li>{@link io.apexkv.kernel.quorum.AntiEntropy} compares copies, and fills new ones.
  *   <li>{@link io.apexkv.kernel.quorum.Forgetting} decides which tombstones may go, and the {@link
  *       io.apexkv.kernel.quorum.Cleaner} removes them.
+ *   <li>The {@link io.apexkv.kernel.quorum.CopyMap} says which servers have the copies.
  *   <li>{@link io.apexkv.kernel.quorum.QuorumNode} joins these parts.
  * </ul>
  *

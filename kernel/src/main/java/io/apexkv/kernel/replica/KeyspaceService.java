@@ -64,8 +64,7 @@ public final class KeyspaceService implements PeerReceiver {
   public void began(Group raft, Engine engine) {
     node =
         groups.createLocal(
-            raft, log -> new QuorumNode(config, log, engine, outbox, traces, kept, scratch));
-    time();
+            raft, log -> new QuorumNode(config, clock, log, engine, outbox, traces, kept, scratch));
     if (life.isRecovered()) {
       recovered();
     }
@@ -74,12 +73,6 @@ public final class KeyspaceService implements PeerReceiver {
   /** Null while the cluster has had no keyspace. */
   public @Nullable QuorumNode node() {
     return node;
-  }
-
-  public void time() {
-    if (node != null) {
-      node.time(clock.nowNanos(), clock.wallMillis());
-    }
   }
 
   public void recovered() {

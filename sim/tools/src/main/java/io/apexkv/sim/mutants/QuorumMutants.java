@@ -103,11 +103,12 @@ final class QuorumMutants {
           "A stand-in gives a hint a new stamp when it delivers it.",
           "A hint goes to the copies with its old stamp (keyspaces.md).",
           List.of(
+              edit("Coordinator", "private final StampClock stamps;", "final StampClock stamps;"),
               edit(
                   "Handoff",
                   "if (!coordinator.begin(",
-                  "RegisterOp.putStamp(context.scratch, 0, "
-                      + "context.clock.next(context.wallMillis), RegisterOp.origin(item)); if "
+                  "RegisterOp.putStamp(scratch, 0, "
+                      + "coordinator.stamps.next(), RegisterOp.origin(item)); if "
                       + "(!coordinator.begin(")),
           Set.of(),
           Checker.WRITTEN);
