@@ -4,11 +4,9 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
 import io.apexkv.kernel.wire.Clauses;
-import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.ExpiryCondition;
 import io.apexkv.kernel.wire.LockQueue;
 import io.apexkv.kernel.wire.ResultCodes;
@@ -22,9 +20,6 @@ final class Draft {
 
   /** In the place of an item: the key is absent. */
   static final int ABSENT = -1;
-
-  /** In the place of the time at which a lease ends: now. */
-  static final long REVOKED = -1;
 
   /** In the place of an item: the key is as the engine has it. */
   private static final int UNCHANGED = -2;
@@ -43,6 +38,7 @@ final class Draft {
 
   private final ValueRef current = new ValueRef();
   private final DraftResults results = new DraftResults();
+  private final DraftLeases leases = new DraftLeases();
   private final LockQueue queue = new LockQueue();
   private ByteBuffer items = ByteBuffer.allocate(0);
   private int itemsEnd;
@@ -50,16 +46,6 @@ final class Draft {
   private long version;
   private long logTimeMillis;
   private boolean isOutgrown;
-  private boolean keepsLeaseTime;
-
-  // The lease that the guard has named; its keys are counted only if one joins it.
-  private long guardedLease;
-  private long guardedLeaseEndMillis;
-  private int guardedLeaseKeys;
-
-  // The lease that is renewed or revoked.
-  private long changedLease;
-  private long changedLeaseEndMillis;
 
   /** The bound of all values of a {@link LongDraft}; -1 if an entry has the bounds. */
   private int longValueBytes;
@@ -92,11 +78,6 @@ final class Draft {
     return clauses.kind(clause).compares()
         ? holds(clause, isPresent)
         : run(engine, clause, isPresent);
-  }
-
-  /** Takes up the flags of an entry. */
-  void flags(int flags) {
-    keepsLeaseTime = flags == EntryCodec.KEEPS_LEASE_TIME;
   }
 
   /** Takes up the payload of an entry that {@link TransactionEntry} has made. */
@@ -148,12 +129,12 @@ final class Draft {
     itemsEnd = 0;
     longValueBytes = -1;
     isOutgrown = false;
-    guardedLeaseKeys = 0;
+    leases.begin();
     forgetChanges();
   }
 
   private void forgetChanges() {
-    changedLease = Items.NO_LEASE;
+    leases.forgetChange();
     for (int i = 0; i < clauses.count(); i++) {
       isFinal[i] = false;
     }
@@ -184,9 +165,7 @@ final class Draft {
     if (clauses.kind(clause) == ClauseKind.FENCE) {
       return (readQueue(isPresent) && queue.holder() == named) || abort(ResultCodes.FENCED, clause);
     }
-    guardedLease = isPresent ? current.lease() : Items.NO_LEASE;
-    guardedLeaseEndMillis = keptExpiry(isPresent);
-    boolean lives = guardedLease != Items.NO_LEASE && (named == 0 || named == guardedLease);
+    boolean lives = leases.guard(named, keptLease(isPresent), keptExpiry(isPresent));
     return lives || abort(ResultCodes.LEASE_ENDED, clause);
   }
 
@@ -225,7 +204,7 @@ final class Draft {
               : write(clause, isPresent, 0, newLeaseEnd(clause), version);
       case PUT_LEASED -> putLeased(engine, clause, isPresent);
       case RENEW -> changeLease(isPresent, newLeaseEnd(clause));
-      case REVOKE -> changeLease(isPresent, REVOKED);
+      case REVOKE -> changeLease(isPresent, DraftLeases.REVOKED);
       case LOCK, RENEW_LOCK, UNLOCK ->
           readQueue(isPresent)
               ? changeLock(clause, isPresent)
@@ -260,7 +239,7 @@ final class Draft {
   }
 
   private long newLeaseEnd(int clause) {
-    return LeaseEnd.of(newExpiry(clause), keepsLeaseTime ? clauses.number(clause) : 0);
+    return leases.newEnd(newExpiry(clause), clauses.number(clause));
   }
 
   private long keptExpiry(boolean isPresent) {
@@ -272,20 +251,15 @@ final class Draft {
   }
 
   private boolean putLeased(Engine engine, int clause, boolean isPresent) {
-    if (keptLease(isPresent) != guardedLease) {
-      guardedLeaseKeys =
-          guardedLeaseKeys == 0 ? engine.keysOfLease(guardedLease) : guardedLeaseKeys;
-      if (++guardedLeaseKeys > ResultCodes.LEASE_KEYS) {
-        return abort(ResultCodes.LEASE_FULL, clause);
-      }
+    if (keptLease(isPresent) != leases.guarded() && !leases.join(engine)) {
+      return abort(ResultCodes.LEASE_FULL, clause);
     }
-    return write(clause, isPresent, 0, guardedLeaseEndMillis, guardedLease);
+    return write(clause, isPresent, 0, leases.guardedEndMillis(), leases.guarded());
   }
 
   private boolean changeLease(boolean isPresent, long endMillis) {
-    changedLease = keptLease(isPresent);
-    changedLeaseEndMillis = endMillis;
-    return results.addFound(changedLease != Items.NO_LEASE);
+    leases.change(keptLease(isPresent), endMillis);
+    return results.addFound(leases.changed() != Items.NO_LEASE);
   }
 
   /** False if the key is no lock. */
@@ -433,14 +407,8 @@ final class Draft {
     return isFinal[clause];
   }
 
-  /** The lease whose keys are renewed or removed, or {@link Items#NO_LEASE}. */
-  long changedLease() {
-    return changedLease;
-  }
-
-  /** The new {@link LeaseEnd} of that lease, or {@link #REVOKED}. */
-  long changedLeaseEndMillis() {
-    return changedLeaseEndMillis;
+  DraftLeases leases() {
+    return leases;
   }
 
   /** The engine's hash of a clause's key. */
@@ -477,6 +445,6 @@ final class Draft {
 
   /** Bytes that were copied or looked at to make it. */
   int workBytes() {
-    return itemsEnd + resultsLength() + guardedLeaseKeys * Items.HEADER_BYTES;
+    return itemsEnd + resultsLength() + leases.countedKeys() * Items.HEADER_BYTES;
   }
 }

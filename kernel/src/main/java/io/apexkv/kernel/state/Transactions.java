@@ -62,7 +62,7 @@ final class Transactions {
 
   /** Takes up the flags in the header of the next entry. */
   void flags(int flags) {
-    draft.flags(flags);
+    draft.leases().flags(flags);
   }
 
   /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
@@ -125,7 +125,7 @@ final class Transactions {
             draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       }
     }
-    long lease = draft.changedLease();
+    long lease = draft.leases().changed();
     return lease == Items.NO_LEASE || leaseKeys.giveToSnapshot(lease, snapshot);
   }
 
@@ -180,7 +180,7 @@ final class Transactions {
         engine.store(slots[next++], draft.hash(i), draft.items(), draft.item(i));
       }
     }
-    changeLease(draft.changedLease(), draft.changedLeaseEndMillis());
+    changeLease(draft.leases().changed(), draft.leases().changedEndMillis());
     if (session != 0) {
       long slot = count > items ? slots[items] : Records.NONE;
       sessions.rememberResults(session, number, slot, draft.results(), draft.resultsLength());
@@ -196,7 +196,9 @@ final class Transactions {
   private void changeLease(long lease, long endMillis) {
     if (lease != Items.NO_LEASE) {
       leaseWorkBytes =
-          endMillis == Draft.REVOKED ? leaseKeys.revoke(lease) : leaseKeys.renew(lease, endMillis);
+          endMillis == DraftLeases.REVOKED
+              ? leaseKeys.revoke(lease)
+              : leaseKeys.renew(lease, endMillis);
     }
   }
 

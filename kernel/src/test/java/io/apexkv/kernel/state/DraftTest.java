@@ -106,9 +106,9 @@ class DraftTest {
         }
       }
     }
-    if (draft.changedLease() != Items.NO_LEASE) {
-      text.append(" lease ").append(draft.changedLease());
-      text.append(" until ").append(draft.changedLeaseEndMillis());
+    if (draft.leases().changed() != Items.NO_LEASE) {
+      text.append(" lease ").append(draft.leases().changed());
+      text.append(" until ").append(draft.leases().changedEndMillis());
     }
     return text.toString();
   }

@@ -7,6 +7,7 @@ import java.util.Set;
 final class LockMutants {
 
   private static final String DRAFT = "io.apexkv.kernel.state.Draft";
+  private static final String DRAFT_LEASES = "io.apexkv.kernel.state.DraftLeases";
   private static final String LEASE = "io.apexkv.kernel.state.LeaseKeys";
   private static final String QUEUE = "io.apexkv.kernel.wire.LockQueue";
 
@@ -75,7 +76,7 @@ final class LockMutants {
           "later-lease-passes-for-earlier",
           "A guard accepts any lease that has the name now, whatever its id.",
           "A lease that has ended stays ended (leases.md).",
-          List.of(new Edit(DRAFT, "(named == 0 || named == guardedLease)", "true")),
+          List.of(new Edit(DRAFT_LEASES, "(named == 0 || named == guarded)", "true")),
           Set.of(),
           Checker.SERIALIZABLE);
 
