@@ -11,21 +11,16 @@ final class KeyCursor {
   private final ByteBuffer key = ByteBuffer.allocate(Limits.MAX_KEY_BYTES);
   private int length;
 
-  /** Whether the item with this very key is behind the place, too. */
-  private boolean isInclusive;
-
-  /** Moves before the first key of a leaf. */
+  /** Moves before the first key of a leaf: behind its bare prefix, which is no client's key. */
   void moveTo(int keyspace, int area, int leaf) {
     StoredKey.putPrefix(key, 0, keyspace, area, leaf);
     length = StoredKey.PREFIX_BYTES;
-    isInclusive = true;
   }
 
   /** Moves behind a key. */
   void moveBehind(ByteBuffer buffer, int offset, int keyLength) {
     Bytes.copy(buffer, offset, key, 0, keyLength);
     length = keyLength;
-    isInclusive = false;
   }
 
   void moveBehind(ValueRef item) {
@@ -42,7 +37,7 @@ final class KeyCursor {
     }
     boolean isSame =
         item.keyLength() == length && Bytes.equal(item.buffer(), item.keyOffset(), key, 0, length);
-    return isInclusive || !isSame || engine.step(false, item);
+    return !isSame || engine.step(false, item);
   }
 
   /** The key, from the beginning of this buffer. */

@@ -50,8 +50,7 @@ final class ReadIndex {
     waitingCookies.addLast(cookie);
     if (replicas.isAlone()) {
       // Nobody is asked, and a later write may be committed before the next flush.
-      sentRound = waitingRounds.last();
-      confirm();
+      beginRound();
     }
   }
 

@@ -35,14 +35,7 @@ final class Leases {
   private static final Edit COUNTS_FROM_THE_SENDING =
       new Edit(
           READ_INDEX,
-          """
-          void beginRound() {
-              if (!waitingRounds.isEmpty() && waitingRounds.last() > sentRound) {
-                sentRound++;
-                confirm();
-              }
-            }
-          """,
+          "void beginRound() {",
           """
           void beginRound(long nowNanos, long electionTimeoutNanos) {
               leaseNanos = electionTimeoutNanos / 8 * 7; // clocks are at most 5 % slow or fast
@@ -63,6 +56,8 @@ final class Leases {
                   ? sentAtNanos[(int) (heard % sentAtNanos.length)] + leaseNanos
                   : Long.MIN_VALUE;
             }
+
+            void beginRound() {\
           """);
 
   private static final Edit ENDS_WITH_THE_TERM =
