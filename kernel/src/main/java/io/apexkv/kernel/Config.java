@@ -48,7 +48,7 @@ public record Config(
   /** Most founders of a cluster. */
   public static final int MAX_FOUNDERS = 9;
 
-  /** The config of a founder. */
+  /** The config of a founder that does nothing for earlier releases. */
   public Config(
       ClusterId cluster,
       int node,
@@ -59,21 +59,6 @@ public record Config(
       Memory memory,
       DurabilityMode durability,
       String diskMode) {
-    this(cluster, node, members, groups, timing, limits, memory, durability, diskMode, false);
-  }
-
-  /** The config of a server that does nothing for earlier releases. */
-  public Config(
-      ClusterId cluster,
-      int node,
-      List<Member> members,
-      int groups,
-      Timing timing,
-      Limits limits,
-      Memory memory,
-      DurabilityMode durability,
-      String diskMode,
-      boolean joined) {
     this(
         cluster,
         node,
@@ -84,7 +69,7 @@ public record Config(
         memory,
         durability,
         diskMode,
-        joined,
+        false,
         Compatibility.DEFAULT);
   }
 

@@ -18,8 +18,6 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
     /** The state of a group at one index; two files a group: its number times 256, and 1 more. */
     SNAPSHOT(3, "snapshot");
 
-    private static final Kind[] ALL = values();
-
     private final int code;
     private final String label;
 
@@ -36,20 +34,6 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
     /** The first part of the file's name in a directory. */
     public String label() {
       return label;
-    }
-
-    /**
-     * The kind with this code.
-     *
-     * @throws IllegalArgumentException if there is none
-     */
-    public static Kind of(int code) {
-      for (Kind kind : ALL) {
-        if (kind.code == code) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("no file kind has code " + code);
     }
   }
 

@@ -62,4 +62,9 @@ public record ServerRow(
   ServerRow at(String newAddress, boolean isMove) {
     return new ServerRow(id, newAddress, zone, virtualNodes, state, token, isMove);
   }
+
+  /** Whether the cluster's level rises only once this server's program allows it. */
+  public boolean isAwaitedByUpgrade() {
+    return state != State.LOST;
+  }
 }

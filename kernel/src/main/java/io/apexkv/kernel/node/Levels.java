@@ -114,7 +114,7 @@ final class Levels implements PeerReceiver {
       lowest = offered;
       int absent = 0;
       for (ServerRow server : map.servers()) {
-        if (server.id() == config.node() || server.state() == ServerRow.State.LOST) {
+        if (server.id() == config.node() || !server.isAwaitedByUpgrade()) {
           continue;
         }
         if (told.get(server.id()) == UNKNOWN && isLateFounder(server.id())) {

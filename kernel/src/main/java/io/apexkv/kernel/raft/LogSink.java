@@ -8,6 +8,31 @@ import java.nio.ByteBuffer;
  */
 public interface LogSink {
 
+  /** Takes everything at once and keeps nothing, to measure Raft without a log. */
+  LogSink NOWHERE =
+      new LogSink() {
+        @Override
+        public boolean start(long group, long index, long term) {
+          return true;
+        }
+
+        @Override
+        public boolean hardState(long group, long term, long votedFor) {
+          return true;
+        }
+
+        @Override
+        public boolean truncate(long group, long fromIndex) {
+          return true;
+        }
+
+        @Override
+        public int entries(
+            long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
+          return count;
+        }
+      };
+
   /**
    * Stages term and vote.
    *

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.kit;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
@@ -79,7 +80,8 @@ public final class Configs {
         memory,
         durability,
         config.diskMode(),
-        config.joined());
+        config.joined(),
+        Compatibility.DEFAULT);
   }
 
   /** The superblock file of a server that never ran. */

@@ -17,14 +17,6 @@ final class BehindTheTailTest {
   private static final int ENTRIES = 160;
   private static final int VALUE_BYTES = 5_000;
 
-  private static MiniCluster cluster(int size, int groups) {
-    MiniCluster cluster = new MiniCluster(size, groups, LIMITS);
-    for (int group = 1; group <= groups; group++) {
-      cluster.elect(group);
-    }
-    return cluster;
-  }
-
   private static String value(int i) {
     return i + "v".repeat(VALUE_BYTES);
   }
@@ -50,7 +42,7 @@ final class BehindTheTailTest {
 
   @Test
   void aFollowerThatMissedFarMoreThanTheTailCatchesUp() {
-    MiniCluster cluster = cluster(3, 1);
+    MiniCluster cluster = MiniCluster.elected(3, 1, LIMITS);
     MiniServer leader = cluster.elect(1);
     MiniServer follower = cluster.follower(1);
     cluster.isolate(follower);
@@ -66,7 +58,7 @@ final class BehindTheTailTest {
 
   @Test
   void aRestartedNodeAppliesItsWholeLog() {
-    MiniCluster cluster = cluster(1, 1);
+    MiniCluster cluster = MiniCluster.elected(1, 1, LIMITS);
     MiniServer server = cluster.server(1);
     write(new MiniClient(cluster, server, 1));
     long digest = server.digest(1);
@@ -82,7 +74,7 @@ final class BehindTheTailTest {
 
   @Test
   void allRestartedNodesAreEqualInAllGroups() {
-    MiniCluster cluster = cluster(3, 3);
+    MiniCluster cluster = MiniCluster.elected(3, 3, LIMITS);
     MiniClient client = MiniClient.ordered(cluster, cluster.server(1), 1);
     write(client);
     long[] digests = new long[4];
@@ -106,7 +98,7 @@ final class BehindTheTailTest {
 
   @Test
   void aNodeThatAppliesItsLogAnswersReadsOnlyWhenItHasAppliedThem() {
-    MiniCluster cluster = cluster(1, 1);
+    MiniCluster cluster = MiniCluster.elected(1, 1, LIMITS);
     MiniServer server = cluster.server(1);
     write(new MiniClient(cluster, server, 1));
     cluster.restart(server);

@@ -18,35 +18,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Keys expire by log time, on all replicas alike. */
-final class ExpiryTest {
-
-  private MiniCluster cluster = new MiniCluster(3, 1);
-  private MiniServer leader = cluster.elect(1);
-  private MiniClient client = new MiniClient(cluster, leader, 1);
-
-  private void use(MiniCluster other) {
-    cluster = other;
-    leader = cluster.elect(1);
-    client = new MiniClient(cluster, leader, 1);
-  }
-
-  private String run(String text) {
-    return MiniTransaction.run(client, text);
-  }
+final class ExpiryTest extends OneGroupFixture {
 
   private String get(String key) {
     client.get(key);
     return client.text();
-  }
-
-  private long lastIndex() {
-    return leader.kernel.view(1).lastIndex();
-  }
-
-  private void holdDisks(boolean isHeld) {
-    for (MiniServer server : cluster.servers) {
-      server.diskHeld = isHeld;
-    }
   }
 
   @Test
@@ -155,7 +131,7 @@ final class ExpiryTest {
   void onlyReadsOfADueKeyWaitForTheEntry() {
     run("PUT a 1 #20; PUT b 1");
     cluster.run(5);
-    holdDisks(true);
+    cluster.holdDisks(true);
     cluster.run(30);
     assertEquals("1", get("b"));
     MiniClient atReplica = new MiniClient(cluster, cluster.follower(1), 2);
@@ -163,7 +139,7 @@ final class ExpiryTest {
     client.get("a");
     cluster.run(20);
     assertFalse(client.hasAnswer() || atReplica.hasAnswer());
-    holdDisks(false);
+    cluster.holdDisks(false);
     assertEquals("NOT_FOUND", client.text());
     assertEquals("NOT_FOUND", atReplica.text());
   }

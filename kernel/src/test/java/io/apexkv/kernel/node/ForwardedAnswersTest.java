@@ -68,13 +68,7 @@ final class ForwardedAnswersTest {
   @Test
   void beyondTheBacklogReadsAreRefusedAndSentAgain() {
     write();
-    int[] refused = {0};
-    cluster.fate =
-        (sender, receiver, frame) -> {
-          String text = StandardCharsets.ISO_8859_1.decode(frame.duplicate()).toString();
-          refused[0] += text.contains(BUSY + follower.node) ? 1 : 0;
-          return 1;
-        };
+    int[] refused = countRefusals();
     read(40);
     for (int i = 0; i < 40; i++) {
       assertEquals(new MiniClient.Answer(2 + i, VALUE), client.answer());
@@ -85,13 +79,7 @@ final class ForwardedAnswersTest {
   @Test
   void manyRefusedReadsAreSentAgainAFewAtATime() {
     write();
-    int[] refused = {0};
-    cluster.fate =
-        (sender, receiver, frame) -> {
-          String text = StandardCharsets.ISO_8859_1.decode(frame.duplicate()).toString();
-          refused[0] += text.contains(BUSY + follower.node) ? 1 : 0;
-          return 1;
-        };
+    int[] refused = countRefusals();
     List<MiniClient> readers = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       readers.add(MiniClient.ordered(cluster, follower, 2 + i));
@@ -232,5 +220,17 @@ final class ForwardedAnswersTest {
     }
     assertTrue(unknown > 0);
     assertEquals("THEN 30", MiniTransaction.run(client, "GET n"));
+  }
+
+  /** From now on, its one element counts the reads that the leader refuses. */
+  private int[] countRefusals() {
+    int[] refused = {0};
+    cluster.fate =
+        (sender, receiver, frame) -> {
+          String text = StandardCharsets.ISO_8859_1.decode(frame.duplicate()).toString();
+          refused[0] += text.contains(BUSY + follower.node) ? 1 : 0;
+          return 1;
+        };
+    return refused;
   }
 }

@@ -57,12 +57,6 @@ final class FullMemoryTest {
     return new MiniCluster(size, groups, limits, EngineFactory.MEMORY, chunks);
   }
 
-  private static void assertNobodyHalted(MiniCluster cluster) {
-    for (MiniServer server : cluster.servers) {
-      assertEquals("", server.halted, "node " + server.node);
-    }
-  }
-
   /** The next key that lies in a group. */
   private String newKey(MiniServer server, int group) {
     while (true) {
@@ -104,7 +98,7 @@ final class FullMemoryTest {
       cluster.step();
     }
     cluster.run(500);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
     int refused = 0;
     for (int i = 0; i < asked; i++) {
       refused += after.text().equals(FULL) ? 1 : 0;
@@ -185,7 +179,7 @@ final class FullMemoryTest {
     long last = server.kernel.view(1).lastIndex();
     cluster.restart(server);
     cluster.run(2_000);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
     assertTrue(server.kernel.view(1).appliedIndex() > last);
     client = new MiniClient(cluster, server, 2);
     client.get("key1");
@@ -240,7 +234,7 @@ final class FullMemoryTest {
     for (MiniServer server : leaders) {
       assertTrue(server.traced("WRITES_WAIT") > 0, "it accepts no more than its share at once");
     }
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
     for (MiniClient client : clients) {
       int accepted = 0;
       for (int j = 0; j < flood + 1; j++) {
@@ -405,6 +399,6 @@ final class FullMemoryTest {
       client.delete("key" + i);
       assertTrue(!client.text().startsWith("BUSY"));
     }
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
   }
 }

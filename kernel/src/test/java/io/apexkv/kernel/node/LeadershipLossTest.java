@@ -13,15 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of requests whose leader loses its leadership before it can answer. */
-final class LeadershipLossTest {
+final class LeadershipLossTest extends OneGroupFixture {
 
   private static final String LOST_WRITE =
       "UNKNOWN: leadership was lost before the entry was known to be committed";
   private static final String LOST_READ = "NO_LEADER: leadership was lost; read again";
 
-  private final MiniCluster cluster = new MiniCluster(3, 1);
-  private final MiniServer leader = cluster.elect(1);
-  private final MiniClient client = new MiniClient(cluster, leader, 1);
   private final MiniClient other = new MiniClient(cluster, leader, 2);
 
   private static List<String> answers(MiniClient client, int count) {

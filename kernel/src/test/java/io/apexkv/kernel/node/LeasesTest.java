@@ -8,25 +8,7 @@ import io.apexkv.kernel.wire.ResultCodes;
 import org.junit.jupiter.api.Test;
 
 /** The keys of a lease are renewed, removed and expire together. */
-final class LeasesTest {
-
-  private MiniCluster cluster = new MiniCluster(3, 1);
-  private MiniServer leader = cluster.elect(1);
-  private MiniClient client = new MiniClient(cluster, leader, 1);
-
-  private void use(MiniCluster other) {
-    cluster = other;
-    leader = cluster.elect(1);
-    client = new MiniClient(cluster, leader, 1);
-  }
-
-  private String run(String text) {
-    return MiniTransaction.run(client, text);
-  }
-
-  private long lastIndex() {
-    return leader.kernel.view(1).lastIndex();
-  }
+final class LeasesTest extends OneGroupFixture {
 
   @Test
   void keysLiveAsLongAsTheirLeaseIsRenewed() {

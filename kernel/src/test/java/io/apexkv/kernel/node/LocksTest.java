@@ -7,25 +7,7 @@ import io.apexkv.kernel.wire.ResultCodes;
 import org.junit.jupiter.api.Test;
 
 /** A lock has one holder, goes from one to the next in order, and fences off all others. */
-final class LocksTest {
-
-  private MiniCluster cluster = new MiniCluster(3, 1);
-  private MiniServer leader = cluster.elect(1);
-  private MiniClient client = new MiniClient(cluster, leader, 1);
-
-  private void use(MiniCluster other) {
-    cluster = other;
-    leader = cluster.elect(1);
-    client = new MiniClient(cluster, leader, 1);
-  }
-
-  private String run(String text) {
-    return MiniTransaction.run(client, text);
-  }
-
-  private long lastIndex() {
-    return leader.kernel.view(1).lastIndex();
-  }
+final class LocksTest extends OneGroupFixture {
 
   /** Takes a ticket, and returns its token. */
   private long lock(long millis) {

@@ -1,6 +1,9 @@
 package io.apexkv.kernel.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
@@ -88,6 +91,15 @@ final class MiniCluster {
     connectAll();
   }
 
+  /** A cluster in which every group has its leader. */
+  static MiniCluster elected(int size, int groups, Limits limits) {
+    MiniCluster cluster = new MiniCluster(size, groups, limits);
+    for (int group = 1; group <= groups; group++) {
+      cluster.elect(group);
+    }
+    return cluster;
+  }
+
   /** Starts the server with the next id, which the map must have by now. */
   MiniServer join(List<Member> members) {
     Config like = servers[0].config;
@@ -104,7 +116,8 @@ final class MiniCluster {
             memory,
             like.durability(),
             like.diskMode(),
-            true);
+            true,
+            Compatibility.DEFAULT);
     MiniServer server = new MiniServer(this, config, memory, EngineFactory.MEMORY);
     server.files.put(Superblock.FILE, Configs.superblock(config));
     servers = Arrays.copyOf(servers, node);
@@ -349,5 +362,17 @@ final class MiniCluster {
   void cutOff(Integer... side) {
     fate = (from, to, frame) -> List.of(side).contains(from) == List.of(side).contains(to) ? 1 : 0;
     run(400);
+  }
+
+  void holdDisks(boolean isHeld) {
+    for (MiniServer server : servers) {
+      server.diskHeld = isHeld;
+    }
+  }
+
+  void assertNobodyHalted() {
+    for (MiniServer server : servers) {
+      assertEquals("", server.halted, "node " + server.node);
+    }
   }
 }

@@ -267,4 +267,11 @@ final class MiniServer extends BareHost {
   long quorumItems() {
     return Objects.requireNonNull(kernel.keyspaces().node()).engine().size();
   }
+
+  /** What its disk holds now. */
+  Map<FileId, byte[]> copyOfFiles() {
+    Map<FileId, byte[]> copy = new TreeMap<>();
+    files.forEach((file, bytes) -> copy.put(file, bytes.clone()));
+    return copy;
+  }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.FileId;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Disks that went back in time, or lost the end of their log. */
@@ -16,12 +15,6 @@ class OldDiskTest {
   private final MiniCluster cluster = new MiniCluster(3, 1);
   private final MiniServer leader = cluster.elect(1);
   private final MiniServer other = cluster.follower(1);
-
-  private static Map<FileId, byte[]> copy(MiniServer server) {
-    Map<FileId, byte[]> copy = new TreeMap<>();
-    server.files.forEach((file, bytes) -> copy.put(file, bytes.clone()));
-    return copy;
-  }
 
   /** The server's next process finds other files, and has luck of its own. */
   private void restartWith(MiniServer server, Map<FileId, byte[]> files) {
@@ -39,7 +32,7 @@ class OldDiskTest {
 
   @Test
   void aNodeWithAnOlderCopyOfItsDiskIsRefusedAndHalts() {
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     cluster.restart(other);
     cluster.restart(other);
     put("v");
@@ -61,7 +54,7 @@ class OldDiskTest {
 
   @Test
   void aCopyWhoseBootHasTheSameNumberIsToldApart() {
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     cluster.restart(other);
     put("v");
     restartWith(other, old);
@@ -74,7 +67,7 @@ class OldDiskTest {
   void aCopyThatWasMadeWhileTheNodeRanIsRefusedEvenIfItLacksOneBatch() {
     put("before");
     cluster.run(5);
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     put("after");
     cluster.run(5);
     restartWith(other, old);
@@ -84,13 +77,13 @@ class OldDiskTest {
 
   @Test
   void allNodesRememberALogPositionOnDiskAndStillWelcomeTheRightDisk() {
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     put("v");
     cluster.run(12_000);
-    Map<FileId, byte[]> right = copy(other);
+    Map<FileId, byte[]> right = other.copyOfFiles();
     cluster.fate = (sender, receiver, frame) -> 0;
     for (MiniServer server : cluster.servers) {
-      restartWith(server, server == other ? old : copy(server));
+      restartWith(server, server == other ? old : server.copyOfFiles());
     }
     cluster.fate =
         (sender, receiver, frame) -> sender == leader.node || receiver == leader.node ? 0 : 1;
@@ -107,7 +100,7 @@ class OldDiskTest {
 
   @Test
   void whatAnOldDiskAcknowledgesDoesNotCount() {
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     cluster.restart(other);
     cluster.run(50);
     cluster.fate =
@@ -121,7 +114,7 @@ class OldDiskTest {
 
   @Test
   void aNodeRemembersWhatItHeardOverARestart() {
-    Map<FileId, byte[]> old = copy(other);
+    Map<FileId, byte[]> old = other.copyOfFiles();
     cluster.restart(other);
     cluster.run(5);
     for (MiniServer server : cluster.servers) {
@@ -148,7 +141,7 @@ class OldDiskTest {
   @Test
   void afterACleanStopAMissingEndOfTheLogIsNoticed() {
     FileId log = new FileId(FileId.Kind.WAL, 1);
-    byte[] before = copy(other).get(log);
+    byte[] before = other.copyOfFiles().get(log);
     put("v");
     cluster.run(5);
     other.kernel.admin(cluster.now, AdminOrder.DRAIN);

@@ -20,14 +20,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** SCAN on the wire: which keys a page has, when it is made, and what is refused. */
-final class ScanTest {
+final class ScanTest extends OneGroupFixture {
 
   private static final int BACKWARDS = ScanRange.BACKWARDS;
   private static final int VALUES = ScanRange.VALUES;
-
-  private final MiniCluster cluster = new MiniCluster(3, 1);
-  private final MiniServer leader = cluster.elect(1);
-  private final MiniClient client = new MiniClient(cluster, leader, 1);
 
   /** A page; with values its items are {@code key=value@version/created}. */
   private record Page(long index, List<String> items, String rest) {
@@ -83,16 +79,6 @@ final class ScanTest {
       client.send(ClientCommand.PUT, strings(new Payload(), key, "v"));
       assertEquals("OK", client.text());
     }
-  }
-
-  private void holdDisks(boolean isHeld) {
-    for (MiniServer server : cluster.servers) {
-      server.diskHeld = isHeld;
-    }
-  }
-
-  private long lastIndex() {
-    return leader.kernel.view(1).lastIndex();
   }
 
   @Test
@@ -200,12 +186,12 @@ final class ScanTest {
   void aScanWaitsForTheEntryThatLetsADueKeyExpire() {
     MiniTransaction.run(client, "PUT a 1 #20; PUT b 1");
     cluster.run(5);
-    holdDisks(true);
+    cluster.holdDisks(true);
     cluster.run(30);
     client.send(ClientCommand.SCAN, all());
     cluster.run(20);
     assertFalse(client.hasAnswer());
-    holdDisks(false);
+    cluster.holdDisks(false);
     assertEquals("b", Page.of(client.frame()).text());
   }
 
@@ -226,10 +212,10 @@ final class ScanTest {
     }
     put("z");
     cluster.run(1850);
-    holdDisks(true);
+    cluster.holdDisks(true);
     cluster.run(400);
     client.send(ClientCommand.SCAN, scan(BACKWARDS, 0, "", "", ""));
-    holdDisks(false);
+    cluster.holdDisks(false);
     assertEquals("z > 88-49", Page.of(client.frame()).text());
   }
 

@@ -19,14 +19,6 @@ final class SnapshotsTest {
   private static final Limits LIMITS =
       Configs.SMALL.but().tailBytes(128 << 10).keptLogBytes(64 << 10).build();
 
-  private static MiniCluster cluster(int size, int groups) {
-    MiniCluster cluster = new MiniCluster(size, groups, LIMITS);
-    for (int group = 1; group <= groups; group++) {
-      cluster.elect(group);
-    }
-    return cluster;
-  }
-
   private static void write(MiniClient client, int entries) {
     for (int i = 0; i < entries; i++) {
       client.put("k" + i % 40, i + "v".repeat(VALUE_BYTES));
@@ -36,7 +28,7 @@ final class SnapshotsTest {
 
   @Test
   void aRestartedNodeLoadsItsStateAndAppliesOnlyWhatIsBehindIt() {
-    MiniCluster cluster = cluster(1, 1);
+    MiniCluster cluster = MiniCluster.elected(1, 1, LIMITS);
     MiniServer server = cluster.server(1);
     MiniClient client = new MiniClient(cluster, server, 1);
     client.open(1, 0);
@@ -66,7 +58,7 @@ final class SnapshotsTest {
 
   @Test
   void allGroupsAreSavedAndLoadedAndStayEqual() {
-    MiniCluster cluster = cluster(3, 3);
+    MiniCluster cluster = MiniCluster.elected(3, 3, LIMITS);
     write(MiniClient.ordered(cluster, cluster.server(1), 1), 900);
     long[] digests = new long[4];
     for (int group = 1; group <= 3; group++) {
@@ -96,7 +88,7 @@ final class SnapshotsTest {
 
   @Test
   void restartsDoNotPutTheNextSnapshotOff() {
-    MiniCluster cluster = cluster(1, 1);
+    MiniCluster cluster = MiniCluster.elected(1, 1, LIMITS);
     MiniServer server = cluster.server(1);
     boolean isSaved = false;
     for (int life = 0; life < 4; life++) {
@@ -111,7 +103,7 @@ final class SnapshotsTest {
 
   @Test
   void anIdleGroupIsSavedOnce() {
-    MiniCluster cluster = cluster(1, 2);
+    MiniCluster cluster = MiniCluster.elected(1, 2, LIMITS);
     MiniServer server = cluster.server(1);
     MiniClient client = new MiniClient(cluster, server, 1);
     String busy = "k";

@@ -23,12 +23,6 @@ final class StalledReplicaTest {
   private static final int CHUNKS = 200;
   private static final int FEW_CHUNKS = 42;
 
-  private static void assertNobodyHalted(MiniCluster cluster) {
-    for (MiniServer server : cluster.servers) {
-      assertEquals("", server.halted, "node " + server.node);
-    }
-  }
-
   private static void put(MiniClient client, int from, int to) {
     for (int i = from; i <= to; i++) {
       client.put("key" + i, VALUE);
@@ -82,7 +76,7 @@ final class StalledReplicaTest {
     MiniClient client = new MiniClient(cluster, leader, 1);
     put(client, 1, 500);
     cluster.run(100);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
     assertEquals(1, small.traced("REPLICA_STALLED"));
     assertTrue(isStalled(small, 1));
     long applied = small.kernel.view(1).appliedIndex();
@@ -107,7 +101,7 @@ final class StalledReplicaTest {
     MiniClient client = new MiniClient(cluster, leader, 1);
     String answer = fill(client);
     assertTrue(answer.startsWith("BUSY: most nodes have no memory left"), answer);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
     client.get("new0");
     assertEquals(VALUE, client.text());
     cluster.assertEqualReplicas(1);
@@ -154,7 +148,7 @@ final class StalledReplicaTest {
     cluster.assertEqualReplicas(1);
     cluster.assertEqualReplicas(2);
     assertTrue(small.traced("REPLICA_GOES_ON 2") > 0);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
   }
 
   /** Two of three nodes lack memory, and the third dies: there is nobody who could serve. */
@@ -188,7 +182,7 @@ final class StalledReplicaTest {
     MiniClient again = new MiniClient(cluster, whole, 2);
     again.get("key500");
     assertEquals(VALUE, again.text());
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
   }
 
   @Test
@@ -214,7 +208,7 @@ final class StalledReplicaTest {
     cluster.healAll();
     restartWith(cluster, small, CHUNKS);
     cluster.assertEqualReplicas(1);
-    assertNobodyHalted(cluster);
+    cluster.assertNobodyHalted();
   }
 
   @Test

@@ -13,7 +13,6 @@ import io.apexkv.kernel.store.wal.SuperblockFile;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Two clusters with one id, and a server of one at an address of the other. */
@@ -44,19 +43,13 @@ class StrangerTest {
     return cluster;
   }
 
-  private static Map<FileId, byte[]> copy(MiniServer server) {
-    Map<FileId, byte[]> copy = new TreeMap<>();
-    server.files.forEach((file, bytes) -> copy.put(file, bytes.clone()));
-    return copy;
-  }
-
   /** Server 3 of another cluster, with more boots and a longer log than ours. */
   private static Map<FileId, byte[]> stranger(int level) {
     MiniCluster other = founded(2, level, 3);
     for (int boot = 0; boot < 10; boot++) {
-      start(other, 3, copy(other.server(3)));
+      start(other, 3, other.server(3).copyOfFiles());
     }
-    return copy(other.server(3));
+    return other.server(3).copyOfFiles();
   }
 
   private static void start(MiniCluster cluster, int node, Map<FileId, byte[]> files) {
@@ -70,7 +63,7 @@ class StrangerTest {
   }
 
   private static SuperblockFile file(MiniServer server) {
-    return SuperblockFile.read(ByteBuffer.wrap(copy(server).get(Superblock.FILE)));
+    return SuperblockFile.read(ByteBuffer.wrap(server.copyOfFiles().get(Superblock.FILE)));
   }
 
   private static Superblock superblock(MiniServer server) {
@@ -120,7 +113,7 @@ class StrangerTest {
       for (int ours = HELD; ours <= RISEN; ours++) {
         for (MiniCluster cluster :
             new MiniCluster[] {formatted(1, ours, 2), founded(1, ours, 2), founded(1, ours, 3)}) {
-          Map<FileId, byte[]> real = copy(cluster.server(3));
+          Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
           start(cluster, 3, stranger);
           assertFalse(cluster.connected(1, 3));
           assertServes(cluster);
@@ -134,7 +127,7 @@ class StrangerTest {
   @Test
   void aStrangerIsToldApartAlthoughBothSidesHaveMoreBootsThanTheOtherHasHeard() {
     MiniCluster cluster = founded(1, HELD, 3);
-    start(cluster, 1, copy(cluster.server(1)));
+    start(cluster, 1, cluster.server(1).copyOfFiles());
     start(cluster, 3, stranger(HELD));
     assertFalse(cluster.connected(1, 3));
     assertServes(cluster);
@@ -143,7 +136,7 @@ class StrangerTest {
   @Test
   void aStrangerOfAReleaseMarksNothingAndIsForgotten() {
     MiniCluster cluster = founded(1, HELD, 3);
-    Map<FileId, byte[]> real = copy(cluster.server(3));
+    Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
     cluster.server(3).isRelease = true;
     start(cluster, 3, stranger(HELD));
     assertEquals(1, cluster.server(1).traced("STRANGER 0 3"));
@@ -156,7 +149,7 @@ class StrangerTest {
   @Test
   void aReleaseThatStillRunsIsBelieved() {
     MiniCluster cluster = founded(1, HELD, 3);
-    Map<FileId, byte[]> old = copy(cluster.server(3));
+    Map<FileId, byte[]> old = cluster.server(3).copyOfFiles();
     cluster.server(3).isRelease = true;
     start(cluster, 3, old);
     start(cluster, 3, old);
@@ -171,7 +164,7 @@ class StrangerTest {
       third.files.clear();
       third.files.put(Superblock.FILE, Configs.superblock(third.config));
       for (int boot = 0; boot < 3; boot++) {
-        start(cluster, 3, copy(third));
+        start(cluster, 3, third.copyOfFiles());
         assertTrue(third.halted.contains("with another data directory"), third.halted);
         assertFalse(cluster.connected(1, 3));
       }
@@ -183,7 +176,7 @@ class StrangerTest {
   void anOlderCopyFromBeforeTheIdentityIsStoppedAlsoAfterAReadmission() {
     MiniCluster cluster = founded(1, HELD, 3);
     MiniServer third = cluster.server(3);
-    Map<FileId, byte[]> old = copy(third);
+    Map<FileId, byte[]> old = third.copyOfFiles();
     for (MiniServer server : cluster.servers) {
       server.level = RISEN;
       cluster.restart(server);
@@ -203,7 +196,7 @@ class StrangerTest {
     MiniCluster twin = formatted(2, RISEN, 0);
     for (int boot = 0; boot < 3; boot++) {
       for (int node = 1; node <= 3; node++) {
-        start(twin, node, copy((boot == 0 ? cluster : twin).server(node)));
+        start(twin, node, (boot == 0 ? cluster : twin).server(node).copyOfFiles());
       }
     }
     return twin;
@@ -224,8 +217,8 @@ class StrangerTest {
     MiniCluster twin = twinOf(cluster);
     write(cluster, 1);
     write(twin, 30);
-    Map<FileId, byte[]> real = copy(cluster.server(3));
-    start(cluster, 3, copy(twin.server(3)));
+    Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
+    start(cluster, 3, twin.server(3).copyOfFiles());
     assertServes(cluster);
     start(cluster, 3, real);
     cluster.assertEqualReplicas(1);
@@ -235,8 +228,8 @@ class StrangerTest {
   @Test
   void goodDirectoriesThatACopyOfTheClusterHasRefusedComeBack() {
     MiniCluster cluster = founded(1, RISEN, 3);
-    Map<FileId, byte[]> real = copy(cluster.server(3));
-    start(cluster, 3, copy(twinOf(cluster).server(3)));
+    Map<FileId, byte[]> real = cluster.server(3).copyOfFiles();
+    start(cluster, 3, twinOf(cluster).server(3).copyOfFiles());
     cluster.kill(cluster.server(3));
     for (int node = 1; node <= 2; node++) {
       assertTrue(superblock(cluster.server(node)).has(Superblock.REFUSED));

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What replicas send to watches, and what they keep for them. */
-final class WatchesTest {
+final class WatchesTest extends OneGroupFixture {
   /** A history of four chunks, and logs that soon forget. */
   private static final Limits LIMITS =
       Configs.SMALL
@@ -28,15 +28,10 @@ final class WatchesTest {
 
   private static final String LONG = "v".repeat(4_000);
 
-  private MiniCluster cluster = new MiniCluster(3, 1, LIMITS);
-  private MiniServer leader = cluster.elect(1);
-  private MiniClient client = new MiniClient(cluster, leader, 1);
   private long connections = 1;
 
-  private void use(MiniCluster other) {
-    cluster = other;
-    leader = cluster.elect(1);
-    client = new MiniClient(cluster, leader, 1);
+  WatchesTest() {
+    super(new MiniCluster(3, 1, LIMITS));
   }
 
   private MiniWatch watch(MiniServer at, String key, long after, int credit) {

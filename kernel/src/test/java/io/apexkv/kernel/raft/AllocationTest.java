@@ -16,31 +16,6 @@ class AllocationTest {
   private static final int WARM = 20_000;
   private static final int MEASURED = 20_000;
 
-  /** Takes everything at once, and knows nothing. */
-  private static final LogSink NOWHERE =
-      new LogSink() {
-        @Override
-        public boolean start(long group, long index, long term) {
-          return true;
-        }
-
-        @Override
-        public boolean hardState(long group, long term, long votedFor) {
-          return true;
-        }
-
-        @Override
-        public boolean truncate(long group, long fromIndex) {
-          return true;
-        }
-
-        @Override
-        public int entries(
-            long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
-          return count;
-        }
-      };
-
   private final TestNode node = Scenario.elected(Scenario.fresh(3));
   private final Group group = node.group(1);
   private final Proposal proposal =
@@ -66,7 +41,7 @@ class AllocationTest {
     long index = group.propose(node.nowNanos, node.wallMillis, proposal);
     group.registerRead(index, index);
     node.groups.time(node.nowNanos, node.wallMillis);
-    node.groups.stage(NOWHERE);
+    node.groups.stage(LogSink.NOWHERE);
     node.groups.send(node.nowNanos);
     node.outbox.emit(host);
     long round = group.heartbeats().readRound();

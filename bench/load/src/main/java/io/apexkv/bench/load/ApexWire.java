@@ -85,11 +85,6 @@ public final class ApexWire implements Wire {
     return wire;
   }
 
-  /** Bytes of a PUT without a session. */
-  public static int putBytes(int valueBytes) {
-    return ClientFrame.HEADER_BYTES + 4 + Load.KEY_BYTES + 4 + valueBytes;
-  }
-
   @Override
   public int requestBytes() {
     int headBytes = keyspace == null ? COMMAND_HEAD_BYTES : 4 + keyspace.length + 1;

@@ -3,6 +3,7 @@ package io.apexkv.bench.parts;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;

@@ -2,6 +2,7 @@ package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.Outbox;
@@ -38,30 +39,6 @@ final class RaftTrio {
         @Override
         public void offered(
             long nowNanos, long group, int peer, ByteBuffer buffer, int body, int bodyBytes) {}
-      };
-
-  private static final LogSink NOWHERE =
-      new LogSink() {
-        @Override
-        public boolean start(long group, long index, long term) {
-          return true;
-        }
-
-        @Override
-        public boolean hardState(long group, long term, long votedFor) {
-          return true;
-        }
-
-        @Override
-        public boolean truncate(long group, long fromIndex) {
-          return true;
-        }
-
-        @Override
-        public int entries(
-            long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
-          return count;
-        }
       };
 
   private static final RaftListener NOBODY =
@@ -136,7 +113,7 @@ final class RaftTrio {
     void step() {
       groups.time(now, now / BenchConfigs.MILLI);
       mailbox.deliver(reader);
-      groups.stage(NOWHERE);
+      groups.stage(LogSink.NOWHERE);
       groups.send(now);
       groups.batchDurable(now);
       groups.send(now);

@@ -84,33 +84,6 @@ public record SnapshotHeader(
         0);
   }
 
-  /** A snapshot of this node's own state, with the first configuration. */
-  SnapshotHeader(
-      long group,
-      long index,
-      long term,
-      long logTimeMillis,
-      long digest,
-      long items,
-      long itemBytes,
-      long sessions,
-      long sessionBytes,
-      int crc) {
-    this(
-        group,
-        index,
-        term,
-        logTimeMillis,
-        digest,
-        items,
-        itemBytes,
-        sessions,
-        sessionBytes,
-        crc,
-        false,
-        Configuration.FIRST);
-  }
-
   /** The digest of a state, from those of its items and its sessions. */
   public static long digest(long ofItems, long ofSessions) {
     return 31 * ofItems + ofSessions;

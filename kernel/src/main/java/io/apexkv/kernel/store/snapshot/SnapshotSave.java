@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.session.SessionSweep;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 
 /**
@@ -63,7 +64,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
                 itemBytes(state),
                 state.sessions().size(),
                 0,
-                0)
+                0,
+                false,
+                Configuration.FIRST)
             .with(state.appliedConfiguration())
             .withVersionOffset(state.versionOffset());
   }
@@ -89,7 +92,9 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
             itemBytes,
             begun.sessions(),
             sessionBytes,
-            0)
+            0,
+            false,
+            Configuration.FIRST)
         .with(begun.configuration())
         .withVersionOffset(begun.versionOffset());
   }

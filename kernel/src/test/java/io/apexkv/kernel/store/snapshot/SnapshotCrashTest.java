@@ -12,6 +12,7 @@ import io.apexkv.kernel.kit.SeededRuns;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.ModelDisk;
 import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -171,7 +172,9 @@ final class SnapshotCrashTest {
         }
         completeOne(random);
       }
-      SnapshotHeader header = new SnapshotHeader(group, index, 1, 1, 0, 0, payload.length, 0, 0, 0);
+      SnapshotHeader header =
+          new SnapshotHeader(
+              group, index, 1, 1, 0, 0, payload.length, 0, 0, 0, false, Configuration.FIRST);
       SnapshotHeader[] whole = new SnapshotHeader[1];
       writer.end(header, written -> whole[0] = written);
       while (whole[0] == null) {

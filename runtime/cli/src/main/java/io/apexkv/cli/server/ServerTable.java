@@ -71,7 +71,7 @@ record ServerTable(Census census) {
     int level = census.map().level();
     List<Integer> awaited =
         census.map().servers().stream()
-            .filter(server -> server.state() != ServerRow.State.LOST)
+            .filter(ServerRow::isAwaitedByUpgrade)
             .map(ServerRow::id)
             .filter(id -> !isUpgraded(census.voice(id)))
             .toList();

@@ -138,11 +138,6 @@ public final class TrialCluster implements AutoCloseable {
     return files.root();
   }
 
-  /** What a node logged. */
-  public Path log(int node) {
-    return files.log(node);
-  }
-
   /** Starts a node that never ran or was killed; one that fell stays as it is, for all to see. */
   public synchronized void start(int node) throws IOException {
     Member member = members.get(node - 1);

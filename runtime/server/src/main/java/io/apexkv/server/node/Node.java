@@ -133,10 +133,10 @@ public final class Node {
       UnaryOperator<AsyncDisk> between,
       int otherFiles)
       throws StartRefused {
-    Config config = config(gossip.settings(), directory);
+    Setup setup = setup(gossip.settings(), directory);
     ServerSocketChannel listener = listen(settings.bind(), settings.port());
     try {
-      return assemble(settings, directory, config, listener, gossip, between, otherFiles);
+      return assemble(settings, directory, setup, listener, gossip, between, otherFiles);
     } catch (StartRefused refused) {
       closeQuietly(listener);
       throw refused;
@@ -151,12 +151,13 @@ public final class Node {
   private static Node assemble(
       NodeSettings settings,
       DataDirectory directory,
-      Config config,
+      Setup setup,
       ServerSocketChannel listener,
       GossipStart gossip,
       UnaryOperator<AsyncDisk> between,
       int otherFiles)
       throws IOException, StartRefused {
+    Config config = setup.config();
     Path record = settings.record();
     RecordingFile file = record == null ? null : RecordingFile.create(record);
     Clock clock = Clock.SYSTEM;
@@ -210,8 +211,7 @@ public final class Node {
     protocols.serveRedis(
         settings.redisAtomicity(), new RedisFacts(settings, bounds, core, meters, clock));
     long drainNanos = TimeUnit.MILLISECONDS.toNanos(settings.drainMillis());
-    Inputs metered =
-        new MeteredInputs(kernel, meters, ((DirectMemory) config.memory())::takenBytes);
+    Inputs metered = new MeteredInputs(kernel, meters, setup.memory()::takenBytes);
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
     EventLoop loop =
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
@@ -225,9 +225,12 @@ public final class Node {
         : new Layout(config.groups(), nodes);
   }
 
-  private static Config config(NodeSettings settings, DataDirectory directory) throws StartRefused {
+  /** A config, and its memory as the meters see it. */
+  private record Setup(Config config, DirectMemory memory) {}
+
+  private static Setup setup(NodeSettings settings, DataDirectory directory) throws StartRefused {
     Superblock superblock = directory.superblock();
-    return config(
+    return setup(
         settings,
         superblock.cluster(),
         superblock.groups(),
@@ -242,10 +245,10 @@ public final class Node {
    */
   public static void rehearse(NodeSettings settings, ClusterId cluster, int groups)
       throws StartRefused {
-    config(settings, cluster, groups, "", false);
+    setup(settings, cluster, groups, "", false);
   }
 
-  private static Config config(
+  private static Setup setup(
       NodeSettings settings, ClusterId cluster, int groups, String diskMode, boolean joined)
       throws StartRefused {
     int members = settings.members().size();
@@ -266,18 +269,21 @@ public final class Node {
           "Give it that or more: --memory " + (leastBytes >> 20) + "m.");
     }
     try {
-      return new Config(
-          cluster,
-          settings.node(),
-          settings.members(),
-          groups,
-          settings.timing(),
-          settings.limits(),
-          new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes),
-          settings.durability(),
-          diskMode,
-          joined,
-          settings.compatibility());
+      DirectMemory memory = new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes);
+      Config config =
+          new Config(
+              cluster,
+              settings.node(),
+              settings.members(),
+              groups,
+              settings.timing(),
+              settings.limits(),
+              memory,
+              settings.durability(),
+              diskMode,
+              joined,
+              settings.compatibility());
+      return new Setup(config, memory);
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new StartRefused(
           "invalid settings: " + wrong.getMessage() + ".",

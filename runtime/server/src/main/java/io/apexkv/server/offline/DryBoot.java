@@ -1,5 +1,6 @@
 package io.apexkv.server.offline;
 
+import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
@@ -76,7 +77,8 @@ final class DryBoot {
         new DirectMemory(Node.CHUNK_BYTES, chunks * Node.CHUNK_BYTES),
         DurabilityMode.DURABLE,
         "",
-        superblock.has(Superblock.JOINED));
+        superblock.has(Superblock.JOINED),
+        Compatibility.DEFAULT);
   }
 
   private static Member member(int node) {

@@ -3,8 +3,7 @@ package io.apexkv.server.offline;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.FileNames;
 import java.nio.ByteBuffer;
@@ -14,7 +13,7 @@ import java.util.ArrayDeque;
  * A host on the files of a stopped node, without a network. What is written goes nowhere, although
  * it seems to succeed.
  */
-final class ReadOnlyHost implements Host {
+final class ReadOnlyHost extends SilentHost {
 
   /** Hears that an operation ended. */
   interface Completions {
@@ -97,25 +96,4 @@ final class ReadOnlyHost implements Host {
   private void add(long ticket, DiskStatus status, @Nullable ByteBuffer buffer, int length) {
     done.add(new Done(ticket, status, buffer, length));
   }
-
-  @Override
-  public void send(int peer, ByteBuffer frames, int offset, int length) {}
-
-  @Override
-  public void datagram(int peer, ByteBuffer payload, int offset, int length) {}
-
-  @Override
-  public void reply(long connection, ByteBuffer frame, int offset, int length) {}
-
-  @Override
-  public void pauseReading(long connection) {}
-
-  @Override
-  public void resumeReading(long connection) {}
-
-  @Override
-  public void closeConnection(long connection) {}
-
-  @Override
-  public void trace(Trace event, long group, long first, long second) {}
 }

@@ -189,9 +189,7 @@ final class Guesses {
   private static long afterExpireIf(long condition, long oldMillis) {
     long newMillis = ExpiryCondition.timeToLiveMillis(condition);
     int keysCase =
-        oldMillis == NO_EXPIRY
-            ? ExpiryCondition.NEVER
-            : ExpiryCondition.caseOf(oldMillis, newMillis);
+        ExpiryCondition.caseOf(oldMillis == NO_EXPIRY ? Long.MAX_VALUE : oldMillis, newMillis);
     return (ExpiryCondition.cases(condition) & keysCase) == 0 ? oldMillis : newMillis;
   }
 

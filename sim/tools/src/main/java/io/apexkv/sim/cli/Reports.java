@@ -8,6 +8,7 @@ import io.apexkv.sim.cli.shell.ShellLine;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.Features;
 import io.apexkv.sim.run.RunResult;
+import io.apexkv.sim.world.TraceHash;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -27,8 +28,7 @@ final class Reports {
 
   /** The trace hash as 16 hexadecimal digits. */
   static String hash(RunResult result) {
-    String digits = Long.toHexString(result.traceHash());
-    return "0".repeat(16 - digits.length()) + digits;
+    return TraceHash.hex(result.traceHash());
   }
 
   /**

@@ -3,9 +3,8 @@ package io.apexkv.sim.replay;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
-import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
@@ -15,7 +14,7 @@ import java.nio.ByteBuffer;
 /**
  * A host that only keeps the buffers of disk operations until the recording says how they ended.
  */
-final class ReplayHost implements Host, InputDecoder.DiskData {
+final class ReplayHost extends SilentHost implements InputDecoder.DiskData {
 
   private record Operation(@Nullable ByteBuffer buffer, int offset) {}
 
@@ -50,24 +49,6 @@ final class ReplayHost implements Host, InputDecoder.DiskData {
     }
     inputs.diskDone(nowNanos, ticket, status, buffer, length);
   }
-
-  @Override
-  public void send(int peer, ByteBuffer frames, int offset, int length) {}
-
-  @Override
-  public void datagram(int peer, ByteBuffer payload, int offset, int length) {}
-
-  @Override
-  public void reply(long connection, ByteBuffer frame, int offset, int length) {}
-
-  @Override
-  public void pauseReading(long connection) {}
-
-  @Override
-  public void resumeReading(long connection) {}
-
-  @Override
-  public void closeConnection(long connection) {}
 
   @Override
   public void diskCreate(long ticket, FileId file, long sizeBytes) {
@@ -106,9 +87,6 @@ final class ReplayHost implements Host, InputDecoder.DiskData {
   public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {
     operations.put(ticket, new Operation(buffer, offset));
   }
-
-  @Override
-  public void trace(Trace event, long group, long first, long second) {}
 
   @Override
   public void halt(HaltReason reason, String message) {

@@ -8,6 +8,7 @@ import io.apexkv.sim.campaign.Campaign;
 import io.apexkv.sim.cli.SimCommand;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.TraceHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ class RunDeterminismTest {
   @Test
   void aFreshJvmOfAnotherKindGivesTheSameHash() throws Exception {
     String json = inFreshJvm("-Xmixed", SimCommand.class, "--json", "--seed", "" + SEED);
-    String expected = "\"traceHash\":\"" + hex(here.traceHash()) + "\"";
+    String expected = "\"traceHash\":\"" + TraceHash.hex(here.traceHash()) + "\"";
     assertTrue(json.contains(expected), () -> "expected " + expected + " in " + json);
     assertTrue(json.contains("\"events\":" + here.events()), json);
   }
@@ -66,7 +67,7 @@ class RunDeterminismTest {
     }
 
     static String summary(RunResult result) {
-      return result.events() + " events, hash " + hex(result.traceHash());
+      return result.events() + " events, hash " + TraceHash.hex(result.traceHash());
     }
 
     static RunResult run() {
@@ -90,11 +91,6 @@ class RunDeterminismTest {
           fault.clients(),
           fault.magnitude());
     }
-  }
-
-  private static String hex(long hash) {
-    String digits = Long.toHexString(hash);
-    return "0".repeat(16 - digits.length()) + digits;
   }
 
   private static String inFreshJvm(String mode, Class<?> main, String... arguments)

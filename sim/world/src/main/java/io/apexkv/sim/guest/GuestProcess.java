@@ -8,6 +8,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.world.GuestView;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.Subject;
 import java.nio.ByteBuffer;

@@ -10,6 +10,7 @@ import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.run.RunResult;
 import io.apexkv.sim.scenario.ScenarioWriter;
+import io.apexkv.sim.world.TraceHash;
 import java.util.TreeMap;
 
 /** The data of a run's page, as JSON. Times are in microseconds of world time. */
@@ -99,7 +100,7 @@ final class RunPage {
 
   private void verdict() {
     RunResult.Failure failure = result.failure();
-    json.property("traceHash", hash());
+    json.property("traceHash", TraceHash.hex(result.traceHash()));
     json.property("events", result.events());
     if (failure == null) {
       json.property("verdict", result.undecided() ? "unknown" : "passed");
@@ -108,11 +109,6 @@ final class RunPage {
     json.property("verdict", "failed").property("check", failure.check());
     json.property("message", failure.message()).property("event", failure.event());
     json.property("at", failure.timeNanos() / MICRO);
-  }
-
-  private String hash() {
-    String digits = Long.toHexString(result.traceHash());
-    return "0".repeat(16 - digits.length()) + digits;
   }
 
   private void faults() {

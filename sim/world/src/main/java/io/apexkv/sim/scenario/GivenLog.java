@@ -4,8 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.RecoverySink;
@@ -22,7 +21,7 @@ import java.util.List;
  * Puts a log on the disk of a node that has not run yet. It uses the kernel's own write-ahead log,
  * as if an earlier process had written it and died.
  */
-final class GivenLog implements DiskListener, Host, RecoverySink, WalListener {
+final class GivenLog extends SilentHost implements DiskListener, RecoverySink, WalListener {
 
   private static final int GROUP = 1;
 
@@ -146,7 +145,7 @@ final class GivenLog implements DiskListener, Host, RecoverySink, WalListener {
     durable = true;
   }
 
-  // What a log alone never does, and what an empty one never shows.
+  // What an empty log never shows.
 
   @Override
   public void forgotten(long group, long index, long term) {}
@@ -176,25 +175,4 @@ final class GivenLog implements DiskListener, Host, RecoverySink, WalListener {
   @Override
   public void entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {}
-
-  @Override
-  public void send(int peer, ByteBuffer frames, int offset, int length) {}
-
-  @Override
-  public void datagram(int peer, ByteBuffer payload, int offset, int length) {}
-
-  @Override
-  public void reply(long connection, ByteBuffer frame, int offset, int length) {}
-
-  @Override
-  public void pauseReading(long connection) {}
-
-  @Override
-  public void resumeReading(long connection) {}
-
-  @Override
-  public void closeConnection(long connection) {}
-
-  @Override
-  public void trace(Trace event, long group, long first, long second) {}
 }

@@ -41,10 +41,6 @@ final class OneFault implements Pass {
     Plan alone = plan.withFaults(List.of(fault)).withStrikes(List.of());
     List<String> lines = new ArrayList<>(PlanLines.of(alone));
     lines.removeIf(line -> PlanLines.name(line).equals("kinds")); // there are fewer now
-    boolean fails = trials.accepts(PlanLines.read(lines));
-    for (long seed = 1; seed <= OTHER_SEEDS && !fails; seed++) {
-      fails = trials.accepts(PlanLines.read(PlanLines.withSeed(lines, seed)));
-    }
-    return fails;
+    return trials.acceptsWithAnyLuck(lines, OTHER_SEEDS);
   }
 }

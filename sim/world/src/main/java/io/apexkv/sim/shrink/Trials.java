@@ -1,6 +1,7 @@
 package io.apexkv.sim.shrink;
 
 import io.apexkv.sim.plan.Plan;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -150,5 +151,14 @@ public final class Trials {
   void goBack(Plan earlier, Attempt itsAttempt) {
     best = earlier;
     bestAttempt = itsAttempt;
+  }
+
+  /** Tries these lines as they are, and then with the random choices of the seeds from 1 on. */
+  boolean acceptsWithAnyLuck(List<String> lines, int otherSeeds) {
+    boolean fails = accepts(PlanLines.read(lines));
+    for (long seed = 1; seed <= otherSeeds && !fails; seed++) {
+      fails = accepts(PlanLines.read(PlanLines.withSeed(lines, seed)));
+    }
+    return fails;
   }
 }

@@ -67,6 +67,11 @@ public final class TraceHash {
 
   @Override
   public String toString() {
+    return hex(hash);
+  }
+
+  /** A hash as 16 hexadecimal digits. */
+  public static String hex(long hash) {
     String digits = Long.toHexString(hash);
     return "0".repeat(16 - digits.length()) + digits;
   }

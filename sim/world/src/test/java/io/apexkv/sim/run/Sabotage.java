@@ -2,13 +2,13 @@ package io.apexkv.sim.run;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Trace;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
-import java.nio.ByteBuffer;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 
 /** Subjects with something wrong around a kernel that is right, for tests of the checks. */
 public final class Sabotage {
@@ -25,88 +25,25 @@ public final class Sabotage {
 
         @Override
         public Subject boot(Config config, long seed, Host host, Lateness lateness) {
-          return KernelSubject.FACTORY.boot(config, seed, new Forgetful(host), lateness);
+          return KernelSubject.FACTORY.boot(config, seed, forgetful(host), lateness);
         }
       };
 
-  private record Forgetful(Host host) implements Host {
-    @Override
-    public void diskWrite(
-        long ticket,
-        FileId file,
-        long fileOffset,
-        ByteBuffer buffer,
-        int offset,
-        int length,
-        boolean durable) {
-      boolean kept = durable && file.kind() != FileId.Kind.WAL;
-      host.diskWrite(ticket, file, fileOffset, buffer, offset, length, kept);
-    }
-
-    @Override
-    public void send(int peer, ByteBuffer frames, int offset, int length) {
-      host.send(peer, frames, offset, length);
-    }
-
-    @Override
-    public void datagram(int peer, ByteBuffer payload, int offset, int length) {
-      host.datagram(peer, payload, offset, length);
-    }
-
-    @Override
-    public void reply(long connection, ByteBuffer frame, int offset, int length) {
-      host.reply(connection, frame, offset, length);
-    }
-
-    @Override
-    public void pauseReading(long connection) {
-      host.pauseReading(connection);
-    }
-
-    @Override
-    public void resumeReading(long connection) {
-      host.resumeReading(connection);
-    }
-
-    @Override
-    public void closeConnection(long connection) {
-      host.closeConnection(connection);
-    }
-
-    @Override
-    public void diskCreate(long ticket, FileId file, long sizeBytes) {
-      host.diskCreate(ticket, file, sizeBytes);
-    }
-
-    @Override
-    public void diskRead(
-        long ticket, FileId file, long fileOffset, ByteBuffer buffer, int offset, int length) {
-      host.diskRead(ticket, file, fileOffset, buffer, offset, length);
-    }
-
-    @Override
-    public void diskSync(long ticket, FileId file) {
-      host.diskSync(ticket, file);
-    }
-
-    @Override
-    public void diskDelete(long ticket, FileId file) {
-      host.diskDelete(ticket, file);
-    }
-
-    @Override
-    public void diskList(long ticket, ByteBuffer buffer, int offset, int length) {
-      host.diskList(ticket, buffer, offset, length);
-    }
-
-    @Override
-    public void trace(Trace event, long group, long first, long second) {
-      host.trace(event, group, first, second);
-    }
-
-    @Override
-    public void halt(HaltReason reason, String message) {
-      host.halt(reason, message);
-    }
+  /** The same host, but that it takes no write to the log for a durable one. */
+  private static Host forgetful(Host host) {
+    InvocationHandler handler =
+        (proxy, effect, arguments) -> {
+          if (effect.getName().equals("diskWrite")
+              && ((FileId) arguments[1]).kind() == FileId.Kind.WAL) {
+            arguments[arguments.length - 1] = false;
+          }
+          try {
+            return effect.invoke(host, arguments);
+          } catch (InvocationTargetException thrown) {
+            throw thrown.getCause();
+          }
+        };
+    return (Host)
+        Proxy.newProxyInstance(Host.class.getClassLoader(), new Class<?>[] {Host.class}, handler);
   }
 }

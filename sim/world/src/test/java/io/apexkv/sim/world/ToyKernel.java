@@ -6,13 +6,12 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.wire.Configuration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes down its inputs, and does in a flush what a test wants. */
-final class ToyKernel implements Inputs, Subject, ReplicaView {
+final class ToyKernel implements Inputs, Subject {
 
   /** What a test wants done. */
   interface Act {
@@ -139,76 +138,6 @@ final class ToyKernel implements Inputs, Subject, ReplicaView {
 
   @Override
   public ReplicaView replica(int group) {
-    return this;
-  }
-
-  @Override
-  public int group() {
-    return 1;
-  }
-
-  @Override
-  public long replica() {
-    return node;
-  }
-
-  @Override
-  public Configuration configuration() {
-    return Configuration.FIRST;
-  }
-
-  @Override
-  public boolean leads() {
-    return node == 1;
-  }
-
-  @Override
-  public long term() {
-    return 1;
-  }
-
-  @Override
-  public long votedFor() {
-    return 1;
-  }
-
-  @Override
-  public long commitIndex() {
-    return 0;
-  }
-
-  @Override
-  public long appliedIndex() {
-    return 0;
-  }
-
-  @Override
-  public long lastIndex() {
-    return 0;
-  }
-
-  @Override
-  public long termAt(long index) {
-    return 0;
-  }
-
-  @Override
-  public long entryChecksum(long index) {
-    return -1;
-  }
-
-  @Override
-  public boolean isInDoubt() {
-    return false;
-  }
-
-  @Override
-  public int sessions() {
-    return 0;
-  }
-
-  @Override
-  public long stateDigest() {
-    return 0;
+    return new GuestView(node, node == 1, 1);
   }
 }

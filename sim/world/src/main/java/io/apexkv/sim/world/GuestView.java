@@ -1,16 +1,16 @@
-package io.apexkv.sim.guest;
+package io.apexkv.sim.world;
 
 import io.apexkv.kernel.wire.Configuration;
-import io.apexkv.sim.world.ReplicaView;
 
 /**
  * What faults and pages see of a guest: whether it leads. It shows them no log.
  *
  * @param term counts the leaders of the run, so that a fault finds the newest one
  */
-record GuestView(long replica, boolean leads, long term) implements ReplicaView {
+public record GuestView(long replica, boolean leads, long term) implements ReplicaView {
 
-  static final int GROUP = 1;
+  /** The only group of a guest. */
+  public static final int GROUP = 1;
 
   @Override
   public int group() {

@@ -1,13 +1,9 @@
-package io.apexkv.bench.parts;
+package io.apexkv.kernel;
 
-import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.Host;
-import io.apexkv.kernel.Trace;
 import java.nio.ByteBuffer;
 
-/** A host that does nothing; subclasses add what they need. */
-abstract class SilentHost implements Host {
+/** A host that drops every effect but a halt, for tools. Subclasses add what they need. */
+public abstract class SilentHost implements Host {
 
   @Override
   public void send(int peer, ByteBuffer frames, int offset, int length) {}
