@@ -11,7 +11,6 @@ import io.apexkv.client.core.OperationResult;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.Transaction;
 import io.apexkv.client.core.TransactionResult;
-import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.sim.world.World;
@@ -114,7 +113,7 @@ public final class TransactionJournal {
   }
 
   private Moment now() {
-    return new Moment(++events, world.calendar().latestNanos(), world.traced(Trace.LEADER));
+    return new Moment(++events, world.calendar().latestNanos(), world.calendar().outages());
   }
 
   private static List<Term> terms(Transaction transaction, int section) {

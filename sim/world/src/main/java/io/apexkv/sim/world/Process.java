@@ -271,6 +271,7 @@ final class Process implements DiskListener, Lateness {
     if (missedNanos > 0) {
       world.mark(RarePath.TIME_MISSED);
       hash.fold(Input.MISSED, node.id(), now, missedNanos);
+      world.calendar().missed(subject, missedNanos);
       kernel.missed(now, missedNanos);
     }
     long size = batchInputs(worldNow);

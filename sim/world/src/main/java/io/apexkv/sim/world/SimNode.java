@@ -57,8 +57,8 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Whether processes that begin here have only the memory without which none starts. */
   boolean hasLeastMemory;
 
-  /** A server that joins needs room on its disk until its first start is over. */
-  boolean needsRoom;
+  /** A server needs room on its disk until its first start is over. */
+  boolean needsRoom = true;
 
   /**
    * Whether a change has ever made it the only voter of a group; an older disk may say so still.
@@ -73,7 +73,6 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     this.id = id;
     this.disk = disk;
     this.clock = clock;
-    needsRoom = id > world.plan().cluster().founders();
   }
 
   /** The node's id, from 1. */

@@ -57,6 +57,25 @@ class PlanScenarioTest {
   }
 
   @Test
+  void leasesMayOutliveTheStallOfALeaderThatKeepsItsTerm() {
+    String text =
+        """
+        # A lone leader stands still for longer than its leases live.
+        seed 3
+        nodes 1
+        level 2
+        transaction-clients 4
+        session-clients 0
+        plain-clients 0
+        safety 5s
+        liveness 500ms
+        fault pause on 1 from 1s until 2.2s
+        fault pause on 1 from 3s until 4.2s
+        """;
+    assertEquals(null, new Run(read(text), KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
+  @Test
   void onlyWhatDiffersFromTheQuietPlanIsWritten() {
     String text =
         """

@@ -69,7 +69,7 @@ final class ScanClient extends SimClient {
     placement = Placement.dealt(world.plan().cluster().groups());
     // In two places of the network, so that the reader can be cut off with an old leader.
     writer = CoreDriver.withoutSessions(world, 0);
-    reader = CoreDriver.withoutSessions(world, world.plan().workload().clients() - 1);
+    reader = CoreDriver.withoutSessions(world, Math.max(0, world.plan().workload().clients() - 1));
   }
 
   @Override
