@@ -66,6 +66,9 @@ final class ExpiryTicks {
    */
   private final long[] awaited = new long[LANES];
 
+  /** The entry that ended the last long outage of which this leader has warned. */
+  private long warnedIndex;
+
   // The last tick of this leader.
   private long term;
   private long tickIndex;
@@ -185,7 +188,9 @@ final class ExpiryTicks {
       append(nowMillis);
     }
     raft.time().outage().end();
-    if (raft.view().termAt(freshTime.longOutageIndex()) == term) {
+    long outageIndex = freshTime.longOutageIndex();
+    if (outageIndex != warnedIndex && raft.view().termAt(outageIndex) == term) {
+      warnedIndex = outageIndex;
       traces.add(Trace.LONG_OUTAGE, raft.view().group(), freshTime.longOutageMillis(), 0);
     }
   }

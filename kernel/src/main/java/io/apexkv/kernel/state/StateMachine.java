@@ -224,13 +224,13 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public Outcome apply(long index, ByteBuffer buffer, int entry) {
+    duplicate = false;
     if (running != null) {
       return endLong(running);
     }
     if (isTransaction && !transactions.takeRoom()) {
       return Outcome.NO_ROOM;
     }
-    duplicate = false;
     workBytes = EntryCodec.bytes(buffer, entry);
     int payload = entry + EntryCodec.HEADER_BYTES;
     long beforeMillis = sessions.logTimeMillis();

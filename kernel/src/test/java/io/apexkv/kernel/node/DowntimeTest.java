@@ -47,6 +47,9 @@ final class DowntimeTest {
     assertEquals("NOT_FOUND", client.text());
     assertEquals("THEN 1", cluster.run("GET day"));
     assertEquals(1, warnings());
+    cluster.leader().kernel.missed(cluster.mini.now, 2_000 * MiniCluster.MILLI);
+    cluster.mini.run(100);
+    assertEquals(1, warnings(), "not again after a stall");
     cluster.down(0);
     cluster.start(1, 2, 3);
     cluster.leader();
