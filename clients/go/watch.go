@@ -85,10 +85,18 @@ func (c *Client) Watch(ctx context.Context, request WatchRequest) (*Watch, error
 
 // identityFor waits until it is known whether a position is of this cluster. A node that starts does not know that.
 func (c *cluster) identityFor(ctx context.Context, position *WatchPosition) (identity, error) {
-	for {
+	for isFresh := false; ; {
 		c.mu.Lock()
 		known := c.known
 		c.mu.Unlock()
+		if !isFresh && known.isSure && known.incarnation == 0 && !position.fits(known) {
+			// The cluster may have got its first incarnation since.
+			if _, err := c.describe(ctx, ""); err != nil {
+				return known, err
+			}
+			isFresh = true
+			continue
+		}
 		if known.isSure || position.fits(known) {
 			return known, nil
 		}

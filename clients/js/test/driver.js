@@ -122,12 +122,12 @@ const CALLS = {
   },
 
   async WATCH(key, ...words) {
-    const { prefix, previous, after, window, resume } = optionsOf(words);
+    const { prefix, previous, after, window, position, resume } = optionsOf(words);
     if (resume) watch.close();
     watch = await client.watch({
       [prefix ? 'prefix' : 'key']: decode(key),
       withPrevious: previous,
-      after: resume ? watch.position : after && Number(after),
+      after: resume ? watch.position : (position ?? (after && Number(after))),
       windowBytes: window && Number(window),
     });
   },

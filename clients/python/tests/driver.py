@@ -119,7 +119,10 @@ class Driver:
 
     def watch(self, key, *words):
         given = options(words)
+        position = given.pop("position", None)
         how = {OPTIONS.get(name, name): int(text) if text else True for name, text in given.items() if name != "resume"}
+        if position:
+            how["after"] = position.decode()
         if "resume" in given:
             how["after"] = self.last_watch.position()
         self.last_watch = self.client.watch(key, **how)

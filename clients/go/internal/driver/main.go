@@ -232,6 +232,9 @@ func (d *driver) beginWatch(key string, o map[string]string) error {
 	if has(o, "window") {
 		request = request.WithWindow(int(signed(o["window"])))
 	}
+	if has(o, "position") {
+		request = request.AfterPosition(must(apexkv.ParseWatchPosition(o["position"])))
+	}
 	if has(o, "resume") {
 		request = request.AfterPosition(must(apexkv.ParseWatchPosition(d.watch.Position().String())))
 	}

@@ -179,6 +179,9 @@ closeOnDispose(Watch);
 /** Waits until it is known whether a request's position is of this cluster. A node that starts does not know that. */
 async function identityFor(request, core, signal) {
   const deadline = performance.now() + core.settings.timeoutMillis;
+  if (core.rollCall.known.incarnation === '' && !request.fits(core.rollCall.known)) {
+    await core.submit(requests.describe(), signal); // the cluster may have got its first incarnation since
+  }
   while (!core.rollCall.known.isSure && !request.fits(core.rollCall.known)) {
     if (performance.now() > deadline) throw new FailedError('TIMEOUT: no node knows yet which cluster it belongs to');
     await new Promise((resolve) => setTimeout(resolve, IDENTITY_PAUSE_MILLIS));

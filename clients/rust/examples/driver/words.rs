@@ -57,6 +57,7 @@ pub fn watch_request(key: &str, options: &[&str]) -> WatchRequest {
     let request = if options.contains(&"prefix") { WatchRequest::prefix } else { WatchRequest::key };
     options.iter().fold(request(bytes(key)), |request, option| match option.split_once('=') {
         Some(("after", version)) => request.after(number(version)),
+        Some(("position", text)) => request.after_position(text.parse().expect("a position")),
         Some(("window", bytes)) => request.with_window(number(bytes)),
         _ if *option == "previous" => request.with_previous(),
         _ => request,

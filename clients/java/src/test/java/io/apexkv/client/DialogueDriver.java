@@ -227,6 +227,8 @@ public final class DialogueDriver {
     request = option(options, "after").map(Long::parseLong).map(request::after).orElse(request);
     request =
         option(options, "window").map(Integer::parseInt).map(request::withWindow).orElse(request);
+    request =
+        option(options, "position").map(WatchPosition::parse).map(request::after).orElse(request);
     return options.contains("resume")
         ? request.after(WatchPosition.parse(requireNonNull(watch).position().toString()))
         : request;

@@ -2,6 +2,7 @@ package io.apexkv.client.core;
 
 import io.apexkv.client.core.WatchInbox.End;
 import io.apexkv.client.core.WatchPosition.Place;
+import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Placement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ final class Subscription extends WatchCore.Sleeper {
 
   private int unbegun;
 
+  /** Whether a node has described the cluster because the position did not fit. */
+  private boolean isDescribedAgain;
+
   Subscription(WatchCore watches, WatchInbox inbox) {
     super(watches);
     this.inbox = inbox;
@@ -43,6 +47,8 @@ final class Subscription extends WatchCore.Sleeper {
       trouble = "no node knows yet which cluster it belongs to";
       watches.refresh();
       wakeAt(Math.min(deadlineNanos, watches.nowNanos() + watches.settings.lastBackoffNanos()));
+    } else if (isForeign && watches.core.rollCall.known().incarnation() == 0 && !isDescribedAgain) {
+      ask(ClientRequest.describe(null)); // the cluster may have got its first incarnation since
     } else if (placement != null && isForeign) {
       String message =
           "HISTORY_GONE: the position is of another cluster, or from before a restore; begin a new"
@@ -52,18 +58,25 @@ final class Subscription extends WatchCore.Sleeper {
       inbox.request.groups(placement).forEach(this::addStream);
     } else {
       watches.refresh();
-      watches.submit( // a new connection begins with a description
-          ClientRequest.ping(null),
-          deadlineNanos,
-          outcome -> {
-            if (outcome instanceof Outcome.Failed failed) {
-              trouble = failed.message();
-            }
-            boolean isPlaced = watches.core.topology.isPlaced();
-            long pauseNanos = isPlaced ? 0 : watches.settings.lastBackoffNanos();
-            wakeAt(Math.min(deadlineNanos, watches.nowNanos() + pauseNanos));
-          });
+      ask(ClientRequest.ping(null)); // a new connection begins with a description
     }
+  }
+
+  /** Asks any node, and wakes again after the outcome. */
+  private void ask(ClientRequest request) {
+    watches.submit(
+        request,
+        deadlineNanos,
+        outcome -> {
+          if (outcome instanceof Outcome.Failed failed) {
+            trouble = failed.message();
+          }
+          isDescribedAgain |= outcome instanceof Outcome.Described;
+          boolean isPlaced = watches.core.topology.isPlaced();
+          boolean lacksDescription = request.code() == ClientCommand.DESCRIBE && !isDescribedAgain;
+          long pauseNanos = isPlaced && !lacksDescription ? 0 : watches.settings.lastBackoffNanos();
+          wakeAt(Math.min(deadlineNanos, watches.nowNanos() + pauseNanos));
+        });
   }
 
   private void addStream(long group) {
