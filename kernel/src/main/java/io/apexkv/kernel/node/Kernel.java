@@ -222,7 +222,7 @@ public final class Kernel implements Inputs {
     Routes routes = new Routes(life, traces, services, maps, forwards, held, admission, answers);
 
     // Commands.
-    Runnable begin = () -> maker.group(ClusterMap.GROUP);
+    Runnable beginMap = () -> maker.group(ClusterMap.GROUP);
     Metrics metrics = admission.metrics();
     int offered = levels.offered();
     watches = new WatchService(config, clock, life, answers, replies, routes, histories);
@@ -235,8 +235,9 @@ public final class Kernel implements Inputs {
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
             new BackupRequests(clock, life, answers, routes, snapshots, transfers),
             new ClusterRequests(
-                clock, life, answers, routes, maps, gossip, liveness, offered, begin),
-            new RescueRequests(config, clock, life, traces, answers, services, maps, log, begin));
+                clock, life, answers, routes, maps, gossip, liveness, offered, beginMap),
+            new RescueRequests(
+                config, clock, life, traces, answers, services, maps, log, beginMap));
     requests = new Requests(clock, life, admission, answers, forwards, replicaReads, keys, others);
 
     // The node in its cluster.

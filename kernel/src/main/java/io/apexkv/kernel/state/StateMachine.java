@@ -27,6 +27,7 @@ public final class StateMachine implements EntryMachine {
   private final SessionTable sessions;
   private final DueKeys dueKeys;
   private final FreshTime freshTime;
+  private final Drafts drafts;
   private final Transactions transactions;
   private final LongTransaction.Target target;
   private final Versions versions = new Versions();
@@ -40,7 +41,6 @@ public final class StateMachine implements EntryMachine {
   private long ticket = Engine.READY;
   private int workBytes;
   private boolean duplicate;
-  private ByteBuffer results = ByteBuffer.allocate(0);
   private String refusal = "";
 
   // What the entry needs that was prepared last; its key and value are in the operation.
@@ -60,6 +60,7 @@ public final class StateMachine implements EntryMachine {
     this.sessions = sessions;
     dueKeys = new DueKeys(engine);
     freshTime = new FreshTime(engine);
+    this.drafts = drafts;
     transactions = new Transactions(engine, sessions, slabs, drafts.draft);
     target = new LongTransaction.Target(group, engine, sessions, slabs, drafts);
   }
@@ -91,7 +92,7 @@ public final class StateMachine implements EntryMachine {
 
   /** The payload of RESULTS, from 0 to its position. It is valid until any group's next entry. */
   public ByteBuffer results() {
-    return results;
+    return drafts.results;
   }
 
   /** The error for the client of a long transaction. */
@@ -300,7 +301,7 @@ public final class StateMachine implements EntryMachine {
     Outcome outcome;
     if (admission == SessionTable.NEW) {
       outcome = transactions.commit();
-      results = transactions.results();
+      drafts.results = transactions.results();
     } else {
       transactions.giveRoomBack();
       outcome = notApplied(admission);
@@ -312,7 +313,7 @@ public final class StateMachine implements EntryMachine {
   private Outcome endLong(LongTransaction done) {
     String problem = done.refusal();
     refusal = problem == null ? "" : problem;
-    results = done.results();
+    drafts.results = done.results();
     forgetBegun();
     return problem == null ? Outcome.RESULTS : Outcome.REFUSED;
   }
