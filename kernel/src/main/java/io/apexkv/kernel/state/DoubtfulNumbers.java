@@ -12,8 +12,9 @@ import java.nio.ByteBuffer;
  * committed. They may have been acknowledged, so their values stay. But a later leader among the
  * lost servers may have replaced them, and given the same numbers to other writes.
  *
- * <p>So their keys and tickets get the version of the jump, which no client has, and their leases
- * end. A ticket keeps its time, so its lock goes to nobody else before that is over.
+ * <p>So their keys and tickets get the version of the jump, and their leases get ids just below it.
+ * No client has these numbers, so nobody can renew them. But tickets and leases keep their time,
+ * because a holder that is cut off relies on it.
  */
 final class DoubtfulNumbers {
 
@@ -41,10 +42,9 @@ final class DoubtfulNumbers {
         ByteBuffer copy = copyOf(item);
         int keyLength = item.keyLength();
         change(copy, keyLength);
-        isFound = engine.firstFrom(copy, Items.HEADER_BYTES, keyLength, item);
-      } else {
-        isFound = engine.step(false, item);
+        engine.firstFrom(copy, Items.HEADER_BYTES, keyLength, item);
       }
+      isFound = engine.step(false, item);
     }
   }
 
@@ -65,9 +65,9 @@ final class DoubtfulNumbers {
 
   private void change(ByteBuffer item, int keyLength) {
     long hash = engine.hash(item, Items.HEADER_BYTES, keyLength);
-    if (Items.lease(item, 0) > sureVersion) {
-      engine.delete(hash, item, Items.HEADER_BYTES, keyLength);
-      return;
+    long lease = Items.lease(item, 0);
+    if (lease > sureVersion) {
+      Items.replaceLease(item, 0, newVersion - (lease - sureVersion));
     }
     int value = Items.valueOffset(item, 0);
     if (queue.readStored(item, value, Items.valueLength(item, 0), Items.expiresAtMillis(item, 0))) {

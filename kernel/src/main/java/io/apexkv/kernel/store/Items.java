@@ -156,6 +156,11 @@ public final class Items {
     replaceExpiry(buffer, item, expiresAtMillis);
   }
 
+  /** Puts an item that has a lease into another one. */
+  public static void replaceLease(ByteBuffer buffer, int item, long lease) {
+    buffer.putLong(item + bytes(buffer, item) - 2 * Long.BYTES, lease);
+  }
+
   /** Gives an item that has an expiry time another one. */
   static void replaceExpiry(ByteBuffer buffer, int item, long expiresAtMillis) {
     buffer.putLong(item + bytes(buffer, item) - Long.BYTES, expiresAtMillis);

@@ -159,12 +159,15 @@ final class RefoundedNumbersTest {
     assertTrue(version(1, "b") > lost, "a lost write had that version");
     assertEquals(kept, version(1, "a"));
     MiniClient client = operator.client(1);
-    assertEquals("THEN never absent", MiniTransaction.run(client, "GET b; GET lease"));
+    assertEquals("THEN never -", MiniTransaction.run(client, "GET b; GET lease"));
+    assertEquals("LEASE_ENDED 0", MiniTransaction.run(client, "LEASE lease #" + (sure + 3)));
     assertEquals("THEN #0", MiniTransaction.run(client, "RENEW_LOCK lock #" + holder));
     assertEquals("THEN absent", MiniTransaction.run(client, "RENEW_LOCK lock #" + (sure + 2)));
     MiniTransaction.send(client, session, 1, 1, "PUT b never");
     String repeated = client.text();
     assertTrue(repeated.startsWith("SESSION_EXPIRED"), repeated);
+    cluster.run(61_000);
+    assertEquals("THEN absent", MiniTransaction.run(client, "GET lease"));
   }
 
   @Test
