@@ -124,5 +124,13 @@ public enum Trace {
   /** Writes begin to wait for room in the log: the connection and the bytes of the first. */
   WRITES_WAIT,
   /** The group had no leader for long, and keys that expire have lost this time: millis, 0. */
-  LONG_OUTAGE
+  LONG_OUTAGE,
+  /** A damage was found: the code of its {@link DamagePlace}, offset in the file. */
+  DAMAGE_FOUND,
+  /** A damage is gone: the code of its {@link DamagePlace}, milliseconds since it was found. */
+  DAMAGE_REPAIRED,
+  /** A repair waits for a peer or an operator: the code of its {@link DamagePlace}, offset. */
+  REPAIR_STUCK,
+  /** A scrub has read all files: bytes, milliseconds that it took. */
+  SCRUBBED
 }

@@ -10,7 +10,7 @@
  *       io.apexkv.kernel.Memory}, which {@link io.apexkv.kernel.MemoryPools} divides.
  *   <li>What it tells: {@link io.apexkv.kernel.Trace} for what happened, {@link
  *       io.apexkv.kernel.HaltReason} when it can't go on, and a {@link io.apexkv.kernel.Claim} of
- *       who it is.
+ *       who it is. {@link io.apexkv.kernel.Repairs} is the ledger of damage on its disk.
  *   <li>What parts read: the {@link io.apexkv.kernel.KernelClock} and the {@link
  *       io.apexkv.kernel.Lifecycle}.
  * </ul>

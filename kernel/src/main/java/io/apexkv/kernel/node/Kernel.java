@@ -15,6 +15,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -102,6 +103,7 @@ public final class Kernel implements Inputs {
   private final KernelClock clock = time.clock();
   private final Lifecycle life = new Lifecycle();
   private final TraceQueue traces = new TraceQueue();
+  private final Repairs repairs = new Repairs(clock, traces);
   private final News news = new News();
 
   // Memory, disk, peers and Raft.
@@ -565,6 +567,11 @@ public final class Kernel implements Inputs {
   /** What this node has of the quorum keyspaces. */
   public KeyspaceReport keyspaceReport() {
     return keyspaces.report();
+  }
+
+  /** The damage that this node has found and repaired, and its scrubs. */
+  public Repairs repairs() {
+    return repairs;
   }
 
   /** What the node is doing. */

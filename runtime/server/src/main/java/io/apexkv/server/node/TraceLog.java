@@ -1,5 +1,6 @@
 package io.apexkv.server.node;
 
+import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.server.loop.RuntimeHost;
@@ -96,6 +97,10 @@ public final class TraceLog implements RuntimeHost.Traces {
       case SUSPICION_REFUTED -> say(Level.INFO, event, group, "incarnation", first, "", second);
       case DATAGRAMS_UNANSWERED -> say(Level.WARN, event, group, "server", first, "probes", second);
       case LONG_OUTAGE -> warnOfOutage(group, first);
+      case DAMAGE_FOUND -> DamageLog.found(group, DamagePlace.of(first), second);
+      case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamagePlace.of(first), second);
+      case REPAIR_STUCK -> DamageLog.stuck(group, DamagePlace.of(first), second);
+      case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
       case ENTRIES_RELOCATED -> say(Level.INFO, event, group, "index", first, "entries", second);
       case HINTS_DELIVERED -> say(Level.INFO, event, group, "keyspace", first, "hints", second);

@@ -1,5 +1,6 @@
 package io.apexkv.sim.scenario;
 
+import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.PeerFrame;
@@ -96,6 +97,7 @@ final class Tracer implements WorldObserver {
       case DISK_FULL, DISK_HAS_ROOM, DISK_HANGS, DISK_GOES_ON, MAP_CHANGED, SERVER_GONE -> true;
       case SERVER_SUSPECT, SERVER_DEAD, SERVER_ALIVE, SUSPICION_REFUTED, DATAGRAMS_UNANSWERED ->
           true;
+      case DAMAGE_FOUND, DAMAGE_REPAIRED, REPAIR_STUCK, SCRUBBED -> true;
       default -> false;
     };
   }
@@ -166,6 +168,10 @@ final class Tracer implements WorldObserver {
       case MAP_CHANGED -> "";
       case SERVER_GONE -> "knows that node " + first + " is gone";
       case REFOUNDED -> "makes itself the only voter in term " + first;
+      case DAMAGE_FOUND -> "finds damage in its " + DamagePlace.of(first).part().label();
+      case DAMAGE_REPAIRED -> "has repaired its " + DamagePlace.of(first).part().label();
+      case REPAIR_STUCK -> "needs help to repair its " + DamagePlace.of(first).part().label();
+      case SCRUBBED -> "";
       case IN_DOUBT -> "is in doubt, last index " + second;
       case DOUBT_ENDED -> "is no longer in doubt, index " + second;
       case STRANGER -> "does not listen to a stranger that says it is node " + first;

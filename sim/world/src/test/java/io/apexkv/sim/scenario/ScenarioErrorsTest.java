@@ -127,7 +127,7 @@ class ScenarioErrorsTest {
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
-            + " writes-wait, long-outage",
+            + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {

@@ -1,0 +1,182 @@
+package io.apexkv.kernel;
+
+import io.apexkv.kernel.base.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The ledger of a node's damage, repairs and scrubs since its process began. The parts that find
+ * and repair damage report here, and the ledger makes the traces and counts. It decides nothing.
+ *
+ * <p>A damage is <em>open</em> from {@link #found} until {@link #repaired}. Every report may be
+ * repeated: only a change is traced. Group 0 is the whole node for the superblock and the log.
+ */
+public final class Repairs {
+
+  /**
+   * A damage that is not repaired yet.
+   *
+   * @param offset of the first damaged byte that was found in the file
+   * @param isStuck whether the repair waits for an operator, or for a peer that is away
+   */
+  public record Open(DamagePlace place, long group, long offset, long sinceNanos, boolean isStuck) {
+
+    private boolean isOf(DamagedPart part, long ofGroup) {
+      return place.part() == part && group == ofGroup;
+    }
+  }
+
+  private final KernelClock clock;
+  private final TraceQueue traces;
+
+  /** The oldest first; one for each part, group and file. */
+  private final List<Open> open = new ArrayList<>();
+
+  private long repairedCount;
+
+  private long scrubs;
+  private boolean isScrubbing;
+  private long scrubBeganNanos;
+  private long scrubReadBytes;
+  private long scrubTotalBytes;
+  private long lastScrubWallMillis;
+
+  public Repairs(KernelClock clock, TraceQueue traces) {
+    this.clock = clock;
+    this.traces = traces;
+  }
+
+  /** A ledger without a kernel, for tools and tests. Its clock stands still. */
+  public static Repairs detached() {
+    return new Repairs(new KernelClock.Setter().clock(), new TraceQueue());
+  }
+
+  /**
+   * Opens a damage. More of it in the same file is not news.
+   *
+   * @param file null if no single file has it
+   */
+  public void found(DamagedPart part, long group, @Nullable FileId file, long offset) {
+    DamagePlace place = new DamagePlace(part, file);
+    for (Open damage : open) {
+      if (damage.group() == group && damage.place().equals(place)) {
+        return;
+      }
+    }
+    open.add(new Open(place, group, offset, clock.nowNanos(), false));
+    traces.add(Trace.DAMAGE_FOUND, group, place.code(), offset);
+  }
+
+  /** Closes the damages of this part and group, if there are any. */
+  public void repaired(DamagedPart part, long group) {
+    for (int i = 0; i < open.size(); ) {
+      Open damage = open.get(i);
+      if (damage.isOf(part, group)) {
+        open.remove(i);
+        repairedCount++;
+        traces.add(
+            Trace.DAMAGE_REPAIRED, group, damage.place().code(), millisSince(damage.sinceNanos()));
+      } else {
+        i++;
+      }
+    }
+  }
+
+  /**
+   * The repair needs an operator, or a peer that is away. It stays stuck until it is {@link
+   * #repaired}. This opens a damage without a file if the part and group have none.
+   */
+  public void stuck(DamagedPart part, long group) {
+    if (!isOpen(part, group)) {
+      found(part, group, null, 0);
+    }
+    for (int i = 0; i < open.size(); i++) {
+      Open damage = open.get(i);
+      if (damage.isOf(part, group) && !damage.isStuck()) {
+        open.set(i, new Open(damage.place(), group, damage.offset(), damage.sinceNanos(), true));
+        traces.add(Trace.REPAIR_STUCK, group, damage.place().code(), damage.offset());
+      }
+    }
+  }
+
+  /** A scrub is under way, and has read so many bytes. The first call begins it. */
+  public void scrubbing(long readBytes, long totalBytes) {
+    if (!isScrubbing) {
+      isScrubbing = true;
+      scrubBeganNanos = clock.nowNanos();
+    }
+    scrubReadBytes = readBytes;
+    scrubTotalBytes = Math.max(readBytes, totalBytes);
+  }
+
+  /** A scrub has read all files, which have so many bytes. */
+  public void scrubbed(long bytes) {
+    scrubbing(bytes, bytes);
+    isScrubbing = false;
+    scrubs++;
+    lastScrubWallMillis = clock.wallMillis();
+    traces.add(Trace.SCRUBBED, 0, bytes, millisSince(scrubBeganNanos));
+  }
+
+  /** An earlier process ended a scrub at this time. */
+  public void scrubbedBefore(long wallMillis) {
+    lastScrubWallMillis = wallMillis;
+  }
+
+  private long millisSince(long nanos) {
+    return (clock.nowNanos() - nanos) / 1_000_000;
+  }
+
+  /** Whether no damage is open. */
+  public boolean isWhole() {
+    return open.isEmpty();
+  }
+
+  /** Whether this part of this group has an open damage. */
+  public boolean isOpen(DamagedPart part, long group) {
+    for (int i = 0; i < open.size(); i++) {
+      if (open.get(i).isOf(part, group)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The open damages, the oldest first. */
+  public List<Open> open() {
+    return List.copyOf(open);
+  }
+
+  /** Damages that were found, whether they are open or repaired. */
+  public long foundCount() {
+    return repairedCount + open.size();
+  }
+
+  public long repairedCount() {
+    return repairedCount;
+  }
+
+  /** Scrubs that have ended. */
+  public long scrubs() {
+    return scrubs;
+  }
+
+  public boolean isScrubbing() {
+    return isScrubbing;
+  }
+
+  /** What the scrub under way has read, or else the last one. */
+  public long scrubReadBytes() {
+    return scrubReadBytes;
+  }
+
+  /** What that scrub has to read in all. */
+  public long scrubTotalBytes() {
+    return scrubTotalBytes;
+  }
+
+  /** When the last scrub ended, in Unix time; 0 if none is known. */
+  public long lastScrubWallMillis() {
+    return lastScrubWallMillis;
+  }
+}

@@ -1,0 +1,68 @@
+package io.apexkv.server.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.server.disk.FileNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Says in the log, in whole sentences, which damage the node has found and what it has done. */
+final class DamageLog {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.apexkv.kernel");
+
+  private DamageLog() {}
+
+  static void found(long group, DamagePlace place, long offset) {
+    String what =
+        switch (place.part()) {
+          case SUPERBLOCK -> "a copy of the superblock is damaged";
+          case LOG -> "the log is damaged";
+          case SNAPSHOT -> "a snapshot is damaged";
+          case PARKED -> "parked entries are damaged";
+          case LOCAL_GROUP -> "the copies of the quorum keyspaces are damaged";
+          case STATE -> "the keys of a replica differ from those of the majority";
+        };
+    at(LOG.atWarn(), group, place, offset).log("DAMAGE_FOUND: " + what);
+  }
+
+  static void repaired(long group, DamagePlace place, long millis) {
+    String what =
+        switch (place.part()) {
+          case SUPERBLOCK -> "the superblock was written again from its intact copy";
+          case LOG -> "the log lacks no committed entry, and its damaged bytes are not needed";
+          case SNAPSHOT -> "an intact snapshot has replaced the damaged one";
+          case PARKED -> "the damaged parked entries are not needed any more";
+          case LOCAL_GROUP -> "the copies of the quorum keyspaces are whole again";
+          case STATE -> "the replica has taken the keys of another server";
+        };
+    in(LOG.atInfo(), group, place).addKeyValue("millis", millis).log("DAMAGE_REPAIRED: " + what);
+  }
+
+  static void stuck(long group, DamagePlace place, long offset) {
+    at(LOG.atError(), group, place, offset)
+        .log(
+            "REPAIR_STUCK: this node needs intact servers to repair its "
+                + place.part().label()
+                + ". Start those that are down, and see 'apex status'");
+  }
+
+  private static LoggingEventBuilder at(
+      LoggingEventBuilder line, long group, DamagePlace place, long offset) {
+    LoggingEventBuilder placed = in(line, group, place);
+    return place.file() == null ? placed : placed.addKeyValue("offset", offset);
+  }
+
+  private static LoggingEventBuilder in(LoggingEventBuilder line, long group, DamagePlace place) {
+    boolean isOfNode =
+        group == Config.LOCAL_GROUP
+            || place.part() == DamagedPart.SUPERBLOCK
+            || (place.part() == DamagedPart.LOG && group == 0);
+    LoggingEventBuilder grouped = isOfNode ? line : line.addKeyValue("group", group);
+    FileId file = place.file();
+    return file == null ? grouped : grouped.addKeyValue("file", FileNames.of(file));
+  }
+}
