@@ -38,7 +38,8 @@ public enum FaultFamily {
       FaultKind.COPIES,
       FaultKind.DEAD_AFTER,
       FaultKind.REFOUND,
-      FaultKind.UPGRADE),
+      FaultKind.UPGRADE,
+      FaultKind.DAMAGE),
   /** When a process crashes in the simulator, by luck its machine loses power too. */
   POWER_LOSS(
       "L",
@@ -46,6 +47,7 @@ public enum FaultFamily {
       FaultKind.DOWNTIME,
       FaultKind.STRANGER,
       FaultKind.UPGRADE,
+      FaultKind.DAMAGE,
       FaultKind.CRASH,
       FaultKind.CRASH_WRITING,
       FaultKind.CRASH_RECOVERING,
@@ -68,6 +70,8 @@ public enum FaultFamily {
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
   BACKUP("B", FaultKind.RESTORE, FaultKind.OLD_DISK),
+  /** Sectors and files that go bad. */
+  DAMAGE("F", FaultKind.DAMAGE),
   /** Nodes of another cluster with the same id. */
   STRANGER("I", FaultKind.STRANGER),
   /** Servers that come and go, and replicas that move. */

@@ -13,6 +13,7 @@ public final class DiskErrors {
   private boolean failsWrite;
   private boolean failsSync;
   private boolean hasFailed;
+  private boolean hasMetDamage;
   private Predicate<FileId> misreads = file -> false;
 
   DiskErrors() {}
@@ -68,7 +69,17 @@ public final class DiskErrors {
     return strikes;
   }
 
+  /** Whether an operation of the present process on a damaged file has failed. */
+  public boolean hasMetDamage() {
+    return hasMetDamage;
+  }
+
+  void metDamage() {
+    hasMetDamage = true;
+  }
+
   void processEnded() {
+    hasMetDamage = false;
     hasFailed = false;
   }
 }

@@ -13,7 +13,6 @@ import io.apexkv.sim.event.Purpose;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
@@ -40,6 +39,7 @@ public final class SimDisk implements DurableImage {
 
   private final List<SimDiskOperation> inFlight = new ArrayList<>();
   private final DiskErrors errors = new DiskErrors();
+  private final DiskDamage damage = new DiskDamage(files);
 
   private @Nullable DiskListener listener;
   private long crashes;
@@ -92,7 +92,12 @@ public final class SimDisk implements DurableImage {
     return errors;
   }
 
-  /** Lifts every fault. */
+  /** The damage of its files. The {@link DurableImage} does not show it. */
+  public DiskDamage damage() {
+    return damage;
+  }
+
+  /** Lifts every fault, but mends no damage. */
   public void heal() {
     errors.heal();
     full = false;
@@ -186,6 +191,7 @@ public final class SimDisk implements DurableImage {
     writesInFlight = 0;
     listener = null;
     errors.processEnded();
+    files.values().forEach(file -> file.isOpen = false);
   }
 
   /** The node lost power: what is left is what was durable, and by luck some of the rest. */
@@ -193,7 +199,7 @@ public final class SimDisk implements DurableImage {
     crash();
     files.putAll(ghosts);
     ghosts.clear();
-    List<FileId> all = files();
+    List<FileId> all = new ArrayList<>(files.keySet());
     for (int i = 0; i < all.size(); i++) {
       FileId id = all.get(i);
       SimFile file = Objects.requireNonNull(files.get(id));
@@ -250,14 +256,28 @@ public final class SimDisk implements DurableImage {
     files.put(file, made);
   }
 
-  /** Flips a bit of a file, as no crash does. */
+  /** Flips a bit of what was written. Unlike {@link #damage}, the checks see and refuse that. */
   public void flipBit(FileId file, long offset) {
     Objects.requireNonNull(files.get(file), "there is such a file").flipBit(offset);
   }
 
   @Override
   public List<FileId> files() {
-    return new ArrayList<>(files.keySet());
+    List<FileId> present = new ArrayList<>(files.keySet());
+    present.removeIf(id -> named(id) == null);
+    return present;
+  }
+
+  /** The file that has a name in the directory. */
+  private @Nullable SimFile named(FileId id) {
+    SimFile file = files.get(id);
+    return file == null || file.damage.isMissing() ? null : file;
+  }
+
+  /** The file that a transfer or a sync reaches. */
+  private @Nullable SimFile opened(FileId id) {
+    SimFile file = files.get(id);
+    return file != null && file.isOpen ? file : named(id);
   }
 
   @Override
@@ -323,10 +343,13 @@ public final class SimDisk implements DurableImage {
           case SYNC -> synced(operation);
           case DELETE -> deleted(operation);
           case LIST -> {
-            length = files.size() * Host.LIST_ROW_BYTES;
+            length = files().size() * Host.LIST_ROW_BYTES;
             yield listed(operation, length);
           }
         };
+    if (status != DiskStatus.OK && damage.files().contains(operation.file)) {
+      errors.metDamage();
+    }
     DiskListener to = Objects.requireNonNull(listener, "a disk in use has a listener");
     if (status == DiskStatus.OK && operation.kind == Kind.WRITE_DURABLE) {
       to.becameDurable(operation.file, operation.argument, operation.length);
@@ -342,7 +365,7 @@ public final class SimDisk implements DurableImage {
   }
 
   private DiskStatus created(SimDiskOperation operation) {
-    if (files.containsKey(operation.file)) {
+    if (named(operation.file) != null) {
       return DiskStatus.NO_SUCH_FILE;
     }
     SimFile made = new SimFile(operation.argument);
@@ -361,7 +384,9 @@ public final class SimDisk implements DurableImage {
 
   private DiskStatus deleted(SimDiskOperation operation) {
     ghosts.remove(operation.file);
-    return files.remove(operation.file) == null ? DiskStatus.NO_SUCH_FILE : DiskStatus.OK;
+    boolean wasThere = named(operation.file) != null;
+    files.remove(operation.file);
+    return wasThere ? DiskStatus.OK : DiskStatus.NO_SUCH_FILE;
   }
 
   private DiskStatus written(SimDiskOperation operation) {
@@ -372,7 +397,7 @@ public final class SimDisk implements DurableImage {
             .slice(operation.bufferOffset, operation.length)
             .equals(ByteBuffer.wrap(operation.bytes));
     Check.that(untouched, "a buffer is the disk's until its write completed", operation.ticket);
-    SimFile file = files.get(operation.file);
+    SimFile file = opened(operation.file);
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
     }
@@ -382,6 +407,8 @@ public final class SimDisk implements DurableImage {
     if (errors.strikes(operation.kind)) {
       return failed(operation);
     }
+    FileId.Kind kind = operation.file.kind();
+    file.isOpen = kind == FileId.Kind.WAL || kind == FileId.Kind.SUPERBLOCK;
     if (operation.kind == Kind.WRITE_DURABLE) {
       file.writeDurable(operation.argument, operation.bytes);
     } else {
@@ -391,7 +418,7 @@ public final class SimDisk implements DurableImage {
   }
 
   private DiskStatus haveRead(SimDiskOperation operation) {
-    SimFile file = files.get(operation.file);
+    SimFile file = opened(operation.file);
     ByteBuffer buffer = Objects.requireNonNull(operation.buffer, "a read has a buffer");
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
@@ -400,6 +427,9 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.IO_ERROR;
     }
     file.read(operation.argument, buffer, operation.bufferOffset, operation.length);
+    if (!file.damage.spoil(operation.argument, buffer, operation.bufferOffset, operation.length)) {
+      return DiskStatus.IO_ERROR;
+    }
     if (errors.misreads(operation.file)) {
       buffer.put(operation.bufferOffset, (byte) (buffer.get(operation.bufferOffset) ^ 1));
     }
@@ -407,7 +437,7 @@ public final class SimDisk implements DurableImage {
   }
 
   private DiskStatus synced(SimDiskOperation operation) {
-    SimFile file = files.get(operation.file);
+    SimFile file = opened(operation.file);
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
     }
@@ -430,10 +460,10 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.NO_SPACE;
     }
     int row = operation.bufferOffset;
-    for (Map.Entry<FileId, SimFile> entry : files.entrySet()) {
-      buffer.putLong(row, (long) entry.getKey().kind().code() << 56);
-      buffer.putLong(row + 8, entry.getKey().id());
-      buffer.putLong(row + 16, entry.getValue().sizeBytes());
+    for (FileId id : files()) {
+      buffer.putLong(row, (long) id.kind().code() << 56);
+      buffer.putLong(row + 8, id.id());
+      buffer.putLong(row + 16, Objects.requireNonNull(files.get(id)).damage.sizeBytes());
       row += Host.LIST_ROW_BYTES;
     }
     return DiskStatus.OK;
@@ -444,7 +474,7 @@ public final class SimDisk implements DurableImage {
     operation.cancelled = true;
     long identity = crashIdentity();
     FileId id = operation.file;
-    SimFile file = files.get(id);
+    SimFile file = named(id);
     switch (operation.kind) {
       case CREATE -> {
         long fate = luck.below(3, Purpose.TORN_FILE, identity, id.id(), -1);

@@ -32,8 +32,14 @@ final class SimFile {
   /** Whether a loss of power leaves the file at all. */
   boolean entryDurable = true;
 
+  /** Whether the present process keeps it open, and so can use it even if it goes missing. */
+  boolean isOpen;
+
+  final FileDamage damage;
+
   SimFile(long sizeBytes) {
     int pages = Math.toIntExact(sizeBytes / PAGE_BYTES);
+    damage = new FileDamage(sizeBytes);
     live = new byte[pages][];
     durable = new byte[pages][];
     Arrays.fill(live, ZEROS);
@@ -47,6 +53,7 @@ final class SimFile {
     System.arraycopy(durable, 0, copy.durable, 0, durable.length);
     copy.unsynced.putAll(unsynced);
     copy.entryDurable = entryDurable;
+    copy.damage.copyFrom(damage);
     return copy;
   }
 
@@ -60,6 +67,8 @@ final class SimFile {
 
   /** A durable write has completed. */
   void writeDurable(long offset, byte[] bytes) {
+    damage.written(offset, bytes.length);
+    damage.becameDurable(offset, bytes.length);
     for (int at = 0; at < bytes.length; at += PAGE_BYTES) {
       byte[] page = page(bytes, at);
       int number = (int) ((offset + at) / PAGE_BYTES);
@@ -73,6 +82,7 @@ final class SimFile {
 
   /** Another write has completed: it can be read, and is durable after a later sync. */
   void write(long offset, byte[] bytes) {
+    damage.written(offset, bytes.length);
     for (int at = 0; at < bytes.length; at += PAGE_BYTES) {
       byte[] page = page(bytes, at);
       live[(int) ((offset + at) / PAGE_BYTES)] = page;
@@ -104,6 +114,7 @@ final class SimFile {
       }
       copySector(sector.getKey(), sector.getValue(), durable[number]);
       unsynced.remove(sector.getKey(), sector.getValue());
+      damage.becameDurable(sector.getKey() * SECTOR_BYTES, SECTOR_BYTES);
     }
   }
 
@@ -151,6 +162,7 @@ final class SimFile {
         long sector = (offset + at) / SECTOR_BYTES;
         byte[] page = page(bytes, at - at % PAGE_BYTES);
         land(live, sector, page);
+        damage.written(offset + at, SECTOR_BYTES);
         unsynced.put(sector, page);
       }
     }
@@ -166,8 +178,10 @@ final class SimFile {
     for (Map.Entry<Long, byte[]> sector : unsynced.entrySet()) {
       if (luck.chance(kept, Purpose.LOST_SECTOR, crash, file, sector.getKey())) {
         land(durable, sector.getKey(), sector.getValue());
+        damage.becameDurable(sector.getKey() * SECTOR_BYTES, SECTOR_BYTES);
       }
     }
+    damage.losePower();
     unsynced.clear();
     System.arraycopy(durable, 0, live, 0, live.length);
   }

@@ -71,7 +71,9 @@ public enum Purpose {
   /** What the clients that inspect nodes do. */
   INSPECTIONS,
   /** How soon after its cue a fault strikes. */
-  CUE;
+  CUE,
+  /** Which sector damage hits. */
+  DAMAGE;
 
   /** A number that is this purpose's alone; which one does not matter. */
   @SuppressWarnings("EnumOrdinal")

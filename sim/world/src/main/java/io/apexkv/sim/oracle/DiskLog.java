@@ -3,6 +3,8 @@ package io.apexkv.sim.oracle;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.disk.DiskFiles;
+import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -54,6 +56,10 @@ final class DiskLog {
   private final DurableImage image;
   private final DiskFiles files;
   private final Histories histories;
+
+  /** What the node had in files of a group that the simulator has damaged. */
+  private final Histories damagedBases;
+
   private final LogChain[] logs;
   private final long[] terms;
 
@@ -84,7 +90,8 @@ final class DiskLog {
       boolean isFounder,
       DurableImage image,
       int groups,
-      Histories histories) {
+      Histories histories,
+      Histories damagedBases) {
     this.node = node;
     this.isFounder = isFounder;
     this.lives = new long[groups + 1];
@@ -92,6 +99,7 @@ final class DiskLog {
     this.image = image;
     this.files = new DiskFiles(sectors, image);
     this.histories = histories;
+    this.damagedBases = damagedBases;
     this.terms = new long[groups + 1];
     this.voidTo = new long[groups + 1];
     this.logs = new LogChain[groups + 1];
@@ -238,8 +246,9 @@ final class DiskLog {
   private void begin(int group, long index, long term) {
     voidTo[group] = 0;
     files.readSnapshot(group);
-    LogChain history = histories.with(group, index, term);
-    if (history != null && index <= files.snapshotIndex()) {
+    LogChain history =
+        (index <= files.snapshotIndex() ? histories : damagedBases).with(group, index, term);
+    if (history != null) {
       logs[group].copy(history, index);
     } else {
       logs[group].truncate(1);

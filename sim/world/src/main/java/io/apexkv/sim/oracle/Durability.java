@@ -5,6 +5,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import java.util.List;
 
@@ -23,6 +24,7 @@ public final class Durability extends Oracle {
   private final DurableImage[] images;
   private final DiskSectors[] sectors;
   private final DiskLog[] disks;
+  private final TakenCopies[] taken;
 
   /** By node: number of the first segment of its log. */
   private final long[] firstSegments;
@@ -44,9 +46,11 @@ public final class Durability extends Oracle {
     this.groups = groups;
     this.sectors = new DiskSectors[images.length];
     this.disks = new DiskLog[images.length];
+    this.taken = new TakenCopies[images.length];
     this.firstSegments = new long[images.length];
     for (int node = 1; node <= images.length; node++) {
       sectors[node - 1] = new DiskSectors(cluster, node);
+      taken[node - 1] = new TakenCopies();
       disks[node - 1] = newDisk(node);
       watch(node, disks[node - 1]);
     }
@@ -146,11 +150,22 @@ public final class Durability extends Oracle {
 
   private boolean isOnQuorum(int group, long index, Configuration configuration) {
     return index == 0
-        || ConfigurationChain.isQuorum(
-            configuration,
-            row ->
-                replica(row.server(), group) == row.replica()
-                    && of(row.server(), group).agrees(canonical.of(group), index));
+        || ConfigurationChain.isQuorum(configuration, row -> hasCopy(row, group, index));
+  }
+
+  private boolean hasCopy(Configuration.Row row, int group, long index) {
+    int node = row.server();
+    LogChain history = canonical.of(group);
+    return (replica(node, group) == row.replica() && of(node, group).agrees(history, index))
+        || taken[node - 1].had(group, row.replica(), history, index);
+  }
+
+  /** These files of a node, which may be none, have the simulator's damage. */
+  void hasDamage(int node, List<FileId> files) {
+    taken[node - 1].note(disks[node - 1], files);
+    if (!files.isEmpty()) {
+      reread(node);
+    }
   }
 
   /** Reads a node's image from scratch. */
@@ -166,7 +181,7 @@ public final class Durability extends Oracle {
     DiskLog before = disks[node - 1];
     reread(node);
     DiskLog after = disks[node - 1];
-    for (int group = 0; group <= groups; group++) {
+    for (int group = 0; group <= groups && !taken[node - 1].isAtRisk(); group++) {
       if (after.ended(group) > before.ended(group)) {
         continue; // whether it may be dropped is judged by ReplicaLives
       }
@@ -188,7 +203,13 @@ public final class Durability extends Oracle {
 
   private DiskLog newDisk(int node) {
     return new DiskLog(
-        sectors[node - 1], node, node <= founders, images[node - 1], groups, this::history);
+        sectors[node - 1],
+        node,
+        node <= founders,
+        images[node - 1],
+        groups,
+        this::history,
+        taken[node - 1]::base);
   }
 
   private @Nullable LogChain history(int group, long index, long term) {

@@ -8,7 +8,9 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
+import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
@@ -465,6 +467,17 @@ public final class Oracles implements WorldObserver {
   }
 
   @Override
+  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+    noteDamage(node);
+  }
+
+  private void noteDamage(SimNode node) {
+    List<FileId> damaged = node.disk().damage().files();
+    durability.hasDamage(node.id(), damaged);
+    snapshots.hasDamage(node.id(), damaged);
+  }
+
+  @Override
   public void died(SimNode node) {
     for (int group = 0; group <= groups; group++) {
       replica(node.id(), group).isDown = true;
@@ -479,5 +492,6 @@ public final class Oracles implements WorldObserver {
     if (snapshots.isOn) {
       snapshots.crashed(node.id());
     }
+    noteDamage(node);
   }
 }

@@ -6,8 +6,10 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -50,6 +52,9 @@ final class SnapshotImage extends Oracle {
   /** By node and group: whether a refounding gave up entries of this snapshot. */
   private final boolean[] areGivenUp;
 
+  /** By node and group: whether the simulator's damage was in its files since this snapshot. */
+  private final boolean[] areDamaged;
+
   SnapshotImage(
       ClusterId cluster,
       int groups,
@@ -70,6 +75,16 @@ final class SnapshotImage extends Oracle {
     indexes = new long[images.length * (groups + 1)];
     replicas = new long[indexes.length];
     areGivenUp = new boolean[indexes.length];
+    areDamaged = new boolean[indexes.length];
+  }
+
+  /** These files of a node have damage. It may delete or overwrite the snapshots among them. */
+  void hasDamage(int node, List<FileId> files) {
+    for (FileId file : files) {
+      if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 <= groups) {
+        areDamaged[place(node, (int) (file.id() >>> 8))] = true;
+      }
+    }
   }
 
   /** A refounding gives up the entries from an index on. Lost servers keep their snapshots. */
@@ -90,6 +105,7 @@ final class SnapshotImage extends Oracle {
     indexes[place(node, group)] = header.getLong(16);
     replicas[place(node, group)] = logs.replica(node, group);
     areGivenUp[place(node, group)] = false;
+    areDamaged[place(node, group)] = false;
     judge(node, file);
   }
 
@@ -97,8 +113,8 @@ final class SnapshotImage extends Oracle {
   void crashed(int node) {
     DiskSectors disk = sectors[node - 1];
     for (int group = 0; group <= groups; group++) {
-      if (logs.replica(node, group) == 0) {
-        continue; // its files are being deleted
+      if (logs.replica(node, group) == 0 || areDamaged[place(node, group)]) {
+        continue; // its files are being deleted or replaced
       }
       long newest = 0;
       long index = 0;

@@ -6,6 +6,7 @@ import io.apexkv.sim.page.RunRecorder.Struck;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.plan.Quantities;
 import java.util.Locale;
 
@@ -107,6 +108,9 @@ final class Phrases {
               + lasts
               + (fault.magnitude() == 1 ? " and uses each once" : " and uses none");
       case DISK_ERROR -> who + (plural ? " get" : " gets") + " a disk error within " + lasts;
+      case DAMAGE ->
+          ("damage on " + who + ": " + PlannedDamage.of(fault.magnitude()))
+              + (fault.untilNanos() > fault.atNanos() ? ", during a stop of " + lasts : "");
       case UPGRADE -> who + " restarts, and no longer holds the level back";
       case STRANGER -> "a node of another cluster takes the place of " + who + ", for " + lasts;
       case OLD_DISK -> who + " restarts with an older copy of its disk, for " + lasts;

@@ -25,7 +25,8 @@ import io.apexkv.kernel.base.Check;
  *     disk the milliseconds from a copy of the running node to its return, or 0 for a copy from
  *     before its last start; for a disk error 1 if only syncs fail, 0 if writes fail too, or {@link
  *     #MISREAD}; for a join and a change of zone the number of the zone, 0 for none; points on the
- *     ring for a weight; replicas for copies; milliseconds for dead-after and for a downtime
+ *     ring for a weight; replicas for copies; milliseconds for dead-after and for a downtime; for
+ *     damage a {@link PlannedDamage}
  * @param cue what it waits for from {@code atNanos} on; if {@code nodes} is 0, it strikes the node
  *     that gives the cue
  */
@@ -117,7 +118,9 @@ public record Fault(
     if (clients != 0) {
       line.append(" clients ").append(Plan.set(clients));
     }
-    if (magnitude != 0) {
+    if (kind == FaultKind.DAMAGE) {
+      line.append(' ').append(PlannedDamage.of(magnitude));
+    } else if (magnitude != 0) {
       line.append(" magnitude ").append(magnitude);
     }
     if (waits()) {

@@ -116,7 +116,12 @@ public enum FaultKind {
   /**
    * A founder that has held the cluster below level 2 from its start restarts, and lets it rise.
    */
-  UPGRADE;
+  UPGRADE,
+  /**
+   * A part of a disk goes bad: see {@link PlannedDamage}. If the fault lasts, the node crashes
+   * before and is down until its end. If not, the node runs on.
+   */
+  DAMAGE;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {

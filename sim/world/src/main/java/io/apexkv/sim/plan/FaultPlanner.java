@@ -225,6 +225,7 @@ final class FaultPlanner {
           WEIGHT,
           COPIES,
           DEAD_AFTER -> {} // see ChangePlanner
+      case DAMAGE -> {} // see DamagePlanner
       case UPGRADE -> {
         for (int founder = 0; founder < cluster.founders(); founder++) {
           long at = moment() * 3 / 4;

@@ -3,6 +3,7 @@ package io.apexkv.sim.scenario;
 import io.apexkv.sim.plan.Cue;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
  * <pre>
  *   fault KIND on leader | all | NODES [group N] from TIME [until TIME] [clients NUMBERS] [magnitude N]
  *   fault KIND on anyone | all | NODES ... when CUE
+ *   fault damage on ... HARM SITE [of group N|local] [when CUE]
  * </pre>
  *
  * <p>Without {@code until} it lasts no time. The group is 1 where a leader is struck and 0, none,
@@ -94,7 +96,9 @@ final class FaultLine {
     if (fault.clients() != 0) {
       line.append(" clients ").append(ValueFormats.NODES.write(fault.clients()));
     }
-    if (fault.magnitude() != 0) {
+    if (fault.kind() == FaultKind.DAMAGE) {
+      line.append(' ').append(PlannedDamage.of(fault.magnitude()));
+    } else if (fault.magnitude() != 0) {
       line.append(" magnitude ").append(fault.magnitude());
     }
     if (fault.waits()) {

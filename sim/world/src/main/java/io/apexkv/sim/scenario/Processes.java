@@ -41,9 +41,14 @@ final class Processes {
       case PAUSE, RESUME -> refuse(words, who, down, "nodes that run");
       case CORRUPT -> {
         refuse(words, who, up, "nodes that are down");
-        lose(who.orElse(ALL)); // whether it starts again, its kernel decides
+        damage(who);
       }
     }
+  }
+
+  /** Whether damaged nodes run, their kernels decide. */
+  void damage(OptionalInt who) {
+    lose(who.orElse(ALL));
   }
 
   /** Nodes have to lead. */
@@ -67,7 +72,7 @@ final class Processes {
   void strike(FaultKind kind) {
     switch (kind) {
       case CRASH, CRASH_WRITING, CRASH_RECOVERING, CRASH_ELECTING, POWER_LOSS, STOP -> lose(ALL);
-      case DOWNTIME, UPGRADE -> lose(ALL);
+      case DOWNTIME, UPGRADE, DAMAGE -> lose(ALL);
       case JOIN, LEAVE, DESTROY, REPLACE, WIPE, REFOUND -> lose(ALL);
       default -> {}
     }

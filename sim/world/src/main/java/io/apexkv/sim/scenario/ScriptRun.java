@@ -10,6 +10,9 @@ import io.apexkv.sim.network.FrameRule;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.oracle.Linearizable;
 import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.world.Administrator;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
@@ -116,6 +119,7 @@ final class ScriptRun {
   private void act(Step step) {
     switch (step) {
       case Step.ToNodes deed -> eachOf(deed.who(), node -> act(deed.deed(), node));
+      case Step.Harms harms -> eachOf(harms.who(), node -> damage(node, harms.damage()));
       case Step.Name name -> stage.name(name.name(), some(name.who()));
       case Step.Given given -> eachOf(given.who(), node -> give(node, given));
       case Step.Cut cut -> cut(cut);
@@ -212,11 +216,17 @@ final class ScriptRun {
       case PAUSE -> world.operator().pause(node);
       case RESUME -> world.operator().resume(node);
       case CORRUPT -> {
-        if (!stage.isDown(node) || !world.operator().damageLog(node)) {
+        PlannedDamage flip = new PlannedDamage(Harm.FLIPPED, Site.LAST_BATCH);
+        if (!stage.isDown(node) || !world.wounds().strike(world.node(node), flip)) {
           disappoint("node " + node + " runs, or has no log to corrupt");
         }
-        readDisk(node);
       }
+    }
+  }
+
+  private void damage(int node, PlannedDamage damage) {
+    if (!world.wounds().strike(world.node(node), damage)) {
+      disappoint("node " + node + " has no such " + damage.site().label() + " to damage");
     }
   }
 

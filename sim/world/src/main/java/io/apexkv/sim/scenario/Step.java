@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.SimRequest;
 import io.apexkv.sim.network.FrameRule;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.util.List;
 
 /** One thing that a script does. */
@@ -22,6 +23,9 @@ sealed interface Step {
 
   /** {@code start WHO} and so on. */
   record ToNodes(Deed deed, NodeSelector who) implements Step {}
+
+  /** {@code damage HARM SITE [of group N] on WHO}. */
+  record Harms(PlannedDamage damage, NodeSelector who) implements Step {}
 
   /** {@code name NAME = WHO}: from now on that name means who that is now. */
   record Name(String name, NodeSelector who) implements Step {}

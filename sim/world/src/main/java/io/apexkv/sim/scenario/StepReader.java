@@ -3,6 +3,7 @@ package io.apexkv.sim.scenario;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.network.FrameRule.Fate;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -21,6 +22,7 @@ final class StepReader {
           "pause",
           "resume",
           "corrupt",
+          "damage",
           "name",
           "given",
           "cut",
@@ -87,6 +89,7 @@ final class StepReader {
     return switch (word) {
       case "start", "stop", "kill", "power-off", "pause", "resume" -> deed(words);
       case "corrupt" -> words.take("log") ? corruptLog(words) : frames(words);
+      case "damage" -> damage(words);
       case "name" -> name(words);
       case "given" -> given(words);
       case "cut" -> cut(words);
@@ -145,6 +148,14 @@ final class StepReader {
   private Step corruptLog(WordReader words) {
     words.must("of");
     return toNodes(Step.Deed.CORRUPT, words);
+  }
+
+  private Step damage(WordReader words) {
+    PlannedDamage damage = DamageWords.read(words);
+    words.must("on");
+    NodeSelector who = who(words);
+    processes.damage(fixed(who));
+    return new Step.Harms(damage, who);
   }
 
   private Step toNodes(Step.Deed deed, WordReader words) {

@@ -5,6 +5,8 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.VoteAnswer;
+import io.apexkv.sim.disk.Spot;
+import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
@@ -177,6 +179,11 @@ final class Tracer implements WorldObserver {
       case STRANGER -> "does not listen to a stranger that says it is node " + first;
       case PEER_OUTDATED -> "refuses node " + first + ", whose disk is an older copy";
     };
+  }
+
+  @Override
+  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+    event(node, "is damaged: " + damage.harm().label() + " " + spot);
   }
 
   @Override

@@ -3,10 +3,12 @@ package io.apexkv.sim.shrink;
 import io.apexkv.sim.plan.Cue;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
+import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.PlannedDamage;
 
 /**
- * Makes each remaining fault smaller: no cue, fewer nodes and clients, no magnitude, a shorter
- * time.
+ * Makes each remaining fault smaller: no cue, fewer nodes and clients, no magnitude, a flipped bit
+ * for other damage, a shorter time.
  */
 final class SmallerFaults implements Pass {
 
@@ -50,6 +52,13 @@ final class SmallerFaults implements Pass {
     }
     if (fault(trials, place).magnitude() != 0) {
       tries(trials, place, fault(trials, place).withMagnitude(0));
+    }
+    if (fault(trials, place).kind() == FaultKind.DAMAGE) {
+      PlannedDamage damage = PlannedDamage.of(fault(trials, place).magnitude());
+      if (damage.harm() != Harm.FLIPPED) {
+        int flipped = damage.with(Harm.FLIPPED).magnitude();
+        tries(trials, place, fault(trials, place).withMagnitude(flipped));
+      }
     }
     for (int left = HALVINGS; left > 0; left--) {
       Fault now = fault(trials, place);

@@ -2,7 +2,9 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
+import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.nio.ByteBuffer;
 
 /** Two observers of one world. If the second one throws, the first one has seen the event. */
@@ -66,6 +68,12 @@ record BothObservers(WorldObserver first, WorldObserver second) implements World
   public void died(SimNode node) {
     first.died(node);
     second.died(node);
+  }
+
+  @Override
+  public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+    first.damaged(node, damage, spot);
+    second.damaged(node, damage, spot);
   }
 
   @Override

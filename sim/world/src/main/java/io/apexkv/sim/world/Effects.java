@@ -259,7 +259,8 @@ final class Effects implements Host {
       world.mark(RarePath.GONE_SERVER_HALTED);
       node.retire();
     }
-    if (isGone || diskFailed || node.isOutdated() || (node.isDamaged && isDamage)) {
+    boolean metDamage = reason == HaltReason.DISK_FAILURE && node.disk().errors().hasMetDamage();
+    if (isGone || diskFailed || metDamage || node.isOutdated() || (node.isDamaged && isDamage)) {
       node.isAware = isDamage;
       world.observerOf(node).halted(node, message);
       crashed = true;

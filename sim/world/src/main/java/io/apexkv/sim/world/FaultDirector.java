@@ -13,6 +13,7 @@ import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.LuckRecord;
 import io.apexkv.sim.plan.Outsiders;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.plan.PlannedDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -157,6 +158,7 @@ public final class FaultDirector {
       case RESTORE, HOARD_SESSIONS -> {} // a client of a feature does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
+      case DAMAGE -> each(struck, node -> damage(fault, node));
       case UPGRADE -> each(struck, node -> deaths.upgrade(fault, node));
       case STRANGER -> each(struck, node -> deaths.replaceByStranger(fault, node));
       case LATE_ENGINE -> {
@@ -164,6 +166,13 @@ public final class FaultDirector {
         agenda.untilLiveness(fault.untilNanos(), () -> lateEngines.remove(fault));
       }
     }
+  }
+
+  private void damage(Fault fault, SimNode node) {
+    if (fault.untilNanos() > fault.atNanos()) {
+      deaths.crashFor(node, fault.untilNanos() - fault.atNanos());
+    }
+    world.wounds().strike(node, PlannedDamage.of(fault.magnitude()));
   }
 
   private void diskError(Fault fault, SimNode node) {

@@ -2,20 +2,14 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.FileId;
-import io.apexkv.sim.disk.SimDisk;
 import io.apexkv.sim.network.FrameRule;
 import io.apexkv.sim.network.Reach;
 import io.apexkv.sim.plan.Fault;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Acts on a world directly, between two moments, as the steps of a script do. */
 public final class Operator {
-
-  private static final int SECTOR_BYTES = 512;
-  private static final int PAGE_BYTES = 4096;
 
   /** From one endpoint to another. */
   private record Cut(int from, int to) {}
@@ -95,43 +89,5 @@ public final class Operator {
   /** The configuration of a node that is used while no process runs there. */
   public Config config(int node) {
     return world.config(world.node(node), world.newMemory());
-  }
-
-  /**
-   * Flips a bit in the last written sector of a node's log, while no process runs there. No crash
-   * does that: its kernel has to refuse to go on.
-   *
-   * @return false if its log is empty
-   */
-  public boolean damageLog(int node) {
-    SimDisk disk = world.node(node).disk();
-    FileId found = new FileId(FileId.Kind.WAL, 0);
-    long at = -1;
-    for (FileId file : disk.files()) {
-      long last = file.kind() == FileId.Kind.WAL ? lastWritten(disk, file) : -1;
-      if (last >= 0) {
-        found = file;
-        at = last;
-      }
-    }
-    if (at >= 0) {
-      world.node(node).isDamaged = true;
-      disk.flipBit(found, at + SECTOR_BYTES / 2);
-    }
-    return at >= 0;
-  }
-
-  /** The offset of the last sector that is not all zeros, or -1. */
-  private static long lastWritten(SimDisk disk, FileId file) {
-    ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
-    for (long at = disk.sizeBytes(file) - PAGE_BYTES; at >= 0; at -= PAGE_BYTES) {
-      disk.read(file, at, page, 0, PAGE_BYTES);
-      for (int byteAt = PAGE_BYTES - 1; byteAt >= 0; byteAt--) {
-        if (page.get(byteAt) != 0) {
-          return at + (byteAt & -SECTOR_BYTES);
-        }
-      }
-    }
-    return -1;
   }
 }

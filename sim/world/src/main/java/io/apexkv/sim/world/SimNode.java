@@ -55,7 +55,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Whether a kernel has found out that the disk is old. */
   boolean isAware;
 
-  /** Somebody damaged its disk, so its kernel is right to refuse to go on. */
+  /** Somebody damaged its disk, so its kernel may have a reason to halt. */
   boolean isDamaged;
 
   /** Whether processes that begin here have only the memory without which none starts. */

@@ -59,6 +59,7 @@ public final class World {
   private final MapFollower maps;
   private final Noise noise;
   private final Operator operator;
+  private final Wounds wounds;
   private final long[] traces = new long[Trace.values().length];
   private final long[] rarePaths = new long[RarePath.values().length];
   private final SortedMap<String, Long> marks = new TreeMap<>();
@@ -104,6 +105,7 @@ public final class World {
     this.maps = new MapFollower(this);
     this.faults = new FaultDirector(this, reach, noise);
     this.operator = new Operator(this, reach);
+    this.wounds = new Wounds(this);
     if (schedules) {
       faults.schedule();
     }
@@ -231,6 +233,11 @@ public final class World {
   /** Acts on this world directly. */
   public Operator operator() {
     return operator;
+  }
+
+  /** Damages disks. */
+  public Wounds wounds() {
+    return wounds;
   }
 
   /** The hash of all inputs and effects so far. */

@@ -17,7 +17,9 @@ class PlannerTest {
 
   private static final int SEEDS = 400;
   private static final List<FaultKind> KINDS =
-      Arrays.stream(FaultKind.values()).filter(kind -> !kind.isChange()).toList();
+      Arrays.stream(FaultKind.values())
+          .filter(kind -> !kind.isChange() && kind != FaultKind.DAMAGE)
+          .toList();
 
   private static Plan unchanging(long seed) {
     return Features.plan(

@@ -63,6 +63,8 @@ class ScenarioErrorsTest {
         "resume all but|found the end of the line, expected nodes: numbers from 1 to 3, leader,"
             + " follower, followers, all, or a name",
         "corrupt log 3|found '3', expected 'of'",
+        "damage zeroed spare of group 1 on 1|found 'of', expected no group: spare belongs to the"
+            + " whole node",
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
             + " snapshot, fetch, piece, position, refused, transfer, report",

@@ -51,6 +51,8 @@ class ScriptTest {
         "del x|client a was told absent, expected ok",
         "cas x 1 2|client a was told not-swapped, expected ok",
         "corrupt log of follower|node 2 runs, or has no log to corrupt",
+        "damage flipped snapshot-body on 2|node 2 has no such snapshot-body to damage",
+        "damage flipped entry 2 on 2|node 2 has no such entry to damage",
         "start leader|node 1 runs already",
         "elect 1|node 1 was not elected",
       })

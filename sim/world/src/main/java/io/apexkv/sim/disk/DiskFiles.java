@@ -1,17 +1,17 @@
-package io.apexkv.sim.oracle;
+package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.LongLongMap;
-import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which files of a node's durable image count: those of the log, as the superblock names them, and
  * the newest snapshot of each group. It follows {@code docs/reference/disk-format.md} alone.
  */
-final class DiskFiles {
+public final class DiskFiles {
 
   private static final FileId SUPERBLOCK = new FileId(FileId.Kind.SUPERBLOCK, 0);
   private static final int SLOT_BYTES = 65_536;
@@ -28,14 +28,15 @@ final class DiskFiles {
   private final LongLongMap lives = new LongLongMap(-1);
   private long snapshotIndex;
   private long snapshotTerm;
+  private @Nullable FileId snapshotFile;
 
-  DiskFiles(DiskSectors sectors, DurableImage image) {
+  public DiskFiles(DiskSectors sectors, DurableImage image) {
     this.image = image;
     this.sectors = sectors;
   }
 
   /** Reads the superblock. */
-  void readSuperblock() {
+  public void readSuperblock() {
     long newest = 0;
     firstSegment = 1;
     segments.clear();
@@ -65,25 +66,26 @@ final class DiskFiles {
   }
 
   /** The life of a group, as the superblock has it. */
-  long life(long group) {
+  public long life(long group) {
     return Math.max(0, lives.get(group));
   }
 
   /** Number of the log's first segment. */
-  long firstSegment() {
+  public long firstSegment() {
     return firstSegment;
   }
 
   /** The files of the log's segments, in its order. */
-  List<FileId> segments() {
+  public List<FileId> segments() {
     return segments;
   }
 
   /** Reads which entry of a group its newest snapshot covers last. */
-  void readSnapshot(int group) {
+  public void readSnapshot(int group) {
     long newest = 0;
     snapshotIndex = 0;
     snapshotTerm = 0;
+    snapshotFile = null;
     for (int turn = 0; turn < 2; turn++) {
       FileId file = new FileId(FileId.Kind.SNAPSHOT, (long) group << 8 | turn);
       boolean counts =
@@ -92,6 +94,7 @@ final class DiskFiles {
               && sectors.payload().getInt(0) == SNAPSHOT_MAGIC;
       if (counts && sectors.snapshotSequence() > newest) {
         newest = sectors.snapshotSequence();
+        snapshotFile = file;
         snapshotIndex = sectors.payload().getLong(16);
         snapshotTerm = sectors.payload().getLong(24);
       }
@@ -99,12 +102,17 @@ final class DiskFiles {
   }
 
   /** Index of that entry, 0 if the group has no snapshot. */
-  long snapshotIndex() {
+  public long snapshotIndex() {
     return snapshotIndex;
   }
 
+  /** The file of that snapshot, or null. */
+  public @Nullable FileId snapshotFile() {
+    return snapshotFile;
+  }
+
   /** Its term. */
-  long snapshotTerm() {
+  public long snapshotTerm() {
     return snapshotTerm;
   }
 }

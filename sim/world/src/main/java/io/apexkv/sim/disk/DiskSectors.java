@@ -1,4 +1,4 @@
-package io.apexkv.sim.oracle;
+package io.apexkv.sim.disk;
 
 import static io.apexkv.sim.disk.DurableImage.PAGE_BYTES;
 
@@ -6,7 +6,6 @@ import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.disk.DurableImage;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -17,7 +16,7 @@ import java.util.zip.CRC32C;
  * <p>A log is read from its beginning again and again. A batch is verified only once, as long as
  * the image has the very same pages at its place.
  */
-final class DiskSectors {
+public final class DiskSectors {
 
   private static final int SECTOR_BYTES = 512;
   private static final int PAYLOAD_BYTES = 496;
@@ -26,7 +25,7 @@ final class DiskSectors {
   private static final int MOST_BYTES = 1 << 26;
 
   /** An intact batch. */
-  static final class Batch {
+  public static final class Batch {
     private final byte[][] pages;
     private final ByteBuffer payload;
 
@@ -36,12 +35,12 @@ final class DiskSectors {
     }
 
     /** Its bytes on disk. */
-    int bytes() {
+    public int bytes() {
       return pages.length * PAGE_BYTES;
     }
 
     /** The joined payloads of the sectors that have content; not to be changed. */
-    ByteBuffer payload() {
+    public ByteBuffer payload() {
       return payload;
     }
 
@@ -65,20 +64,19 @@ final class DiskSectors {
   private ByteBuffer payload = ByteBuffer.allocate(0);
   private long snapshotSequence;
 
-  DiskSectors(ClusterId cluster, int node) {
+  public DiskSectors(ClusterId cluster, int node) {
     context.putLong(0, cluster.high()).putLong(8, cluster.low()).putLong(16, node);
   }
 
   private DiskSectors() {}
 
   /** Sectors of a superblock, which don't tell whose it is. */
-  static DiskSectors ofSuperblock() {
+  public static DiskSectors ofSuperblock() {
     return new DiskSectors();
   }
 
   /** The batch at a place, or null if no intact one begins there. */
-  @Nullable
-  Batch readBatch(DurableImage image, FileId file, long offset) {
+  public @Nullable Batch readBatch(DurableImage image, FileId file, long offset) {
     long bytesLeft = image.sizeBytes(file) - offset;
     long place = file.id() << 32 | offset;
     Batch known = verified.get(place);
@@ -107,7 +105,7 @@ final class DiskSectors {
   }
 
   /** Reads the first sector of a snapshot; false if it was not written as such. */
-  boolean readSnapshotHeader(DurableImage image, FileId file) {
+  public boolean readSnapshotHeader(DurableImage image, FileId file) {
     byte[][] pages = pages(image, file, 0, SECTOR_BYTES);
     snapshotSequence = ByteBuffer.wrap(pages[0]).getLong(PAYLOAD_BYTES);
     payload = join(pages, 1);
@@ -115,12 +113,12 @@ final class DiskSectors {
   }
 
   /** The sequence of the snapshot whose header was read last. */
-  long snapshotSequence() {
+  public long snapshotSequence() {
     return snapshotSequence;
   }
 
   /** Reads so much payload of a snapshot; false if a sector is not of this snapshot. */
-  boolean readSnapshot(DurableImage image, FileId file, long sequence, long payloadBytes) {
+  public boolean readSnapshot(DurableImage image, FileId file, long sequence, long payloadBytes) {
     long sectors = sectorsOf(payloadBytes);
     if (PAGE_BYTES + sectors * SECTOR_BYTES > image.sizeBytes(file)) {
       return false;
@@ -131,7 +129,7 @@ final class DiskSectors {
   }
 
   /** The joined payloads of what was read last of a snapshot. */
-  ByteBuffer payload() {
+  public ByteBuffer payload() {
     return payload;
   }
 

@@ -1,0 +1,191 @@
+package io.apexkv.sim.disk;
+
+import static io.apexkv.sim.disk.DurableImage.PAGE_BYTES;
+import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
+
+import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
+import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.plan.Site;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Finds each {@link Site} in what was written to one disk, by the description of the format. */
+public final class Sites {
+
+  private static final int PARKED_KIND = 4;
+  private static final int SLOT_BYTES = 65_536;
+  private static final int PAYLOAD_BYTES = 496;
+  private static final int ENTRIES = 1;
+
+  /** A batch of the log, or a copy of the superblock. */
+  private record Written(Spot spot, ByteBuffer payload) {
+
+    long sequence() {
+      return payload.getLong(16);
+    }
+
+    /** Whether a batch has entries of a group: this one, or any if the index is 0. */
+    boolean has(int group, long index) {
+      int at = 64 + 32 * payload.getInt(56);
+      for (; at < payload.getInt(8); at += 16 + payload.getInt(at + 4)) {
+        if (payload.get(at) == ENTRIES && payload.getLong(at + 8) == group) {
+          long first = payload.getLong(at + 16);
+          if (index == 0 || (index >= first && index < first + payload.getInt(at + 24))) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+  }
+
+  private final DurableImage image;
+  private final DiskSectors sectors;
+  private final DiskFiles files;
+
+  /** Those on the disk of a node. */
+  public Sites(ClusterId cluster, int node, DurableImage image) {
+    this.image = image;
+    sectors = new DiskSectors(cluster, node);
+    files = new DiskFiles(sectors, image);
+  }
+
+  /** All spots that damage could mean now. Those of the log are in its order. */
+  public List<Spot> of(PlannedDamage damage) {
+    return of(damage.site(), damage.group(), damage.entry());
+  }
+
+  /** The same for a site of a group, or of {@link PlannedDamage#ANY_GROUP}. */
+  public List<Spot> of(Site site, int group) {
+    return of(site, group, 0);
+  }
+
+  private List<Spot> of(Site site, int group, int entry) {
+    files.readSuperblock();
+    Predicate<Written> isOfGroup = batch -> group == PlannedDamage.ANY_GROUP || batch.has(group, 0);
+    return switch (site) {
+      case LAST_BATCH -> last(spots(batches(), isOfGroup));
+      case INNER_BATCH -> {
+        List<Written> all = batches();
+        yield spots(all.subList(0, Math.max(0, all.size() - 1)), isOfGroup);
+      }
+      case SEGMENT_HEAD -> spots(batches(), batch -> batch.spot.offset() == 0);
+      case ENTRY -> last(spots(batches(), batch -> batch.has(group < 0 ? 1 : group, entry)));
+      case UNUSED -> unused();
+      case SPARE ->
+          image.files().stream()
+              .filter(file -> file.kind() == FileId.Kind.WAL && !files.segments().contains(file))
+              .filter(file -> image.sizeBytes(file) > 0)
+              .map(file -> new Spot(file, 0, image.sizeBytes(file)))
+              .toList();
+      case SUPERBLOCK -> copy(0, 0);
+      case OLDER_SUPERBLOCK -> copy(0, 1);
+      case SECOND_SUPERBLOCK -> copy(1, 0);
+      case OLDER_SECOND_SUPERBLOCK -> copy(1, 1);
+      case SNAPSHOT_HEADER, SNAPSHOT_BODY, OLDER_SNAPSHOT -> snapshots(site, group);
+      case PARKED_HEADER, PARKED_BODY -> parked(site, group);
+    };
+  }
+
+  private static List<Spot> spots(List<Written> batches, Predicate<Written> isMeant) {
+    return batches.stream().filter(isMeant).map(Written::spot).toList();
+  }
+
+  private static List<Spot> last(List<Spot> spots) {
+    return spots.isEmpty() ? spots : List.of(spots.getLast());
+  }
+
+  /** A file that is used again still has batches of an earlier segment. */
+  private List<Written> batches() {
+    List<Written> batches = new ArrayList<>();
+    long segment = files.firstSegment();
+    long sequence = 0;
+    for (FileId file : files.segments()) {
+      long offset = 0;
+      DiskSectors.Batch batch = sectors.readBatch(image, file, offset);
+      while (batch != null
+          && batch.payload().getLong(48) == segment
+          && batch.payload().getLong(16) > sequence) {
+        batches.add(new Written(new Spot(file, offset, batch.bytes()), batch.payload()));
+        sequence = batches.getLast().sequence();
+        offset += batch.bytes();
+        batch = sectors.readBatch(image, file, offset);
+      }
+      segment++;
+    }
+    return batches;
+  }
+
+  /** The page where the next batch will begin, and all the rest. */
+  private List<Spot> unused() {
+    List<Written> batches = batches();
+    if (batches.isEmpty()) {
+      return List.of();
+    }
+    Spot last = batches.getLast().spot;
+    long rest = image.sizeBytes(last.file()) - last.end();
+    return rest == 0
+        ? List.of()
+        : List.of(
+            new Spot(last.file(), last.end(), PAGE_BYTES), new Spot(last.file(), last.end(), rest));
+  }
+
+  /** An intact copy in a file of the superblock; the newest has the age 0. */
+  private List<Spot> copy(int id, int age) {
+    FileId file = new FileId(FileId.Kind.SUPERBLOCK, id);
+    List<Written> copies = new ArrayList<>();
+    for (long offset = 0; offset < 2 * SLOT_BYTES; offset += SLOT_BYTES) {
+      DiskSectors.Batch copy = DiskSectors.ofSuperblock().readBatch(image, file, offset);
+      if (copy != null) {
+        copies.add(new Written(new Spot(file, offset, copy.bytes()), copy.payload()));
+      }
+    }
+    copies.sort(Comparator.comparingLong(Written::sequence).reversed());
+    return copies.stream().skip(age).limit(1).map(Written::spot).toList();
+  }
+
+  private List<Spot> snapshots(Site site, int group) {
+    List<Spot> spots = new ArrayList<>();
+    for (FileId file : filesOf(FileId.Kind.SNAPSHOT.code(), group)) {
+      files.readSnapshot((int) (file.id() >>> 8));
+      if (file.equals(files.snapshotFile()) == (site == Site.OLDER_SNAPSHOT)) {
+        continue;
+      }
+      if (site != Site.SNAPSHOT_BODY) {
+        spots.add(new Spot(file, 0, SECTOR_BYTES));
+      } else if (sectors.readSnapshotHeader(image, file)) {
+        long bytes = sectors.payload().getLong(56) + sectors.payload().getLong(72);
+        spots.add(new Spot(file, PAGE_BYTES, Math.ceilDiv(bytes, PAYLOAD_BYTES) * SECTOR_BYTES));
+      }
+    }
+    spots.removeIf(spot -> spot.bytes() == 0);
+    return spots;
+  }
+
+  /** The body is taken to be the first page behind the header. */
+  private List<Spot> parked(Site site, int group) {
+    return filesOf(PARKED_KIND, group).stream()
+        .map(file -> new Spot(file, site == Site.PARKED_HEADER ? 0 : PAGE_BYTES, SECTOR_BYTES))
+        .toList();
+  }
+
+  private List<FileId> filesOf(int kind, int group) {
+    List<FileId> found = new ArrayList<>();
+    for (FileId file : image.files()) {
+      long owner = file.id() >>> 8;
+      boolean isMeant =
+          group == PlannedDamage.ANY_GROUP
+              ? owner != 0 && owner != Config.LOCAL_GROUP
+              : owner == group;
+      if (isMeant && file.kind().code() == kind && image.sizeBytes(file) > 0) {
+        found.add(file);
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,59 @@
+package io.apexkv.sim.oracle;
+
+import io.apexkv.kernel.FileId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one node had on its disk while the simulator's damage lay there. The node may have lost that
+ * without a fault of its own, and a leader may still count its old acknowledgements.
+ */
+final class TakenCopies {
+
+  private final List<DiskLog> logs = new ArrayList<>();
+
+  /** The groups whose own files were damaged: snapshots, or parked entries. */
+  private final SortedSet<Integer> groupsWithoutBase = new TreeSet<>();
+
+  /** Whether the disk had damage when it was last looked at. */
+  private boolean isAtRisk;
+
+  /** Nobody changes this log any more. These files of its disk have damage. */
+  void note(DiskLog log, List<FileId> damaged) {
+    isAtRisk = !damaged.isEmpty();
+    if (isAtRisk) {
+      logs.add(log);
+    }
+    for (FileId file : damaged) {
+      if (file.kind() != FileId.Kind.WAL && file.kind() != FileId.Kind.SUPERBLOCK) {
+        groupsWithoutBase.add((int) (file.id() >>> 8));
+      }
+    }
+  }
+
+  /** Whether a repair may have given up entries since the disk was last looked at. */
+  boolean isAtRisk() {
+    return isAtRisk;
+  }
+
+  /** Whether a replica had the entries of a history up to an index. */
+  boolean had(int group, long replica, LogChain history, long index) {
+    return logs.stream()
+        .anyMatch(log -> log.replica(group) == replica && log.of(group).agrees(history, index));
+  }
+
+  /** A log that had this entry, if damage has hit the files that held it; else null. */
+  @Nullable LogChain base(int group, long index, long term) {
+    if (groupsWithoutBase.contains(group)) {
+      for (DiskLog log : logs.reversed()) {
+        if (log.of(group).has(index, term)) {
+          return log.of(group);
+        }
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,24 @@
+package io.apexkv.sim.plan;
+
+/** What damage does to a {@link Site}. A sector stays damaged until it is written again. */
+public enum Harm {
+  /** One bit of one sector flips. */
+  FLIPPED,
+  /** One sector reads as zeros. */
+  ZEROED,
+  /** All sectors of the site read as zeros. */
+  ERASED,
+  /** Each read that includes one sector fails. */
+  UNREADABLE,
+  /** One sector has what was written to another place of the disk. */
+  MISDIRECTED,
+  /** The file ends before the site does. A write behind its end extends it, with zeros between. */
+  TRUNCATED,
+  /** The file is gone. A process that has written to the log or a superblock keeps it open. */
+  MISSING;
+
+  /** The name in plans. */
+  public String label() {
+    return FaultKind.labelOf(name());
+  }
+}

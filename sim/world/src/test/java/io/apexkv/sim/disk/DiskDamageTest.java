@@ -1,0 +1,122 @@
+package io.apexkv.sim.disk;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.sim.event.EventQueue;
+import io.apexkv.sim.event.Latency;
+import io.apexkv.sim.event.Luck;
+import io.apexkv.sim.plan.Harm;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class DiskDamageTest implements DiskListener {
+
+  private static final int PAGE = DurableImage.PAGE_BYTES;
+  private static final FileId FILE = new FileId(FileId.Kind.WAL, 1);
+  private static final Spot MIDDLE = new Spot(FILE, PAGE, PAGE);
+
+  private final EventQueue queue = new EventQueue();
+  private final SimDisk disk = new SimDisk(queue, new Luck(1), 1, new Latency(1000, 1, 0, 1));
+  private DiskStatus status = DiskStatus.OK;
+
+  DiskDamageTest() {
+    disk.attach(this);
+    disk.install(
+        FILE, ByteBuffer.allocate(3 * PAGE).put(page(0)).put(page(1)).put(page(2)).array());
+  }
+
+  @ParameterizedTest
+  @EnumSource(Harm.class)
+  void onlyTheNodeSeesDamage(Harm harm) {
+    disk.damage().strike(harm, MIDDLE, new Prng(1));
+    assertFalse(reads(1, page(1)));
+    assertEquals(harm != Harm.MISSING, reads(0, page(0)));
+    assertArrayEquals(page(1), disk.page(FILE, PAGE));
+    assertEquals(List.of(FILE), disk.damage().files());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "MISSING", mode = EnumSource.Mode.EXCLUDE)
+  void aDurableWriteMendsItsSectors(Harm harm) {
+    disk.damage().strike(harm, MIDDLE, new Prng(1));
+    write(1, true);
+    assertTrue(reads(1, page(1)));
+    assertFalse(disk.damage().touches(MIDDLE));
+  }
+
+  @Test
+  void aLossOfPowerMayBringDamageBack() {
+    TreeSet<Boolean> outcomes = new TreeSet<>();
+    for (int round = 0; round < 20; round++) {
+      disk.damage().strike(Harm.UNREADABLE, MIDDLE, new Prng(1));
+      write(1, false);
+      assertTrue(reads(1, page(1)) && disk.damage().touches(MIDDLE));
+      disk.losePower();
+      disk.attach(this);
+      outcomes.add(reads(1, page(1)));
+    }
+    assertEquals(2, outcomes.size());
+  }
+
+  @Test
+  void aWriteBehindTheEndLeavesZerosBeforeIt() {
+    disk.damage().strike(Harm.TRUNCATED, MIDDLE, new Prng(1));
+    write(2, true);
+    assertTrue(reads(1, new byte[PAGE]) && reads(2, page(2)));
+    assertTrue(disk.damage().touches(MIDDLE));
+  }
+
+  @Test
+  void aMissingLogStaysOpenUntilItsProcessEnds() {
+    write(0, true);
+    disk.damage().strike(Harm.MISSING, MIDDLE, new Prng(1));
+    assertTrue(reads(1, page(1)));
+    assertEquals(List.of(), disk.files());
+    disk.crash();
+    disk.attach(this);
+    assertFalse(reads(1, page(1)));
+    assertEquals(DiskStatus.NO_SUCH_FILE, status);
+  }
+
+  private static byte[] page(int number) {
+    byte[] page = new byte[PAGE];
+    Arrays.fill(page, (byte) (1 + number));
+    return page;
+  }
+
+  private void write(int number, boolean durable) {
+    ByteBuffer buffer = ByteBuffer.wrap(page(number));
+    disk.write(queue.nowNanos(), 1, FILE, (long) number * PAGE, buffer, 0, PAGE, durable);
+    queue.step();
+  }
+
+  private boolean reads(int number, byte[] expected) {
+    ByteBuffer buffer = ByteBuffer.allocate(PAGE);
+    disk.read(queue.nowNanos(), 2, FILE, (long) number * PAGE, buffer, 0, PAGE);
+    queue.step();
+    return status == DiskStatus.OK && Arrays.equals(expected, buffer.array());
+  }
+
+  @Override
+  public void diskDone(long ticket, DiskStatus ended, @Nullable ByteBuffer buffer, int length) {
+    status = ended;
+  }
+
+  @Override
+  public void becameDurable(FileId file, long offset, int length) {}
+
+  @Override
+  public void synced(FileId file) {}
+}
