@@ -54,7 +54,9 @@ services:
   prometheus:
     image: docker.io/prom/prometheus:v3.5.0
     ports: ["127.0.0.1:9090:9090"]
-    volumes: ["./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro"]
+    volumes:
+      - ./compose/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./alerts.yml:/etc/prometheus/alerts.yml:ro
 
   grafana:
     image: docker.io/grafana/grafana:12.1.0

@@ -20,6 +20,18 @@ public record DamagePlace(DamagedPart part, @Nullable FileId file) {
     return (long) part.ordinal() << PART_SHIFT | ofFile;
   }
 
+  /** Whether this version knows the part in a {@link #code}. */
+  static boolean isKnown(long code) {
+    return code >>> PART_SHIFT < DamagedPart.values().length;
+  }
+
+  /** Whether a damage here that was reported with this group is a Raft group's, not the node's. */
+  public boolean isOfGroup(long group) {
+    return group != Config.LOCAL_GROUP
+        && part != DamagedPart.SUPERBLOCK
+        && (part != DamagedPart.LOG || group != 0);
+  }
+
   /** The place with this {@link #code}. */
   public static DamagePlace of(long code) {
     DamagedPart part = DamagedPart.values()[(int) (code >>> PART_SHIFT)];

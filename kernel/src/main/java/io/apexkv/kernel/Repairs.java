@@ -1,5 +1,7 @@
 package io.apexkv.kernel;
 
+import io.apexkv.kernel.RepairReport.OpenDamage;
+import io.apexkv.kernel.RepairReport.Scrubs;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,9 +101,9 @@ public final class Repairs {
     }
   }
 
-  /** A scrub is under way, and has read so many bytes. The first call begins it. */
+  /** A scrub is under way, and has read so many bytes. Fewer than before begin a new one. */
   public void scrubbing(long readBytes, long totalBytes) {
-    if (!isScrubbing) {
+    if (!isScrubbing || readBytes < scrubReadBytes) {
       isScrubbing = true;
       scrubBeganNanos = clock.nowNanos();
     }
@@ -111,7 +113,9 @@ public final class Repairs {
 
   /** A scrub has read all files, which have so many bytes. */
   public void scrubbed(long bytes) {
-    scrubbing(bytes, bytes);
+    scrubBeganNanos = isScrubbing ? scrubBeganNanos : clock.nowNanos();
+    scrubReadBytes = bytes;
+    scrubTotalBytes = bytes;
     isScrubbing = false;
     scrubs++;
     lastScrubWallMillis = clock.wallMillis();
@@ -147,6 +151,21 @@ public final class Repairs {
     return List.copyOf(open);
   }
 
+  /** What clients are told. */
+  public RepairReport report(List<Integer> laggingPeers) {
+    List<OpenDamage> damages = new ArrayList<>();
+    for (Open one : open.subList(0, Math.min(open.size(), RepairReport.MOST_DAMAGES))) {
+      long ageMillis = millisSince(one.sinceNanos());
+      damages.add(new OpenDamage(one.place(), one.group(), one.offset(), ageMillis, one.isStuck()));
+    }
+    long scrubAgeMillis =
+        lastScrubWallMillis == 0
+            ? Scrubs.NEVER
+            : Math.max(0, clock.wallMillis() - lastScrubWallMillis);
+    Scrubs told = new Scrubs(scrubs, isScrubbing, scrubReadBytes, scrubTotalBytes, scrubAgeMillis);
+    return new RepairReport(foundCount(), repairedCount, damages, told, laggingPeers);
+  }
+
   /** Damages that were found, whether they are open or repaired. */
   public long foundCount() {
     return repairedCount + open.size();
@@ -163,16 +182,6 @@ public final class Repairs {
 
   public boolean isScrubbing() {
     return isScrubbing;
-  }
-
-  /** What the scrub under way has read, or else the last one. */
-  public long scrubReadBytes() {
-    return scrubReadBytes;
-  }
-
-  /** What that scrub has to read in all. */
-  public long scrubTotalBytes() {
-    return scrubTotalBytes;
   }
 
   /** When the last scrub ended, in Unix time; 0 if none is known. */

@@ -2,8 +2,10 @@ package io.apexkv.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,26 @@ class RepairsTest {
     assertFalse(repairs.isScrubbing());
     assertEquals(List.of("SCRUBBED 0 3"), traced());
     assertEquals(53, repairs.lastScrubWallMillis());
+  }
+
+  @Test
+  void aReportSurvivesTheWireAndLaterFieldsButNoCut() {
+    time.set(1_000_000, 50);
+    repairs.found(DamagedPart.LOG, 0, FIRST, 512);
+    repairs.stuck(DamagedPart.STATE, 3);
+    repairs.scrubbed(100);
+    time.set(6_000_000, 57);
+    repairs.scrubbing(10, 200);
+    RepairReport report = repairs.report(List.of(2));
+    assertEquals(new RepairReport.Scrubs(1, true, 10, 200, 7), report.scrubs());
+    assertEquals(5, report.damages().getFirst().ageMillis());
+
+    ByteBuffer bytes = report.encode();
+    ByteBuffer longer = ByteBuffer.allocate(bytes.limit() + 9).put(bytes.duplicate()).clear();
+    assertEquals(report, RepairReport.decode(longer));
+    for (int length = 0; length < bytes.limit(); length++) {
+      assertNull(RepairReport.decode(bytes.slice(0, length)));
+    }
   }
 
   @Test

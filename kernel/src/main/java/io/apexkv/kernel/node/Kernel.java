@@ -32,6 +32,7 @@ import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.Descriptions;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
+import io.apexkv.kernel.commands.RepairRequests;
 import io.apexkv.kernel.commands.Requests;
 import io.apexkv.kernel.commands.RescueRequests;
 import io.apexkv.kernel.commands.SessionRequests;
@@ -234,6 +235,7 @@ public final class Kernel implements Inputs {
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
             new SessionRequests(limits, admission, answers, routes),
             watches,
+            new RepairRequests(answers, repairs),
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
             new BackupRequests(clock, life, answers, routes, snapshots, transfers),
             new ClusterRequests(

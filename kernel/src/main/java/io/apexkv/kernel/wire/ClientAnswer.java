@@ -54,5 +54,8 @@ public final class ClientAnswer {
   /** What a node says of itself in a handshake. */
   public static final int CLAIM = 0x38;
 
+  /** What a node tells of its damage, repairs and scrubs. */
+  public static final int REPAIRS = 0x39;
+
   private ClientAnswer() {}
 }

@@ -73,5 +73,8 @@ public final class ClientCommand {
   /** A transaction whose clauses were stored before: see {@link LongTxn}. */
   public static final int LONG_TXN = 0x46;
 
+  /** Asks a node about its damage, repairs and scrubs. */
+  public static final int GET_REPAIRS = 0x47;
+
   private ClientCommand() {}
 }

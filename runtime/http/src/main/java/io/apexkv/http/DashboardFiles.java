@@ -21,6 +21,7 @@ final class DashboardFiles {
           "main.js",
           "cluster.js",
           "keyspaces.js",
+          "repairs.js",
           "ring.js",
           "charts.js",
           "rates.js",

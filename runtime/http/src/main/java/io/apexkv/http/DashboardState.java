@@ -96,7 +96,23 @@ final class DashboardState {
     ArrayNode details = json.putArray("details");
     asked.forEach(answer -> answer.join().ifPresent(details::add));
     quorum.join().ifPresent(told -> json.set("quorum", told));
+    json.putArray("repairs").addAll(repairs(nodes));
     return json;
+  }
+
+  /** Asked last, so that the connections are not counted, and only of nodes that have answered. */
+  private List<ObjectNode> repairs(JsonNode nodes) {
+    var asked =
+        nodes
+            .valueStream()
+            .filter(one -> one.has("groups"))
+            .map(one -> new Member(one.path("node").asInt(), one.path("address").asString()))
+            .map(
+                member ->
+                    CompletableFuture.supplyAsync(
+                        () -> NodeRepairs.forDashboard(node, member), Thread::startVirtualThread))
+            .toList();
+    return asked.stream().flatMap(answer -> answer.join().stream()).toList();
   }
 
   /** The groups in their order on the ring. */

@@ -4,6 +4,7 @@ import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
 import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.map.KeyspaceCodec;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.MapCodec;
@@ -123,6 +124,20 @@ public final class NodeConnection implements AutoCloseable {
         answer.code() == ClientAnswer.KEYSPACES
             ? KeyspaceCodec.decodeReport(answer.payload(), 0, answer.payload().limit())
             : null;
+    if (report == null) {
+      throw new ProtocolException(answer.message());
+    }
+    return report;
+  }
+
+  /** Asks about the node's damage, repairs and scrubs. A release does not know this. */
+  public RepairReport repairs() throws IOException {
+    return repairsIn(ask(ClientCommand.GET_REPAIRS));
+  }
+
+  private static RepairReport repairsIn(AnswerFrame answer) throws ProtocolException {
+    RepairReport report =
+        answer.code() == ClientAnswer.REPAIRS ? RepairReport.decode(answer.payload()) : null;
     if (report == null) {
       throw new ProtocolException(answer.message());
     }

@@ -26,6 +26,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -62,6 +63,9 @@ final class NodeScrape {
     description
         .flatMap(_ -> keyspaces.get())
         .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
+    description
+        .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairScrape(report, told)))
+        .ifPresent(repairs -> scrape.metrics.addAll(repairs.metrics()));
     return new MetricSnapshots(scrape.metrics);
   }
 
@@ -152,6 +156,9 @@ final class NodeScrape {
         "The part of --memory that the node has taken.",
         node.meters().memoryBytes());
     gauge("memory_budget_bytes", "The value of --memory.", node.settings().memoryBytes());
+    File directory = node.settings().dataDirectory().toFile();
+    gauge("disk_size_bytes", "Size of the data's file system.", directory.getTotalSpace());
+    gauge("disk_free_bytes", "What the node may still write there.", directory.getUsableSpace());
   }
 
   private void state(ClusterDescription told) {
@@ -208,12 +215,15 @@ final class NodeScrape {
   }
 
   private void gauge(String name, String help, long value) {
-    metrics.add(
-        GaugeSnapshot.builder()
-            .name(PREFIX + name)
-            .help(help)
-            .dataPoint(level(Labels.EMPTY, (double) value))
-            .build());
+    metrics.add(gaugeOf(name, help, (double) value));
+  }
+
+  static MetricSnapshot gaugeOf(String name, String help, double value) {
+    return GaugeSnapshot.builder()
+        .name(PREFIX + name)
+        .help(help)
+        .dataPoint(level(Labels.EMPTY, value))
+        .build();
   }
 
   private void counter(String name, String help, long value) {

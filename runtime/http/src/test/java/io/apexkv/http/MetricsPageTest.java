@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -55,8 +56,8 @@ class MetricsPageTest {
           fillers++;
         }
       }
-      // Groups are missing if the node did not describe itself in time.
-      for (int tries = 0; tries < 20 && !text.contains("apexkv_group_role{"); tries++) {
+      // Groups and damages are missing if the node did not answer in time.
+      for (int tries = 0; tries < 20 && !text.contains("apexkv_damages_open{"); tries++) {
         text = node.ask("GET /metrics").body();
         Thread.sleep(100L * tries);
       }
@@ -111,6 +112,16 @@ class MetricsPageTest {
   }
 
   @Test
+  void anIntactNodeReportsNoDamage() {
+    assertEquals(0, value("damages_found_total"));
+    assertEquals(0, value("damages_stuck{part='local_group'}"));
+    assertEquals(0, value("peer_lagging{peer='1'}"));
+    assertTrue(value("scrub_age_seconds") >= 0);
+    assertTrue(value("disk_free_bytes") > 0);
+    assertTrue(value("disk_free_bytes") < value("disk_size_bytes"));
+  }
+
+  @Test
   void keyspacesAndClocksAreReported() {
     assertEquals(11, value("keyspace_keys{keyspace='carts'}"));
     assertEquals(12, value("keyspace_tombstones{keyspace='carts'}"));
@@ -134,8 +145,9 @@ class MetricsPageTest {
   }
 
   @Test
-  void grafanaAndTheDocsNameOnlyMetricsThatExist() throws IOException {
-    for (String file : List.of("deploy/grafana-dashboard.json", "docs/reference/http.md")) {
+  void grafanaTheAlertsAndTheDocsNameOnlyMetricsThatExist() throws IOException {
+    for (String file :
+        List.of("deploy/grafana-dashboard.json", "deploy/alerts.yml", "docs/reference/http.md")) {
       Matcher name = Pattern.compile("apexkv_\\w+").matcher(Files.readString(ROOT.resolve(file)));
       while (name.find()) {
         assertTrue(
@@ -146,16 +158,28 @@ class MetricsPageTest {
 
   @Test
   void promtoolHasNoComplaint() throws Exception {
+    assertEquals("", promtool(text, "check", "metrics"));
+  }
+
+  @Test
+  void theAlertRulesPassTheirTests() throws Exception {
+    promtool("", "check", "config", ROOT.resolve("deploy/prometheus.yml").toString());
+    promtool("", "test", "rules", ROOT.resolve("deploy/alerts.test.yml").toString());
+  }
+
+  /** Runs it, and returns its output. It must succeed. */
+  private static String promtool(String input, String... arguments) throws Exception {
     String program = System.getProperty("apex.promtool", "/usr/bin/promtool");
     assumeTrue(
         Files.isExecutable(Path.of(program)),
         "no promtool here: install Debian's package prometheus, or set -Dapex.promtool=PROGRAM");
-    Process check =
-        new ProcessBuilder(program, "check", "metrics").redirectErrorStream(true).start();
+    List<String> command = Stream.concat(Stream.of(program), Stream.of(arguments)).toList();
+    Process check = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (OutputStream in = check.getOutputStream()) {
-      in.write(text.getBytes(UTF_8));
+      in.write(input.getBytes(UTF_8));
     }
-    assertEquals("", new String(check.getInputStream().readAllBytes(), UTF_8));
-    assertEquals(0, check.waitFor());
+    String said = new String(check.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, check.waitFor(), said);
+    return said;
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.cli.repl;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.MetricsTable;
+import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.status.StatusJson;
 import io.apexkv.cli.status.StatusTable;
 import io.apexkv.cli.text.Amounts;
@@ -218,12 +219,13 @@ final class Interpreter {
       return silence();
     }
     KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
+    RepairSurvey repairs = view.surveyRepairs();
     if (form == Form.JSON) {
-      screen.say(StatusJson.of(view, survey));
+      screen.say(StatusJson.of(view, survey, repairs));
     } else {
-      new StatusTable(view, target.address() == null, screen).print(survey);
+      new StatusTable(view, target.address() == null, screen).print(survey, repairs);
     }
-    return view.health().with(survey).isHealthy() ? Result.FINE : Result.NO;
+    return view.health().with(survey).with(repairs).isHealthy() ? Result.FINE : Result.NO;
   }
 
   private Result silence() {

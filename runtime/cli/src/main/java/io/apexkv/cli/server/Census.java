@@ -6,6 +6,7 @@ import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.NodeOrigin;
 import io.apexkv.cli.status.NodeProbe;
 import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.http.NodeConnection;
@@ -147,6 +148,13 @@ record Census(List<Voice> voices) implements Liveness.Seen {
       }
     }
     return new KeyspaceSurvey(map().keyspaces().rows(), reports);
+  }
+
+  /** Asks the servers about their damage, repairs and scrubs. */
+  RepairSurvey repairs() {
+    Map<Integer, String> addresses = new TreeMap<>();
+    voices.forEach(voice -> addresses.put(voice.description.node(), voice.address));
+    return RepairSurvey.take(addresses);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.status.KeyspaceState;
 import io.apexkv.cli.status.KeyspaceSurvey;
+import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.Assignment;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "apex explain [OPTIONS] [KEY | key KEY | group N | server N | keyspace NAME]",
     description = {
       "Says why a group has no leader, why its last election happened, or where a key lives.",
-      "Without an argument it explains the groups that have no leader, and the keyspaces that miss"
-          + " copies."
+      "Without an argument it explains the groups that have no leader, open damage, and the"
+          + " keyspaces that miss copies."
     },
     exitCodeList = {ExitCodes.OK_TEXT, MapCommand.NO_ANSWER_TEXT, ExitCodes.WRONG_USE_TEXT},
     footer = {
@@ -145,7 +146,7 @@ public final class ExplainCommand extends MapCommand {
     if (!introduction.isEmpty()) {
       sentences.add(introduction);
     }
-    GroupStory story = GroupStory.of(Testimony.take(census, group), census);
+    GroupStory story = GroupStory.of(Testimony.take(census, group), census, census.repairs());
     sentences.addAll(story.sentences());
     if (group != ClusterMap.GROUP) {
       sentences.addAll(new PartitionStory(census.map().assignment(group), census).sentences());
@@ -155,7 +156,11 @@ public final class ExplainCommand extends MapCommand {
 
   private void explainServer(Census census, int server) {
     ServerStory story = new ServerStory(server, census);
-    tell(story.facts(), story.sentences());
+    RepairSurvey repairs = census.repairs().of(server);
+    List<String> sentences = new ArrayList<>(story.sentences());
+    sentences.addAll(asSentences(repairs.troubles("server")));
+    sentences.addAll(asSentences(repairs.history("server")));
+    tell(repairs.addTo(story.facts(), server), sentences);
   }
 
   private void explainAll(Census census) {
@@ -165,10 +170,12 @@ public final class ExplainCommand extends MapCommand {
             .filter(said -> said.leader().isEmpty() && !said.reports().isEmpty())
             .toList();
     List<String> sentences = new ArrayList<>();
+    RepairSurvey repairs = census.repairs();
     Map<String, List<Long>> byReason = new LinkedHashMap<>();
     for (Testimony said : leaderless) {
       byReason
-          .computeIfAbsent(GroupStory.of(said, census).whyNoLeader(), any -> new ArrayList<>())
+          .computeIfAbsent(
+              GroupStory.of(said, census, repairs).whyNoLeader(), any -> new ArrayList<>())
           .add(said.group());
     }
     byReason.forEach(
@@ -184,6 +191,7 @@ public final class ExplainCommand extends MapCommand {
       sentences.add("Every group has a leader.");
       sentences.addAll(new Outlook(census).sentences());
     }
+    sentences.addAll(asSentences(repairs.troubles("server")));
     KeyspaceSurvey survey = census.keyspaces();
     survey.states().forEach(state -> sentences.addAll(new KeyspaceStory(state).troubles()));
     if (!survey.keyspaces().isEmpty() && survey.withoutQuorum().isEmpty()) {
@@ -193,8 +201,15 @@ public final class ExplainCommand extends MapCommand {
     tell(
         new Facts()
             .add("leaderless", leaderless.stream().map(Testimony::group).toList())
-            .add("keyspacesWithoutQuorum", survey.withoutQuorum()),
+            .add("keyspacesWithoutQuorum", survey.withoutQuorum())
+            .add("damaged", repairs.nodesWith(_ -> true)),
         sentences);
+  }
+
+  private static List<String> asSentences(List<String> remarks) {
+    return remarks.stream()
+        .map(remark -> Character.toUpperCase(remark.charAt(0)) + remark.substring(1) + ".")
+        .toList();
   }
 
   private void tell(Facts facts, List<String> sentences) {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.server;
 
+import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.kernel.map.ClusterMap;
@@ -15,15 +16,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Says who leads a group and why, or why nobody does.
  *
  * @param connected by server that answers: the servers to which it has a connection
+ * @param damaged the servers that have an open damage in the data of this group
  */
-record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> connected) {
+record GroupStory(
+    Testimony said, ClusterMap map, Map<Integer, List<Integer>> connected, List<Integer> damaged) {
 
-  static GroupStory of(Testimony said, Census census) {
+  static GroupStory of(Testimony said, Census census, RepairSurvey repairs) {
     return new GroupStory(
         said,
         census.map(),
@@ -32,7 +36,8 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
                 Collectors.toMap(
                     voice -> voice.description().node(),
                     voice -> voice.report().connected(),
-                    (one, same) -> one)));
+                    (one, same) -> one)),
+        repairs.nodesWith(damage -> damage.concerns(said.group())));
   }
 
   List<String> sentences() {
@@ -48,6 +53,9 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
     trouble(sentences, GroupReport.LOADING, "a snapshot is being loaded");
     trouble(sentences, GroupReport.DISK_FULL, "the disk is full; make room");
     trouble(sentences, GroupReport.DISK_HANGS, "the disk hangs");
+    if (!damaged.isEmpty() && said.leader().isPresent()) {
+      sentences.add("On " + Amounts.numbered("server", damaged) + ": a damage is being repaired.");
+    }
     return sentences;
   }
 
@@ -123,6 +131,16 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
       return "Enough voters run, but none is connected to a majority. Check the network between"
           + " them; 'apex server list' shows the missing connections.";
     }
+    List<Integer> unfit = Stream.concat(silent.stream(), damaged.stream()).toList();
+    if (!hasMajorityWithout(unfit)) {
+      return "Damage on "
+          + Amounts.numbered("server", damaged)
+          + " leaves too few intact voters, and a leader without them could lose writes. "
+          + (silent.isEmpty()
+              ? "If that lasts"
+              : "Start " + Amounts.numbered("server", silent) + " again. If that is impossible")
+          + ", 'apex refound' goes on, and may lose writes.";
+    }
     if (!said.canElectWithout(silent, map)) {
       return "After a crash with unsafe durability, "
           + Amounts.numbered("server", said.inDoubt())
@@ -160,6 +178,7 @@ record GroupStory(Testimony said, ClusterMap map, Map<Integer, List<Integer>> co
         .add("group", said.group())
         .add("leader", said.leader().orElse(0))
         .add("voters", voters())
+        .add("damaged", damaged)
         .add("servers", said.reports().keySet().stream().map(this::facts).toList());
   }
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * What is known of a cluster's nodes at one moment.
@@ -203,6 +204,14 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
       survey = surveyKeyspaces();
     }
     return survey;
+  }
+
+  /** Asks the nodes that answer about their damage, repairs and scrubs. */
+  public RepairSurvey surveyRepairs() {
+    return RepairSurvey.take(
+        nodes.stream()
+            .filter(node -> node.description() != null)
+            .collect(Collectors.toMap(NodeView::node, NodeView::address)));
   }
 
   /** Why a node that is down has halted, if it has. */

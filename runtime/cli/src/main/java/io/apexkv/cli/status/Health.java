@@ -188,6 +188,13 @@ public record Health(
     return new Health(worse, members, serving, whole, shortage, refusing, leaderless);
   }
 
+  /** The same with open damage and peers that lag, which make a healthy cluster degraded. */
+  public Health with(RepairSurvey repairs) {
+    return level != Level.HEALTHY || repairs.isWell()
+        ? this
+        : new Health(Level.DEGRADED, members, serving, whole, shortage, refusing, leaderless);
+  }
+
   /** Whether nothing is wrong. */
   public boolean isHealthy() {
     return level == Level.HEALTHY && shortage == null;

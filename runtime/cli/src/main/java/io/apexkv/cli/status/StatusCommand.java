@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:Healthy: every node serves, and every group has a leader that all follow.",
       "1:Not healthy: a node does not take part, a group has no leader, a keyspace has no quorum,"
-          + " or disk, log or memory is full. Or too few nodes answer to tell.",
+          + " disk, log or memory is full, or a damage is not repaired yet. Or too few nodes answer"
+          + " to tell.",
       ExitCodes.WRONG_USE_TEXT
     },
     footer = {
@@ -63,13 +64,14 @@ public final class StatusCommand extends ApexCommand {
     List<String> given = Stream.concat(addresses.stream(), servers.stream()).toList();
     ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
     KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
+    RepairSurvey repairs = view.surveyRepairs();
     if (json) {
-      screen.say(StatusJson.of(view, survey));
+      screen.say(StatusJson.of(view, survey, repairs));
     } else {
       int columns = TerminalWidth.of(screen);
-      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey);
+      new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey, repairs);
     }
-    return view.health().with(survey).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
+    return view.health().with(survey).with(repairs).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private ClusterView local() throws IOException {

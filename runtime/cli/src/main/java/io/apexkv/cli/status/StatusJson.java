@@ -15,16 +15,17 @@ public final class StatusJson {
 
   /** The line. */
   public static String of(ClusterView view) {
-    return of(view, view.surveyKeyspaces());
+    return of(view, view.surveyKeyspaces(), RepairSurvey.NONE);
   }
 
-  /** The same with what the nodes have said of the quorum keyspaces. */
-  public static String of(ClusterView view, KeyspaceSurvey survey) {
-    return JsonLine.object(json -> write(view, survey, json));
+  /** The same with what the nodes have said of the quorum keyspaces, and of damage. */
+  public static String of(ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs) {
+    return JsonLine.object(json -> write(view, survey, repairs, json));
   }
 
-  private static void write(ClusterView view, KeyspaceSurvey survey, JsonGenerator json) {
-    Health health = view.health().with(survey);
+  private static void write(
+      ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs, JsonGenerator json) {
+    Health health = view.health().with(survey).with(repairs);
     json.writeStringProperty("health", word(health));
     json.writeNumberProperty("members", health.members());
     json.writeNumberProperty("serving", health.serving());
@@ -40,6 +41,7 @@ public final class StatusJson {
     for (NodeView node : view.nodes()) {
       json.writeStartObject();
       write(node, json);
+      repairs.addTo(new Facts(), node.node()).write(json);
       view.haltOf(node.node())
           .ifPresent(halt -> json.writeNumberProperty("exitCode", halt.exitCode()));
       json.writeEndObject();

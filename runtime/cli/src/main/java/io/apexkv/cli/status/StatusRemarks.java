@@ -7,6 +7,7 @@ import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.Style;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.server.disk.MemoryFileSystem;
@@ -38,16 +39,20 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   }
 
   /** The verdict first, then what there is to know or do of each node. */
-  List<String> all(KeyspaceSurvey survey) {
+  List<String> all(KeyspaceSurvey survey, RepairSurvey repairs) {
     List<String> remarks = new ArrayList<>();
-    remarks.add(verdict(view.health().with(survey), survey.withoutQuorum()));
-    remarks.addAll(durability(view, screen));
+    remarks.add(verdict(view.health().with(survey).with(repairs), survey.withoutQuorum()));
+    remarks.addAll(stoppedByDamage(repairs));
+    remarks.addAll(repairs.troubles("node"));
+    List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
+    remarks.addAll(durability(view, screen, damaged));
     remarks.addAll(moves(view, local ? toPaste : " --servers HOST:PORT"));
     remarks.addAll(keyspaces(survey));
     view.serving().stream()
         .filter(told -> told.snapshotBytes() > 0)
         .max(Comparator.comparingLong(told -> told.logBytes() + told.snapshotBytes()))
         .ifPresent(told -> remarks.add(diskUse(told)));
+    remarks.addAll(repairs.history("node"));
     if (local) {
       remarks.addAll(starts());
     }
@@ -70,6 +75,25 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       }
     }
     return remarks;
+  }
+
+  /** The groups without a leader in which too few voters are free of damage. */
+  private List<String> stoppedByDamage(RepairSurvey repairs) {
+    List<Long> stopped = new ArrayList<>();
+    for (long group : view.health().leaderless()) {
+      List<Integer> damaged = repairs.nodesWith(damage -> damage.concerns(group));
+      List<Integer> intact = nodes(view, told -> !damaged.contains(told.node()));
+      if (!damaged.isEmpty() && !view.quorums().isMajority(group, intact)) {
+        stopped.add(group);
+      }
+    }
+    if (stopped.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        screen.paint(Style.BAD, "damage stops " + RepairSurvey.named(stopped))
+            + ": too few intact nodes answer; see ./apex explain"
+            + (local ? toPaste : " --servers HOST:PORT"));
   }
 
   /** How to start the nodes that are down. {@code up} would also start those that have halted. */
@@ -110,6 +134,13 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
 
   /** Which nodes can lose acknowledged writes, and which may have lost some; mostly nothing. */
   public static List<String> durability(ClusterView view, Screen screen) {
+    return durability(view, screen, List.of());
+  }
+
+  /**
+   * @param damaged nodes whose doubt has another cause, and its own remark
+   */
+  private static List<String> durability(ClusterView view, Screen screen, List<Integer> damaged) {
     List<String> remarks = new ArrayList<>();
     List<Integer> unsafe =
         nodes(view, told -> told.durability() == ClusterDescription.Durability.UNSAFE);
@@ -130,7 +161,11 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + MemoryFileSystem.WARNING);
     }
     List<Integer> inDoubt =
-        nodes(view, told -> told.groups().stream().anyMatch(GroupStatus::inDoubt));
+        nodes(
+            view,
+            told ->
+                !damaged.contains(told.node())
+                    && told.groups().stream().anyMatch(GroupStatus::inDoubt));
     if (!inDoubt.isEmpty()) {
       remarks.add(
           "in doubt after a crash: "

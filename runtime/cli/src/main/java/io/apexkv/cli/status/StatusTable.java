@@ -59,11 +59,11 @@ public final class StatusTable {
 
   /** Writes the tables, and remarks about the cluster. */
   public void print() {
-    print(view.surveyKeyspaces());
+    print(view.surveyKeyspaces(), RepairSurvey.NONE);
   }
 
-  /** The same with what the nodes have said of the quorum keyspaces. */
-  public void print(KeyspaceSurvey survey) {
+  /** The same with what the nodes have said of the quorum keyspaces, and of damage. */
+  public void print(KeyspaceSurvey survey, RepairSurvey repairs) {
     nodes().lines(screen.colour(), columns).forEach(screen::say);
     List<Long> listed = listedGroups();
     if (!listed.isEmpty()) {
@@ -75,7 +75,7 @@ public final class StatusTable {
       }
     }
     screen.say("");
-    for (String remark : new StatusRemarks(view, local, toPaste, screen).all(survey)) {
+    for (String remark : new StatusRemarks(view, local, toPaste, screen).all(survey, repairs)) {
       Paragraph.lines(remark, columns).forEach(screen::say);
     }
   }

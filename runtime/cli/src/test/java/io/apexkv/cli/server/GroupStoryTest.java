@@ -28,7 +28,9 @@ final class GroupStoryTest {
   private static String story(
       Map<Integer, GroupReport> reports, Map<Integer, List<Integer>> connected) {
     return String.join(
-        " ", new GroupStory(new Testimony(1, new TreeMap<>(reports)), MAP, connected).sentences());
+        " ",
+        new GroupStory(new Testimony(1, new TreeMap<>(reports)), MAP, connected, List.of())
+            .sentences());
   }
 
   @Test
@@ -40,6 +42,17 @@ final class GroupStoryTest {
         story(
             Map.of(1, report(1, 1, 1, 0), 2, report(2, 1, 1, 0)),
             Map.of(1, List.of(2), 2, List.of(1))));
+  }
+
+  @Test
+  void itNamesTheDamageThatStopsAGroup() {
+    GroupReport doubting = report(1, 0, 0, GroupReport.IN_DOUBT);
+    Testimony said = new Testimony(1, new TreeMap<>(Map.of(1, doubting, 2, report(2, 0, 0, 0))));
+    assertEquals(
+        "Damage on server 1 leaves too few intact voters, and a leader without them could lose"
+            + " writes. Start server 3 again. If that is impossible, 'apex refound' goes on, and"
+            + " may lose writes.",
+        new GroupStory(said, MAP, Map.of(1, List.of(2), 2, List.of(1)), List.of(1)).whyNoLeader());
   }
 
   @Test

@@ -1,5 +1,6 @@
 // Shows nodes, leaders, the ring and logs.
 import { detailOf } from "./rates.js";
+import { troubles, upkeep } from "./repairs.js";
 import { ringLegend, ringPicture } from "./ring.js";
 import { byId, bytes, clock, count, duration, element, fill, sum, whole } from "./text.js";
 
@@ -25,9 +26,10 @@ const shortages = (node) => [
   node.groups?.some((group) => group.memoryFull) && "The memory is full.",
 ].filter(Boolean);
 
-function health(nodes, leaders) {
+function health(state, leaders) {
   if (leaders.size === 0 || [...leaders.values()].includes(0)) return ["no leader", "bad"];
-  if (nodes.some((node) => node.state !== "serving" || shortages(node).length > 0)) return ["degraded", "warning"];
+  const isUnwell = (node) => node.state !== "serving" || shortages(node).length + troubles(state, node).length > 0;
+  if (state.nodes.some(isUnwell)) return ["degraded", "warning"];
   return ["healthy", "good"];
 }
 
@@ -60,7 +62,9 @@ function nodeCard(state, node, leaders) {
     node.groups
       ? facts(node, detailOf(state, node))
       : element("p", "quiet", `Node ${state.node} gets no answer from it.`),
-    ...shortages(node).map((shortage) => element("p", "bad", shortage)));
+    ...shortages(node).map((shortage) => element("p", "bad", shortage)),
+    ...troubles(state, node),
+    ...upkeep(state, node));
   card.id = `node-${node.node}`;
   card.classList.toggle("leads", led > 0);
   card.classList.toggle("away", !node.groups);
@@ -80,7 +84,7 @@ function showHealth(text, tone) {
 export function showCluster(state) {
   const leaders = leadersOf(state.nodes);
   const serving = state.nodes.filter((node) => node.state === "serving").length;
-  showHealth(...health(state.nodes, leaders));
+  showHealth(...health(state, leaders));
   byId("notice").hidden = true;
   byId("summary").textContent = [
     `${serving} of ${count(state.nodes.length, "node")} serving`,

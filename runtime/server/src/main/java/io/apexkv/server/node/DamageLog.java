@@ -1,8 +1,6 @@
 package io.apexkv.server.node;
 
-import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
-import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.FileNames;
 import org.slf4j.Logger;
@@ -57,11 +55,7 @@ final class DamageLog {
   }
 
   private static LoggingEventBuilder in(LoggingEventBuilder line, long group, DamagePlace place) {
-    boolean isOfNode =
-        group == Config.LOCAL_GROUP
-            || place.part() == DamagedPart.SUPERBLOCK
-            || (place.part() == DamagedPart.LOG && group == 0);
-    LoggingEventBuilder grouped = isOfNode ? line : line.addKeyValue("group", group);
+    LoggingEventBuilder grouped = place.isOfGroup(group) ? line.addKeyValue("group", group) : line;
     FileId file = place.file();
     return file == null ? grouped : grouped.addKeyValue("file", FileNames.of(file));
   }

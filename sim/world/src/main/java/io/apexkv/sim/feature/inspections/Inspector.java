@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.inspections;
 
 import io.apexkv.kernel.Claim;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.map.KeyspaceCodec;
@@ -39,7 +40,8 @@ final class Inspector extends SimClient {
     GET_MAP(ClientCommand.GET_MAP, ClientAnswer.MAP),
     GET_CLAIM(ClientCommand.GET_CLAIM, ClientAnswer.CLAIM),
     GET_GROUP(ClientCommand.GET_GROUP, ClientAnswer.GROUP),
-    GET_KEYSPACES(ClientCommand.GET_KEYSPACES, ClientAnswer.KEYSPACES);
+    GET_KEYSPACES(ClientCommand.GET_KEYSPACES, ClientAnswer.KEYSPACES),
+    GET_REPAIRS(ClientCommand.GET_REPAIRS, ClientAnswer.REPAIRS);
 
     final int command;
     final int answer;
@@ -146,6 +148,7 @@ final class Inspector extends SimClient {
       case GET_CLAIM -> objection(node, Claim.decode(answer, PAYLOAD, bytes), after);
       case GET_GROUP -> objection(GroupReport.decode(answer, PAYLOAD, bytes), before, after);
       case GET_KEYSPACES -> objection(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
+      case GET_REPAIRS -> objection(RepairReport.decode(answer.slice(PAYLOAD, bytes)));
     };
   }
 
@@ -189,6 +192,16 @@ final class Inspector extends SimClient {
     }
     boolean fits = report.holdings().isEmpty() || !world.plan().keyspaces().isEmpty();
     return fits ? "" : report.holdings() + ", but there is no keyspace";
+  }
+
+  private static String objection(@Nullable RepairReport report) {
+    if (report == null) {
+      return "no report";
+    }
+    boolean fits =
+        report.damages().size() == Math.min(report.open(), RepairReport.MOST_DAMAGES)
+            && report.scrubs().readBytes() <= report.scrubs().totalBytes();
+    return fits ? "" : report.toString();
   }
 
   private static boolean isBetween(long least, long number, long most) {

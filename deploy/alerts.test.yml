@@ -1,0 +1,128 @@
+# promtool test rules deploy/alerts.test.yml
+# Series have a value for each minute. Each test looks once before its alert is due, and once when it is.
+rule_files: [alerts.yml]
+
+tests:
+  - name: a restart is no alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="apexkv", instance="a"}', values: 1 0x10}
+      - {series: 'up{job="apexkv", instance="b"}', values: 1 0 0 1x8}
+      - {series: 'up{job="other", instance="c"}', values: 0x11}
+    alert_rule_test:
+      - {alertname: ApexKVNodeDown, eval_time: 5m}
+      - alertname: ApexKVNodeDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: apexkv, instance: a}
+            exp_annotations: {summary: "a does not answer. See 'apex status'."}
+
+  - name: a leader of another group or cluster does not count
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_group_role{job="apexkv", instance="a", group="1", role="leader"}', values: 1 0x5}
+      - {series: 'apexkv_group_role{job="apexkv", instance="b", group="1", role="leader"}', values: 0 1x5}
+      - {series: 'apexkv_group_role{job="apexkv", instance="a", group="2", role="leader"}', values: 1 0x5}
+      - {series: 'apexkv_group_role{job="apexkv", instance="a", group="2", role="follower"}', values: 0 1x5}
+      - {series: 'apexkv_group_role{job="apexkv-2", instance="c", group="2", role="leader"}', values: 1x6}
+    alert_rule_test:
+      - {alertname: ApexKVNoLeader, eval_time: 1m}
+      - alertname: ApexKVNoLeader
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: apexkv, group: "2"}
+            exp_annotations: {summary: "Group 2 has no leader. See 'apex explain'."}
+
+  - name: a repair may take a while
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_damages_open{instance="a", part="log"}', values: 0 1x20}
+      - {series: 'apexkv_damages_open{instance="b", part="snapshot"}', values: 1x10 0x10}
+    alert_rule_test:
+      - {alertname: ApexKVDamageNotRepaired, eval_time: 15m}
+      - alertname: ApexKVDamageNotRepaired
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, part: log}
+            exp_annotations: {summary: "a has not repaired its log yet. See 'apex status'."}
+
+  - name: a stuck repair is urgent
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_damages_stuck{instance="a", part="log"}', values: 0 1x5}
+      - {series: 'apexkv_damages_stuck{instance="a", part="snapshot"}', values: 0x6}
+    alert_rule_test:
+      - {alertname: ApexKVRepairStuck, eval_time: 2m}
+      - alertname: ApexKVRepairStuck
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, part: log}
+            exp_annotations: {summary: "a needs help to repair its log. See 'apex explain'."}
+
+  - name: damage counts across a restart
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_damages_found_total{instance="a"}', values: 0x10 1x10 0x10 2x10}
+      - {series: 'apexkv_damages_found_total{instance="b"}', values: 0x10 1x32}
+    alert_rule_test:
+      - {alertname: ApexKVDiskFailing, eval_time: 30m}
+      - alertname: ApexKVDiskFailing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a finds damage again and again. Replace its disk."}
+
+  - name: a scrub may be a day late
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_scrub_age_seconds{instance="a"}', values: 172700+60x3}
+      - {series: 'apexkv_scrub_age_seconds{instance="b"}', values: 172700 0+60x2}
+    alert_rule_test:
+      - {alertname: ApexKVScrubOverdue, eval_time: 1m}
+      - alertname: ApexKVScrubOverdue
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has not ended a scrub for two days. Run 'apex scrub --wait'."}
+
+  - name: each disk has its own size
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_disk_free_bytes{instance="a"}', values: 200 99x10}
+      - {series: 'apexkv_disk_size_bytes{instance="a"}', values: 1000x11}
+      - {series: 'apexkv_disk_free_bytes{instance="b"}', values: 99x11}
+      - {series: 'apexkv_disk_size_bytes{instance="b"}', values: 500x11}
+    alert_rule_test:
+      - {alertname: ApexKVDiskNearlyFull, eval_time: 5m}
+      - alertname: ApexKVDiskNearlyFull
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "Less than a tenth of the disk of a is free. Delete keys, or make room."}
+
+  - name: a full disk is urgent
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_disk_full{instance="a"}', values: 0 1x3}
+      - {series: 'apexkv_disk_full{instance="b"}', values: 0x4}
+    alert_rule_test:
+      - {alertname: ApexKVDiskFull, eval_time: 1m}
+      - alertname: ApexKVDiskFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "The disk of a is full. Delete keys, or make room."}
+
+  - name: a peer lags on when its leader changes
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_peer_lagging{job="apexkv", instance="a", peer="3"}', values: 0 1x2 0x5}
+      - {series: 'apexkv_peer_lagging{job="apexkv", instance="b", peer="3"}', values: 0x3 1x5}
+      - {series: 'apexkv_peer_lagging{job="apexkv", instance="a", peer="2"}', values: 0x9}
+    alert_rule_test:
+      - {alertname: ApexKVPeerLagging, eval_time: 5m}
+      - alertname: ApexKVPeerLagging
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: apexkv, peer: "3"}
+            exp_annotations: {summary: "Server 3 can't keep up with its leader. Check its disk and link."}

@@ -1,0 +1,64 @@
+# Alert rules for Prometheus. Each cluster must be one job, whose name begins with "apexkv".
+groups:
+  - name: apexkv
+    rules:
+      - alert: ApexKVNodeDown
+        expr: up{job=~"apexkv.*"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. See 'apex status'."
+
+      - alert: ApexKVNoLeader
+        expr: sum by (job, group) (apexkv_group_role{role="leader"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Group {{ $labels.group }} has no leader. See 'apex explain'."
+
+      - alert: ApexKVDamageNotRepaired
+        expr: apexkv_damages_open > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not repaired its {{ $labels.part }} yet. See 'apex status'."
+
+      - alert: ApexKVRepairStuck
+        expr: apexkv_damages_stuck > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} needs help to repair its {{ $labels.part }}. See 'apex explain'."
+
+      - alert: ApexKVDiskFailing
+        expr: increase(apexkv_damages_found_total[1d]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} finds damage again and again. Replace its disk."
+
+      - alert: ApexKVScrubOverdue
+        expr: apexkv_scrub_age_seconds > 2 * 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not ended a scrub for two days. Run 'apex scrub --wait'."
+
+      - alert: ApexKVDiskNearlyFull
+        expr: apexkv_disk_free_bytes < 0.1 * apexkv_disk_size_bytes
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Less than a tenth of the disk of {{ $labels.instance }} is free. Delete keys, or make room."
+
+      - alert: ApexKVDiskFull
+        expr: apexkv_disk_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full. Delete keys, or make room."
+
+      - alert: ApexKVPeerLagging
+        expr: max by (job, peer) (apexkv_peer_lagging) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Server {{ $labels.peer }} can't keep up with its leader. Check its disk and link."

@@ -1,0 +1,216 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.RepairReport.OpenDamage;
+import io.apexkv.kernel.RepairReport.Scrubs;
+import io.apexkv.server.disk.FileNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What the nodes said a moment ago of damage, repairs, scrubs and peers that lag.
+ *
+ * @param reports by node; silent nodes and those of an earlier release are missing
+ */
+public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
+
+  /** Of nodes that were not asked. */
+  public static final RepairSurvey NONE = new RepairSurvey(new TreeMap<>());
+
+  /** More groups than this are counted, not listed. */
+  private static final int MOST_GROUPS = 8;
+
+  /** Asks nodes, given by their numbers, at their addresses. */
+  public static RepairSurvey take(Map<Integer, String> addresses) {
+    List<Map.Entry<Integer, String>> nodes = List.copyOf(addresses.entrySet());
+    List<Optional<RepairReport>> answers =
+        NodeProbe.atOnce(
+            nodes,
+            node -> NodeProbe.ask(node.getValue(), ClusterView.PATIENCE, NodeConnection::repairs));
+    SortedMap<Integer, RepairReport> reports = new TreeMap<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      int node = nodes.get(i).getKey();
+      answers.get(i).ifPresent(report -> reports.put(node, report));
+    }
+    return new RepairSurvey(reports);
+  }
+
+  /** Whether no node has an open damage, or a follower that lags. */
+  public boolean isWell() {
+    return reports.values().stream()
+        .allMatch(report -> report.open() == 0 && report.laggingPeers().isEmpty());
+  }
+
+  /** The nodes that have such an open damage. */
+  public List<Integer> nodesWith(Predicate<OpenDamage> test) {
+    return reports.entrySet().stream()
+        .filter(node -> node.getValue().damages().stream().anyMatch(test))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** The same survey with one node's report alone. */
+  public RepairSurvey of(int node) {
+    return new RepairSurvey(reports.subMap(node, node + 1));
+  }
+
+  /**
+   * What is wrong and what to do, without full stops.
+   *
+   * @param noun what nodes are called: node or server
+   */
+  public List<String> troubles(String noun) {
+    List<String> troubles = new ArrayList<>();
+    reports.forEach(
+        (node, report) -> {
+          String subject = noun + " " + node;
+          List<OpenDamage> stuck = report.damages().stream().filter(OpenDamage::isStuck).toList();
+          List<OpenDamage> others =
+              report.damages().stream().filter(damage -> !damage.isStuck()).toList();
+          if (!others.isEmpty()) {
+            troubles.add(subject + " repairs damage in " + places(others));
+          }
+          if (!stuck.isEmpty()) {
+            troubles.add(subject + " can't repair " + places(stuck) + ": " + advice(stuck, noun));
+          }
+          for (int peer : report.laggingPeers()) {
+            troubles.add(
+                "%s %d can't keep up, although %s slows writes down for it: check its disk and link"
+                    .formatted(noun, peer, subject));
+          }
+        });
+    return troubles;
+  }
+
+  private static String advice(List<OpenDamage> stuck, String noun) {
+    boolean onlyCopies =
+        stuck.stream().allMatch(damage -> damage.place().part() == DamagedPart.LOCAL_GROUP);
+    return "start the "
+        + noun
+        + "s that are down. If that does not help, "
+        + (onlyCopies ? "" : "'apex refound' goes on, and may lose writes; ")
+        + "see docs/guides/repair.md";
+  }
+
+  /** For example {@code its log (wal-0000000000000002) and its snapshot of groups 1 and 2}. */
+  private static String places(List<OpenDamage> damages) {
+    Map<DamagedPart, List<OpenDamage>> byPart =
+        damages.stream()
+            .collect(
+                Collectors.groupingBy(
+                    damage -> damage.place().part(), TreeMap::new, Collectors.toList()));
+    return byPart.values().stream().map(RepairSurvey::place).collect(Collectors.joining(" and "))
+        + ", found "
+        + ago(damages.getFirst().ageMillis());
+  }
+
+  private static String place(List<OpenDamage> ofOnePart) {
+    DamagePlace first = ofOnePart.getFirst().place();
+    List<Long> groups =
+        ofOnePart.stream()
+            .filter(damage -> damage.place().isOfGroup(damage.group()))
+            .map(OpenDamage::group)
+            .distinct()
+            .sorted()
+            .toList();
+    FileId file = first.file();
+    return "its "
+        + first.part().label()
+        + (groups.isEmpty() ? "" : " of " + named(groups))
+        + (file == null || ofOnePart.size() > 1 ? "" : " (" + FileNames.of(file) + ")");
+  }
+
+  static String named(List<Long> groups) {
+    return groups.size() > MOST_GROUPS
+        ? Amounts.count(groups.size(), "group")
+        : Amounts.numbered("group", groups);
+  }
+
+  /** What the nodes have repaired and scrubbed, without full stops; nothing if none has. */
+  public List<String> history(String noun) {
+    List<String> lines = new ArrayList<>();
+    reports.forEach(
+        (node, report) -> {
+          if (report.repaired() > 0) {
+            lines.add(
+                "%s %d has repaired %s since its start; if that goes on, replace its disk"
+                    .formatted(noun, node, Amounts.count(report.repaired(), "damage")));
+          }
+        });
+    if (reports.values().stream().anyMatch(report -> hasScrub(report.scrubs()))) {
+      Map<String, List<Integer>> byScrub = new LinkedHashMap<>();
+      reports.forEach(
+          (node, report) ->
+              byScrub.computeIfAbsent(scrub(report.scrubs()), _ -> new ArrayList<>()).add(node));
+      lines.add(
+          byScrub.entrySet().stream()
+              .map(each -> each.getKey() + " on " + Amounts.numbered(noun, each.getValue()))
+              .collect(Collectors.joining("; ", "last scrub: ", "")));
+    }
+    return lines;
+  }
+
+  private static boolean hasScrub(Scrubs scrubs) {
+    return scrubs.isUnderWay() || scrubs.ageMillis() != Scrubs.NEVER;
+  }
+
+  private static String scrub(Scrubs scrubs) {
+    String last = scrubs.ageMillis() == Scrubs.NEVER ? "none yet" : ago(scrubs.ageMillis());
+    int percent = Amounts.percent(scrubs.readBytes(), scrubs.totalBytes());
+    return scrubs.isUnderWay() ? last + " (the next is at " + percent + "%)" : last;
+  }
+
+  private static String ago(long millis) {
+    return Amounts.span(Duration.ofMillis(millis)) + " ago";
+  }
+
+  /** Adds a node's report for programs, if it gave one. */
+  public Facts addTo(Facts facts, int node) {
+    RepairReport report = reports.get(node);
+    if (report == null) {
+      return facts;
+    }
+    Scrubs scrubs = report.scrubs();
+    facts
+        .add("damagesFound", report.found())
+        .add("damagesRepaired", report.repaired())
+        .add("damages", report.damages().stream().map(RepairSurvey::facts).toList())
+        .add("laggingPeers", report.laggingPeers())
+        .add("scrubs", scrubs.ended())
+        .add("scrubbing", scrubs.isUnderWay())
+        .add("scrubReadBytes", scrubs.readBytes())
+        .add("scrubTotalBytes", scrubs.totalBytes());
+    return scrubs.ageMillis() == Scrubs.NEVER
+        ? facts
+        : facts.add("scrubAgeMillis", scrubs.ageMillis());
+  }
+
+  private static Facts facts(OpenDamage damage) {
+    DamagePlace place = damage.place();
+    Facts facts =
+        new Facts().add("part", place.part().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    if (place.isOfGroup(damage.group())) {
+      facts.add("group", damage.group());
+    }
+    FileId file = place.file();
+    if (file != null) {
+      facts.add("file", FileNames.of(file)).add("offset", damage.offset());
+    }
+    return facts.add("ageMillis", damage.ageMillis()).add("stuck", damage.isStuck());
+  }
+}

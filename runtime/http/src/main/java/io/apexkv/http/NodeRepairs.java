@@ -1,0 +1,57 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.Member;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.RepairReport.OpenDamage;
+import io.apexkv.kernel.RepairReport.Scrubs;
+import java.io.IOException;
+import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Asks nodes about their damage and scrubs. A node of an earlier release tells nothing. */
+final class NodeRepairs {
+
+  private NodeRepairs() {}
+
+  static Optional<RepairReport> own(ServedNode node) {
+    return ask(node.localAddress());
+  }
+
+  /** The member must have described itself as a node of this cluster a moment ago. */
+  static Optional<ObjectNode> forDashboard(ServedNode node, Member member) {
+    boolean isOwn = member.node() == node.settings().node();
+    return (isOwn ? own(node) : ask(member.address())).map(report -> json(member.node(), report));
+  }
+
+  private static Optional<RepairReport> ask(String address) {
+    try (NodeConnection connection = new NodeConnection(address, ClusterSurvey.PATIENCE)) {
+      return Optional.of(connection.repairs());
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
+  }
+
+  private static ObjectNode json(int node, RepairReport report) {
+    Scrubs scrubs = report.scrubs();
+    ObjectNode json =
+        HttpCall.JSON
+            .createObjectNode()
+            .put("node", node)
+            .put("repaired", report.repaired())
+            .put("scrubbing", scrubs.isUnderWay())
+            .put("scrubReadBytes", scrubs.readBytes())
+            .put("scrubTotalBytes", scrubs.totalBytes())
+            .put("scrubAgeMillis", scrubs.ageMillis() == Scrubs.NEVER ? null : scrubs.ageMillis())
+            .putPOJO("laggingPeers", report.laggingPeers());
+    ArrayNode damages = json.putArray("damages");
+    for (OpenDamage damage : report.damages()) {
+      damages
+          .addObject()
+          .put("part", damage.place().part().label())
+          .put("group", damage.place().isOfGroup(damage.group()) ? damage.group() : null)
+          .put("stuck", damage.isStuck());
+    }
+    return json;
+  }
+}

@@ -1,0 +1,43 @@
+// Damage, repairs and scrubs on the card of a node. A node of an earlier release tells nothing of them.
+import { count, duration, element } from "./text.js";
+
+const MOST_GROUPS = 6;
+
+const repairsOf = (state, node) => state.repairs.find((repairs) => repairs.node === node.node);
+
+function places(damages) {
+  return [...Map.groupBy(damages, (damage) => damage.part)].map(([part, ofPart]) => {
+    const groups = [...new Set(ofPart.map((damage) => damage.group))].filter((group) => group !== null);
+    if (groups.length === 0) return `its ${part}`;
+    const named = `group${groups.length === 1 ? "" : "s"} ${groups.sort((a, b) => a - b).join(", ")}`;
+    return `its ${part} of ${groups.length > MOST_GROUPS ? count(groups.length, "group") : named}`;
+  }).join(" and ");
+}
+
+/** What is wrong with a node: a paragraph each. */
+export function troubles(state, node) {
+  const damages = repairsOf(state, node)?.damages ?? [];
+  const stuck = damages.filter((damage) => damage.stuck);
+  const others = damages.filter((damage) => !damage.stuck);
+  const lags = state.repairs.some((repairs) => repairs.laggingPeers.includes(node.node));
+  return [
+    others.length > 0 && element("p", "warning", `It repairs damage in ${places(others)}.`),
+    stuck.length > 0 &&
+      element("p", "bad", `It can't repair ${places(stuck)}. Start the nodes that are down, and see "apex explain".`),
+    lags && element("p", "warning", "It can't keep up with its leader. Check its disk and link."),
+  ].filter(Boolean);
+}
+
+/** The last scrub of a node, and how much it has repaired: one paragraph, or none. */
+export function upkeep(state, node) {
+  const repairs = repairsOf(state, node);
+  if (!repairs) return [];
+  const percent = Math.floor(100 * repairs.scrubReadBytes / Math.max(1, repairs.scrubTotalBytes));
+  const seconds = Math.max(1, Math.round(repairs.scrubAgeMillis / 1000));
+  const parts = [
+    repairs.scrubAgeMillis === null ? "Not scrubbed yet" : `Scrubbed ${duration(seconds)} ago`,
+    repairs.scrubbing && `scrub at ${percent}%`,
+    repairs.repaired > 0 && `${count(repairs.repaired, "damage")} repaired`,
+  ];
+  return [element("p", "", element("small", "", parts.filter(Boolean).join(" · ")))];
+}
