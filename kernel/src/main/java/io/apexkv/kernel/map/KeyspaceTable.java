@@ -52,6 +52,15 @@ public record KeyspaceTable(
     return new KeyspaceTable(highest, rows, droppedNames, 2 * stampMillis - wallMillis);
   }
 
+  /** The same with each placed keyspace in its next epoch, on the same servers. */
+  public KeyspaceTable inNextEpochs() {
+    KeyspaceTable next = this;
+    for (Keyspace row : rows) {
+      next = row.isPlaced() ? next.with(row.placed(row.copies(), row.next())) : next;
+    }
+    return next;
+  }
+
   public KeyspaceTable withDroppedNames(List<String> names) {
     return new KeyspaceTable(highest, rows, names, clocksMeetMillis);
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Claim;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
@@ -63,6 +64,7 @@ import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;
@@ -149,6 +151,7 @@ public final class Kernel implements Inputs {
   private final PeerRefusals refusals;
   private final OrderlyEnd ending;
   private final Membership membership;
+  private final Healing healing;
   private final PeerRouter router;
 
   private boolean hasMore;
@@ -177,7 +180,7 @@ public final class Kernel implements Inputs {
     slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     outbox = new Outbox(config);
     wal = new Wal(config, disk, news, news);
-    snapshots = new Snapshots(config, disk, wal, traces, news);
+    snapshots = new Snapshots(config, disk, wal, traces, repairs, news, news);
     diskWatch = new DiskWatch(config.limits(), life, traces, wal, snapshots, this::groups);
     SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, this::groups);
     transfers = new Transfers(config, disk, wal, snapshots.files(), outbox, traces, news, exchange);
@@ -263,6 +266,12 @@ public final class Kernel implements Inputs {
         new MapKeeper(config, clock, groups, maker, outbox, maps, keyspaces, liveness);
     membership =
         new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
+    LostStates lostStates =
+        new LostStates(config, clock, groups, snapshots, transfers, outbox, repairs);
+    NewEpochs epochs = new NewEpochs(config, groups, maps, outbox);
+    Refill refill =
+        new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
+    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill);
     router =
         new PeerRouter(
             config,
@@ -270,6 +279,7 @@ public final class Kernel implements Inputs {
             requests,
             keyspaces,
             transfers,
+            healing,
             refusals,
             keeper,
             levels,
@@ -283,7 +293,8 @@ public final class Kernel implements Inputs {
   public void booted(long nowNanos, long wallMillis) {
     time(nowNanos, wallMillis);
     life.booted(nowNanos);
-    wal.recover(new LogRecovery(config, seed, clock, groups, maker, snapshots, replayOrder, news));
+    wal.recover(
+        new LogRecovery(config, seed, clock, groups, maker, snapshots, replayOrder, healing, news));
   }
 
   @Override
@@ -434,6 +445,7 @@ public final class Kernel implements Inputs {
     if (!ending.hasBegun()) {
       relocation.stage(nowNanos);
       followMap(nowNanos);
+      healing.flush(nowNanos);
     }
     if (wal.idle()) {
       groups.stage(log);
@@ -505,6 +517,7 @@ public final class Kernel implements Inputs {
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(clock.nowNanos()));
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
+    deadline = Math.min(deadline, healing.nextDeadlineNanos());
     deadline = Math.min(deadline, Math.min(gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     deadline =
         Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : membership.nextDeadlineNanos());
@@ -591,12 +604,17 @@ public final class Kernel implements Inputs {
     return groups;
   }
 
+  Healing healing() {
+    return healing;
+  }
+
   Snapshots snapshots() {
     return snapshots;
   }
 
   /** What the lower parts tell, given to those that act on it. */
-  private final class News implements RaftListener, WalListener, LogRecovery.Owner {
+  private final class News
+      implements RaftListener, WalListener, LogRecovery.Owner, Snapshots.Losses {
 
     /** Keeps the first reason to stop; the next flush tells the host. */
     @Override
@@ -604,6 +622,13 @@ public final class Kernel implements Inputs {
       if (haltReason == null) {
         haltReason = reason;
         haltMessage = message;
+      }
+    }
+
+    @Override
+    public void stateLost(long group, String damage) {
+      if (!healing.lose(DamagedPart.SNAPSHOT, group, 0)) {
+        halt(HaltReason.DAMAGE, damage + ". " + Damage.ADVICE);
       }
     }
 

@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.raft.GroupSet;
@@ -33,6 +34,7 @@ final class LogRecovery implements RecoverySink {
   private final GroupMaker maker;
   private final Snapshots snapshots;
   private final ReplayOrder replayOrder;
+  private final Healing healing;
   private final Owner owner;
   private final Groups groups;
   private final long seed;
@@ -45,6 +47,7 @@ final class LogRecovery implements RecoverySink {
       GroupMaker maker,
       Snapshots snapshots,
       ReplayOrder replayOrder,
+      Healing healing,
       Owner owner) {
     this.config = config;
     this.seed = seed;
@@ -53,6 +56,7 @@ final class LogRecovery implements RecoverySink {
     this.maker = maker;
     this.snapshots = snapshots;
     this.replayOrder = replayOrder;
+    this.healing = healing;
     this.owner = owner;
   }
 
@@ -133,13 +137,16 @@ final class LogRecovery implements RecoverySink {
         replayOrder.remove(place(group));
       }
     }
+    healing.recovered();
     for (SnapshotHeader newest : snapshots.found()) {
-      recovered(newest);
+      if (!groups.group(newest.group()).view().isStateLost()) {
+        recovered(newest);
+      }
     }
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
-      if (view.firstIndex() > 1 && snapshots.newest(view.group()) == null) {
+      if (view.firstIndex() > 1 && snapshots.newest(view.group()) == null && !view.isStateLost()) {
         lostBeginning(view.group(), view.firstIndex());
       }
     }
@@ -167,7 +174,13 @@ final class LogRecovery implements RecoverySink {
     }
   }
 
+  /** The newest snapshot has lost its header or its file, so an older one or none counts. */
   private void lostBeginning(long group, long firstIndex) {
+    groups.group(group).recovery().beginningLost();
+    if (healing.lose(DamagedPart.SNAPSHOT, group, 0)) {
+      snapshots.files().lostNewest(group);
+      return;
+    }
     owner.halt(
         HaltReason.DAMAGE,
         "the log of group "

@@ -124,6 +124,7 @@ final class Relocation {
       SnapshotHeader snapshot = snapshots.newest(view.group());
       long covered = snapshot == null ? 0 : snapshot.index();
       if (view.leaderReplica() == 0
+          && view.firstIndex() <= covered + 1
           && view.commitIndex() == covered
           && view.lastIndex() > covered
           && tooMany.get(view.group()) != covered + 1

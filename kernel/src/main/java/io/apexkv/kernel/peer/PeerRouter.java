@@ -17,6 +17,7 @@ public final class PeerRouter {
   private final PeerReceiver forwards;
   private final PeerReceiver quorum;
   private final PeerReceiver transfers;
+  private final PeerReceiver healing;
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
   private final PeerReceiver levels;
@@ -28,6 +29,7 @@ public final class PeerRouter {
    * @param forwards takes what is forwarded, and its answers
    * @param quorum takes the frames of quorum keyspaces
    * @param transfers takes pieces of snapshots, and requests for them
+   * @param healing takes what servers ask that have lost a state, and the answers
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
    * @param levels takes POSITION, for the level of the peer's program
@@ -39,6 +41,7 @@ public final class PeerRouter {
       PeerReceiver forwards,
       PeerReceiver quorum,
       PeerReceiver transfers,
+      PeerReceiver healing,
       PeerReceiver refusals,
       PeerReceiver reports,
       PeerReceiver levels,
@@ -49,6 +52,7 @@ public final class PeerRouter {
     this.forwards = forwards;
     this.quorum = quorum;
     this.transfers = transfers;
+    this.healing = healing;
     this.refusals = refusals;
     this.reports = reports;
     this.levels = levels;
@@ -89,6 +93,11 @@ public final class PeerRouter {
           acceptForNode(quorum, nowNanos, peer, buffer, offset, length);
       case PeerFrame.FETCH, PeerFrame.PIECE ->
           acceptForNode(transfers, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.STATE_WANTED,
+          PeerFrame.STATE_OFFER,
+          PeerFrame.EPOCH_WANTED,
+          PeerFrame.EPOCH_BEGUN ->
+          acceptForNode(healing, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);
       case PeerFrame.POSITION -> acceptForNode(levels, nowNanos, peer, buffer, offset, length);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Keeps this server's copies up to date: it decides from whom to {@link Pull}, and when. A
@@ -205,6 +206,39 @@ final class AntiEntropy {
         }
       }
       if (pulled < needed && awaited > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether enough sources answer to give this server back the writes that it has lost. */
+  boolean canRefill(PreferenceLists lists) {
+    return !isFull(lists) && areEnoughToRefill(lists, Source::isReachable);
+  }
+
+  /** Whether it has pulled from so many. */
+  boolean isRefilled(PreferenceLists lists) {
+    return areEnoughToRefill(lists, source -> source.closed >= 0);
+  }
+
+  /**
+   * As in a move, nobody waits for servers that were declared lost. But one source must be left.
+   */
+  private boolean areEnoughToRefill(PreferenceLists lists, Predicate<Source> helps) {
+    int needed = QuorumRule.sourcesOfRefill(lists.keyspace.settings());
+    for (long left = lists.held & ~lists.coming; left != 0; left &= left - 1) {
+      int all = 0;
+      int helping = 0;
+      int awaited = 0;
+      for (Source source : sources) {
+        if (source.lists == lists && (source.partitions & Long.lowestOneBit(left)) != 0) {
+          all++;
+          helping += helps.test(source) ? 1 : 0;
+          awaited += helps.test(source) || isLost(source.server) ? 0 : 1;
+        }
+      }
+      if (helping < needed && (all < needed || helping == 0 || awaited > 0)) {
         return false;
       }
     }

@@ -119,7 +119,7 @@ final class Copies {
     int keyspace = StoredKey.keyspace(buffer, RegisterOp.key(op));
     Note note = registers.note(keyspace);
     CopyAnswer atOnce;
-    if (!log.isReady() || !copyMap.placed().containsKey(keyspace)) {
+    if (!registers.counts() || !copyMap.placed().containsKey(keyspace)) {
       atOnce = CopyAnswer.NOT_READY;
     } else if (kind.isRead()) {
       atOnce = read(server, id, note, buffer, op);
@@ -154,6 +154,11 @@ final class Copies {
     waiting.addLast(server);
     waiting.addLast(id);
     return null;
+  }
+
+  /** The log is given up, so the writes in it get no answer. */
+  void forgetWrites() {
+    waiting.clear();
   }
 
   /** An entry of the log was applied. */

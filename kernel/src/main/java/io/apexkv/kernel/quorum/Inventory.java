@@ -91,7 +91,7 @@ final class Inventory {
     for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
       PreferenceLists lists = copyMap.placed().get(keyspace.id());
       Shelf shelf = registers.shelf(keyspace.id());
-      if (lists != null && shelf != null && log.isReady()) {
+      if (lists != null && shelf != null && registers.counts()) {
         holdings.add(holding(lists, shelf, withDigests));
       }
     }

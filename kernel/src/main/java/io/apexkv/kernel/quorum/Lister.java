@@ -24,7 +24,6 @@ final class Lister {
   private final Config config;
   private final KernelClock clock;
   private final CopyMap copyMap;
-  private final LocalLog log;
   private final Registers registers;
   private final RowWriter out;
   private final ByteBuffer scratch;
@@ -37,7 +36,6 @@ final class Lister {
       Config config,
       KernelClock clock,
       CopyMap copyMap,
-      LocalLog log,
       Registers registers,
       RowWriter out,
       ByteBuffer scratch,
@@ -45,7 +43,6 @@ final class Lister {
     this.config = config;
     this.clock = clock;
     this.copyMap = copyMap;
-    this.log = log;
     this.registers = registers;
     this.out = out;
     this.scratch = scratch;
@@ -99,7 +96,7 @@ final class Lister {
 
   /** Null until there is a window for the question. */
   private Listing.@Nullable Answer list(Listing.Question question) {
-    if (!log.isReady()
+    if (!registers.counts()
         || !copyMap.placed().containsKey(question.keyspace())
         || registers.note(question.keyspace()).epoch() != question.epoch()) {
       return new Listing.Answer(question.id(), false, KeyRange.NO_BOUND, List.of());

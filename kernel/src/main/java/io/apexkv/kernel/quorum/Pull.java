@@ -219,9 +219,10 @@ final class Pull {
     closed = Math.min(closed, isFill ? -1 : RegisterOp.time(buffer, op) - 1);
   }
 
-  private static void setKind(PreferenceLists lists, ByteBuffer buffer, int op) {
+  private void setKind(PreferenceLists lists, ByteBuffer buffer, int op) {
     boolean isNew = (lists.coming & 1L << StoredKey.partition(buffer, RegisterOp.key(op))) != 0;
-    RegisterOp.Kind kind = isNew ? RegisterOp.Kind.FILL : RegisterOp.Kind.REPAIR;
+    RegisterOp.Kind kind =
+        isNew || registers.isRefilling() ? RegisterOp.Kind.FILL : RegisterOp.Kind.REPAIR;
     RegisterOp.putKind(buffer, op, kind, lists.keyspace.epoch());
   }
 

@@ -25,6 +25,7 @@ import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * All that one server does for the quorum keyspaces. This class only joins the parts, and orders
@@ -92,7 +93,7 @@ public final class QuorumNode {
         own -> new Copies(config, stamps, copyMap, log, registers, out, scratch, own);
     coordinator = new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, copies);
     Function<Lister.AnswerSink, Lister> lister =
-        own -> new Lister(config, clock, copyMap, log, registers, out, scratch, own);
+        own -> new Lister(config, clock, copyMap, registers, out, scratch, own);
     scans = new QuorumScans(config, clock, copyMap, out, coordinator, lister);
     handoff = new Handoff(traces, copyMap, log, registers, scratch, coordinator);
     comparison = new Comparison(config.limits(), registers, out);
@@ -142,6 +143,42 @@ public final class QuorumNode {
       tickAtNanos = clock.nowNanos();
       reportAtNanos = clock.nowNanos();
     }
+  }
+
+  // After a loss of writes.
+
+  /**
+   * The log has lost writes. Until {@link #endRefill}, this server only takes from other copies.
+   */
+  public void beginRefill() {
+    registers.setRefilling(true);
+    coordinator.local().forgetWrites();
+    reportAtNanos = clock.nowNanos();
+  }
+
+  /** Whether enough other copies answer, in all keyspaces up to an id. */
+  public boolean canRefill(int lastKeyspace) {
+    return areAll(lastKeyspace, antiEntropy::canRefill);
+  }
+
+  /** Whether it has taken all from enough of them, in the present epochs. */
+  public boolean isRefilled(int lastKeyspace) {
+    return areAll(lastKeyspace, antiEntropy::isRefilled);
+  }
+
+  private boolean areAll(int lastKeyspace, Predicate<PreferenceLists> test) {
+    LongMap<PreferenceLists> all = copyMap.placed();
+    for (int i = all.first(); i >= 0; i = all.next(i)) {
+      if (all.keyAt(i) <= lastKeyspace && !test.test(all.valueAt(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public void endRefill() {
+    registers.setRefilling(false);
+    reportAtNanos = clock.nowNanos();
   }
 
   // Clients.

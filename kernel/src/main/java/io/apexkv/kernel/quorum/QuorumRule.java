@@ -33,4 +33,13 @@ final class QuorumRule {
   static int sourcesOfFill(KeyspaceSettings settings) {
     return Math.max(settings.read(), settings.copies() - settings.read() + 1);
   }
+
+  /**
+   * From how many other copies a server must have copied that has lost writes. They must include
+   * one of any W that have acknowledged a write, and one of any R to which a read has written back.
+   * With R or W of 1, there are not so many.
+   */
+  static int sourcesOfRefill(KeyspaceSettings settings) {
+    return settings.copies() - Math.min(settings.read(), settings.write()) + 1;
+  }
 }

@@ -40,6 +40,7 @@ final class Registers {
 
   private KeyListener newKeys = (buffer, key, keyLength) -> {};
   private long hintBytes;
+  private boolean isRefilling;
 
   Registers(Engine empty, LongConsumer times, BooleanSupplier isReady) {
     this.isReady = isReady;
@@ -82,16 +83,30 @@ final class Registers {
     return shelves.get(keyspace);
   }
 
-  /** A keyspace's shelf, if it has one and the log is ready; else null. */
-  @Nullable
-  Shelf served(int keyspace) {
-    return isReady.getAsBoolean() ? shelf(keyspace) : null;
+  /** Whether this server has lost writes, and has not got them back from other copies yet. */
+  boolean isRefilling() {
+    return isRefilling;
   }
 
-  /** The same, but only in the epoch of these lists. */
+  void setRefilling(boolean refills) {
+    isRefilling = refills;
+  }
+
+  /** Whether others may rely on what is here. If not, this server is away for them. */
+  boolean counts() {
+    return isReady.getAsBoolean() && !isRefilling;
+  }
+
+  /** A keyspace's shelf, if it has one and this server {@link #counts}; else null. */
+  @Nullable
+  Shelf served(int keyspace) {
+    return counts() ? shelf(keyspace) : null;
+  }
+
+  /** The shelf for this server's own work: if the log is ready, and in the epoch of these lists. */
   @Nullable
   Shelf served(PreferenceLists lists) {
-    Shelf shelf = served(lists.keyspace.id());
+    Shelf shelf = isReady.getAsBoolean() ? shelf(lists.keyspace.id()) : null;
     return shelf != null && shelf.note.epoch() == lists.keyspace.epoch() ? shelf : null;
   }
 

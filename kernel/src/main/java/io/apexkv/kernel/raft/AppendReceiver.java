@@ -161,6 +161,12 @@ final class AppendReceiver {
     answerOwed = true;
   }
 
+  /** An entry of the log is committed, by the word of a replica whose term this one knows. */
+  void committed(long index) {
+    log.commitTo(index);
+    commitTerm = hardState.term();
+  }
+
   /** A heartbeat of the leader. */
   void heartbeat(long leaderCommit, long round) {
     readRound = Math.max(readRound, round);
@@ -226,6 +232,9 @@ final class AppendReceiver {
     if (index <= log.lastIndex()) {
       if (log.matches(index, EntryCodec.term(buffer, at))) {
         return true;
+      }
+      if (index < log.firstIndex()) {
+        return false; // only a snapshot can replace what is lost
       }
       listener.trace(Trace.TRUNCATED, group, index, log.lastIndex());
       log.truncateFrom(index);

@@ -72,7 +72,7 @@ final class Elections {
 
   /** Begins a campaign, if this replica votes: asks everybody whether it could be won. */
   void campaign(long nowNanos) {
-    if (!standing.mayCampaign()) {
+    if (!standing.mayCampaign() || standing.reluctance().isStateLost()) {
       standing.giveUpLeader(nowNanos);
       return;
     }

@@ -198,9 +198,9 @@ public final class Group {
     return true;
   }
 
-  /** See {@link Leadership#unpromisedBytes}. */
+  /** See {@link Leadership#unpromisedBytes}. A lost state must not stop the other groups. */
   long unpromisedBytes() {
-    return leadership.unpromisedBytes();
+    return stateLoss().isOn() ? stateLoss().stateBytes() : leadership.unpromisedBytes();
   }
 
   /**
@@ -291,6 +291,10 @@ public final class Group {
   /** How this replica hands the group over. */
   public LeadershipTransfer leadershipTransfer() {
     return transfer;
+  }
+
+  public StateLoss stateLoss() {
+    return snapshots.loss();
   }
 
   public GroupRescue rescue() {

@@ -61,6 +61,11 @@ public final class GroupRecovery {
     standing.reluctance().setLoading(true);
   }
 
+  /** No snapshot reaches to the beginning of the log. */
+  public void beginningLost() {
+    log.doubtBeginning();
+  }
+
   /** The group has just begun: the voter that its first election prefers does not wait. */
   public void hurry(long nowNanos) {
     standing.hurry(nowNanos);

@@ -21,6 +21,7 @@ final class GroupSnapshots {
   private final SnapshotTransfer transfer;
   private final RaftListener listener;
   private final Activity activity;
+  private final StateLoss loss;
 
   GroupSnapshots(
       long group,
@@ -40,6 +41,11 @@ final class GroupSnapshots {
     transfer = node.transfer();
     listener = node.listener();
     this.activity = activity;
+    loss = new StateLoss(hardState, log, standing, receiver, activity);
+  }
+
+  StateLoss loss() {
+    return loss;
   }
 
   /** The leader of {@code term} has the next entries no more, and offers its snapshot instead. */
@@ -63,7 +69,11 @@ final class GroupSnapshots {
   /** Whether this replica needs the state after an entry that is committed. */
   boolean lacks(long index, long term) {
     return index > log.commitIndex()
-        && LogStart.of(log.firstIndex(), log.termAt(index), index, term) != LogStart.STAYS;
+        && switch (LogStart.of(log.firstIndex(), log.termAt(index), index, term)) {
+          case STAYS -> false;
+          case VOID -> true;
+          case GAP -> term > log.termAt(log.firstIndex() - 1); // else the log may follow it
+        };
   }
 
   /**
@@ -80,6 +90,7 @@ final class GroupSnapshots {
       // A crash came when the snapshot was durable, but the term of its offer was not yet.
       standing.enterTerm(nowNanos, term);
     }
+    boolean endsLoss = loss.isEndedBy(index, term) || (loss.isOn() && lacks(index, term));
     if (lacks(index, term)) {
       listener.trace(Trace.LOG_GIVEN_UP, group, index, log.lastIndex());
       log.beginBehind(index, term, logTimeMillis);
@@ -91,7 +102,13 @@ final class GroupSnapshots {
     Check.that(log.commitIndex() >= index, "a snapshot holds committed entries only", index);
     receiver.matchesTo(index);
     activity.happened();
-    boolean isState = log.appliedIndex() < index;
+    boolean isState = loss.isOn() ? endsLoss : log.appliedIndex() < index;
+    if (endsLoss) {
+      loss.end(index, logTimeMillis, configuration);
+      if (log.lastIndex() == index) {
+        clock.follow(nowNanos, logTimeMillis);
+      }
+    }
     if (isState) {
       standing.reluctance().setLoading(true);
     }

@@ -54,6 +54,9 @@ public interface GroupView {
   /** Whether the state is being loaded from a snapshot, so that nothing is applied or read. */
   boolean isLoading();
 
+  /** Whether it waits for a peer's snapshot, as {@link StateLoss} says. It counts as loading. */
+  boolean isStateLost();
+
   /** Whether it may have lost entries that it had acknowledged, and has not got them back yet. */
   boolean isInDoubt();
 

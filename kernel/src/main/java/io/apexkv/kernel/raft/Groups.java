@@ -271,6 +271,10 @@ public final class Groups implements PeerReceiver {
     return false;
   }
 
+  public boolean isDrained() {
+    return drained;
+  }
+
   /** Leads nothing, campaigns for nothing and hears nobody from now on, so that the log can end. */
   public void drain(long nowNanos) {
     drained = true;
@@ -350,7 +354,9 @@ public final class Groups implements PeerReceiver {
    */
   public boolean lacks(long group, long index, long term) {
     Group found = groups.find(group);
-    return found != null && !found.replicas().isVacant() && found.snapshots().lacks(index, term);
+    return found != null
+        && !found.replicas().isVacant()
+        && (found.snapshots().lacks(index, term) || found.stateLoss().isEndedBy(index, term));
   }
 
   /**

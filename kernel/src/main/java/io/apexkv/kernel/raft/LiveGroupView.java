@@ -89,6 +89,11 @@ record LiveGroupView(
   }
 
   @Override
+  public boolean isStateLost() {
+    return standing.reluctance().isStateLost();
+  }
+
+  @Override
   public boolean isInDoubt() {
     return standing.doubt().isInDoubt();
   }

@@ -126,10 +126,11 @@ final class RaftLog {
   /**
    * Whether this log agrees with a leader that has an entry of this index and term. Where this log
    * is forgotten it does: that was committed, so every leader has it (Leader Completeness; Raft,
-   * figure 3).
+   * figure 3). Where it is {@linkplain #doubtBeginning lost}, nobody knows.
    */
   boolean matches(long entryIndex, long term) {
-    return entryIndex < firstIndex - 1 || terms.termAt(entryIndex) == term;
+    return entryIndex < Math.min(firstIndex - 1, commitIndex + 1)
+        || terms.termAt(entryIndex) == term;
   }
 
   /**
@@ -416,6 +417,11 @@ final class RaftLog {
     lastJumpIndex = 0;
     lastLogTimeMillis = 0;
     configurations.clear();
+  }
+
+  /** No snapshot has what stood before the log, so none proves that it was committed. */
+  void doubtBeginning() {
+    commitIndex = 0;
   }
 
   /** The state after an entry will be loaded; to be told before the entries come. */

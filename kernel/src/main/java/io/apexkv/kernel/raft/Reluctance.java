@@ -24,6 +24,7 @@ final class Reluctance {
   private boolean stalled;
   private boolean loading;
   private boolean stopping;
+  private boolean stateLost;
 
   Reluctance(DiskRoom disk) {
     this.disk = disk;
@@ -43,6 +44,15 @@ final class Reluctance {
 
   void setLoading(boolean isLoading) {
     loading = isLoading;
+  }
+
+  /** See {@link StateLoss}. Such a replica counts as loading too, and never campaigns. */
+  boolean isStateLost() {
+    return stateLost;
+  }
+
+  void setStateLost(boolean isLost) {
+    stateLost = isLost;
   }
 
   /** The node was told to stop. */

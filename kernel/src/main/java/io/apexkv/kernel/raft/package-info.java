@@ -26,7 +26,8 @@
  *   <li>Who votes: {@code Configurations} of the log give the {@code Replicas}. {@code Change} is a
  *       leader's next step toward a target, and {@link io.apexkv.kernel.raft.Reconfiguration} does
  *       it.
- *   <li>Replicas whose next entries are gone: {@code GroupSnapshots}, {@code LogStart}.
+ *   <li>Replicas whose next entries are gone: {@code GroupSnapshots}, {@code LogStart}. Those whose
+ *       state is lost: {@link io.apexkv.kernel.raft.StateLoss}.
  *   <li>Reads: {@code ReadIndex}.
  *   <li>The log: {@code RaftLog}, with {@code TermRuns} (the term of every entry) and {@code
  *       TailIndex} (where the newest entries are in the {@link io.apexkv.kernel.raft.EntryTail}).

@@ -84,6 +84,13 @@ final class GroupContents implements GroupState {
   }
 
   @Override
+  public boolean mayBeginAt(long index, long term) {
+    return index >= applier.applied()
+        && index <= raft.view().commitIndex()
+        && raft.view().termAt(index) == term;
+  }
+
+  @Override
   public void willBeReplaced() {
     replayOrder.remove(raft.place());
   }

@@ -102,6 +102,9 @@ public final class GroupService implements Appliers.Hosted {
   @Override
   public void loading() {
     reads.refuseAll();
+    if (history.hasWatches() && raft().view().isStateLost()) {
+      history.endWatches(); // their clients must not wait for the repair
+    }
   }
 
   @Override

@@ -106,6 +106,14 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
     }
   }
 
+  /** If the state is lost, the entries of this boot will never be applied. */
+  @Override
+  public void loading() {
+    while (!pending.isEmpty()) {
+      applying(pending.first());
+    }
+  }
+
   @Override
   public void loaded() {
     raft.setStalled(clock.nowNanos(), false);

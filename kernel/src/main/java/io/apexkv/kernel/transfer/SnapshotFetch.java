@@ -136,7 +136,7 @@ final class SnapshotFetch {
   }
 
   /** Whether it goes on with what it has, or can't begin yet. */
-  private boolean isBusy(long nowNanos) {
+  boolean isBusy(long nowNanos) {
     boolean isSilent = nowNanos - heardNanos >= PATIENCE * electionTimeoutNanos;
     return writer.isWriting() || isMakingFile || isEnding || (header != null && !isSilent);
   }

@@ -188,7 +188,7 @@ final class SnapshotSource {
     if (isWhole) {
       foundBytes = bytes;
     } else {
-      files.damaged(request.group(), fileOffset);
+      files.damaged(file, fileOffset);
     }
   }
 

@@ -108,6 +108,20 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
     }
   }
 
+  /**
+   * Writes a snapshot without payload as if a server had given it, unless a fetch is under way.
+   *
+   * @param node this server
+   */
+  public void offerEmpty(long nowNanos, int node, SnapshotHeader empty) {
+    fetch.offered(nowNanos, node, empty, empty.index());
+  }
+
+  /** Whether a snapshot is being fetched, and its source has answered lately. */
+  public boolean isFetching(long nowNanos) {
+    return fetch.isBusy(nowNanos);
+  }
+
   /** Whether the disk writes a part of a fetched snapshot. */
   public boolean isWriting() {
     return fetch.isWriting();

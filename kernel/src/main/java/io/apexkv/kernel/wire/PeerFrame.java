@@ -40,6 +40,8 @@ public final class PeerFrame {
   public static final int FORWARD_ANSWER = 41;
   public static final int FETCH = 50;
   public static final int PIECE = 51;
+  public static final int STATE_WANTED = 52;
+  public static final int STATE_OFFER = 53;
   public static final int REPORT = 60;
   public static final int HOLDINGS = 70;
   public static final int ASK = 71;
@@ -48,6 +50,8 @@ public final class PeerFrame {
   public static final int COMPARE_ANSWER = 74;
   public static final int LIST = 75;
   public static final int LIST_ANSWER = 76;
+  public static final int EPOCH_WANTED = 77;
+  public static final int EPOCH_BEGUN = 78;
 
   /** What {@link #lengthOf} answers while the length field itself is incomplete. */
   public static final int INCOMPLETE = 0;

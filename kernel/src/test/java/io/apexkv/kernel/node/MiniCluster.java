@@ -55,6 +55,9 @@ final class MiniCluster {
   /** The memory of servers that join. */
   int chunksOfNewcomers = MANY_CHUNKS;
 
+  /** The level of their program. */
+  int levelOfNewcomers;
+
   private final List<Message> messages = new ArrayList<>();
 
   /** By pair of nodes: connections so far, odd while there is one. */
@@ -122,6 +125,7 @@ final class MiniCluster {
     server.files.put(Superblock.FILE, Configs.superblock(config));
     servers = Arrays.copyOf(servers, node);
     servers[node - 1] = server;
+    server.level = levelOfNewcomers;
     server.boot();
     connectAll();
     return server;

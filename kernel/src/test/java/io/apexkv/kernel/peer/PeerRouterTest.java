@@ -28,6 +28,7 @@ class PeerRouterTest {
           receiver("forwards"),
           receiver("quorum"),
           receiver("transfers"),
+          receiver("healing"),
           receiver("refusals"),
           receiver("reports"),
           receiver("levels"),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
@@ -73,7 +74,12 @@ final class TransferNode implements TransferOwner {
     outbox = new Outbox(config);
     files =
         new SnapshotFiles(
-            disk, sectors(), ByteBuffer.allocate(1 << 16), new TraceQueue(), this::halted);
+            disk,
+            sectors(),
+            ByteBuffer.allocate(1 << 16),
+            new TraceQueue(),
+            Repairs.detached(),
+            this::halted);
     ByteBuffer rows = ByteBuffer.allocate(4096);
     disk.list(rows, 0, 4096, (status, ignored, length) -> files.find(rows, length, () -> {}));
     Wal wal = new Wal(config, disk, NO_LOG, this::halted);

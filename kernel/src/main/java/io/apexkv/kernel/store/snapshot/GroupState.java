@@ -43,6 +43,9 @@ public interface GroupState {
   /** Whether the state of an entry is what belongs into memory now, across groups. */
   boolean mayLoad(long index);
 
+  /** Whether the log leads on from the state after this entry, and nothing later was applied. */
+  boolean mayBeginAt(long index, long term);
+
   /** The state is void: a newer one, of another server, will be loaded in its place. */
   void willBeReplaced();
 

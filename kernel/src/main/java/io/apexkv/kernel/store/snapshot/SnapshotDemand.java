@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * Which group is to be saved next: the one that needs the log furthest back, once that is too far.
  * So busy groups and idle ones follow one rule: an idle group is saved once, and then needs
- * nothing. Bytes of log count, never entries or time. A group whose snapshot is damaged is saved
- * when no other is due.
+ * nothing. Bytes of log count, never entries or time. But a group comes first if its snapshot is
+ * damaged, or if a repair waits for a newer one.
  */
 final class SnapshotDemand {
 
@@ -34,6 +34,9 @@ final class SnapshotDemand {
 
   /** By group: until when its newest snapshot should stay the newest. */
   private final LongLongMap keptUntilNanos = new LongLongMap(Long.MIN_VALUE);
+
+  /** By group: an applied entry that a repair wants to be in a snapshot. */
+  private final LongLongMap wantedIndexes = new LongLongMap(0);
 
   /** How long disk and budget let the log become; 0 if it takes no more writes as it is. */
   private long mostLogBytes;
@@ -71,6 +74,17 @@ final class SnapshotDemand {
     return nowNanos < keptUntilNanos.get(group);
   }
 
+  /** The newest snapshot of a group has to cover an entry that is applied. */
+  void want(long group, long index) {
+    wantedIndexes.put(group, Math.max(wantedIndexes.get(group), index));
+  }
+
+  /** The snapshots of a group count no more. */
+  void forget(long group) {
+    wantedIndexes.remove(group);
+    nextAtBytes = 0;
+  }
+
   /** Whether no snapshot could shorten the log, when {@link #next} last looked. */
   boolean isLogHeld() {
     return isLogHeld;
@@ -88,7 +102,7 @@ final class SnapshotDemand {
       mostLogBytes = newMostBytes;
       nextAtBytes = 0;
     }
-    if (wal.writtenBytes() < nextAtBytes && !files.isAnyDamaged()) {
+    if (wal.writtenBytes() < nextAtBytes && !files.isAnySpoiled() && wantedIndexes.isEmpty()) {
       return null;
     }
     long mostKeptBytes = Math.min(wal.mostKeptBytes(), mostLogBytes);
@@ -97,7 +111,7 @@ final class SnapshotDemand {
     long furthestOfAll = 0; // a group that has applied nothing yet may do so at any moment
     long furthestOfNew = 0;
     GroupState next = null;
-    GroupState damaged = null;
+    GroupState urgent = null;
 
     for (GroupState group : groups) {
       dataBytes += SnapshotSave.itemBytes(group);
@@ -105,13 +119,20 @@ final class SnapshotDemand {
       long savedIndex = newest == null ? 0 : newest.index();
       long neededBytes = wal.bytesBehind(group.group(), savedIndex);
       furthestOfAll = Math.max(furthestOfAll, neededBytes);
+      if (files.isLost(group.group())) {
+        continue;
+      }
+      if (wantedIndexes.get(group.group()) <= savedIndex) {
+        wantedIndexes.remove(group.group());
+      }
       if (group.appliedIndex() > savedIndex) {
         furthestOfNew = Math.max(furthestOfNew, neededBytes);
       }
       boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
       boolean isFree = !isKept && group.group() != reservedGroup;
-      if (files.isDamaged(group.group()) && group.group() != reservedGroup) {
-        damaged = group;
+      boolean isDamaged = files.isDamaged(group.group()) && group.group() != reservedGroup;
+      if (isDamaged || (isFree && wantedIndexes.containsKey(group.group()))) {
+        urgent = group;
       }
       if (isFree && neededBytes > furthest && group.appliedIndex() > savedIndex) {
         furthest = neededBytes;
@@ -122,9 +143,9 @@ final class SnapshotDemand {
     long mostBytes = limits.logToKeep(dataBytes, mostLogBytes);
     mostBytes -= mostBytes / SPREAD_PARTS * place / members;
     if (furthest > mostBytes) {
-      return next;
+      return urgent == null ? next : urgent;
     }
     nextAtBytes = wal.writtenBytes() + mostBytes - furthestOfAll;
-    return damaged;
+    return urgent;
   }
 }

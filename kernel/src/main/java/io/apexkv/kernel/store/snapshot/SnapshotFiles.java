@@ -1,9 +1,11 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Check;
@@ -19,6 +21,9 @@ import java.util.List;
 /**
  * The snapshot files of a node: two a group, used in turn. The newest one with a header counts; the
  * other one is written next. So a whole snapshot stays whatever a crash does to the next one.
+ *
+ * <p>A file with damage is <em>spoiled</em>. It is deleted when its group has a whole snapshot in
+ * the other file, or needs none.
  */
 public final class SnapshotFiles {
 
@@ -45,13 +50,21 @@ public final class SnapshotFiles {
     int newestPlace = 1;
     long newestSequence;
 
+    /** What the next file held at boot, until it is used or tried. A crash may have broken it. */
+    @Nullable SnapshotHeader older;
+
+    long olderSequence;
+
+    /** The place of the header with the highest sequence, while an older snapshot is tried. */
+    int abandonedPlace = -1;
+
     /** Whether the next file was made, and has not got a snapshot since. */
     boolean isNextUnused;
 
     SpareRoom spare = new SpareRoom();
 
-    /** Whether a part of the newest snapshot did not verify. */
-    boolean isDamaged;
+    /** Whether the group's state is lost, so that only a peer's snapshot counts. */
+    boolean isLost;
 
     int next() {
       return 1 - newestPlace;
@@ -62,10 +75,11 @@ public final class SnapshotFiles {
   private final Sectors sectors;
   private final ByteBuffer buffer;
   private final TraceQueue traces;
+  private final Repairs repairs;
   private final Halt halt;
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
-  private int damagedGroups;
+  private final List<FileId> spoiled = new ArrayList<>();
   private boolean isDeleting;
 
   /**
@@ -74,7 +88,13 @@ public final class SnapshotFiles {
    * @param buffer memory for {@link #find}, used by nobody else meanwhile
    */
   public SnapshotFiles(
-      Disk disk, Sectors sectors, ByteBuffer buffer, TraceQueue traces, Halt halt) {
+      Disk disk,
+      Sectors sectors,
+      ByteBuffer buffer,
+      TraceQueue traces,
+      Repairs repairs,
+      Halt halt) {
+    this.repairs = repairs;
     this.traces = traces;
     this.disk = disk;
     this.sectors = sectors;
@@ -112,28 +132,142 @@ public final class SnapshotFiles {
     return pair(group).newestSequence;
   }
 
+  /** Bytes of the file of the newest snapshot. */
+  long newestBytes(long group) {
+    return pair(group).bytes[pair(group).newestPlace];
+  }
+
   /** Bytes of a group's two files. */
   public long bytes(long group) {
     long[] bytes = pair(group).bytes;
     return Math.max(0, bytes[0]) + Math.max(0, bytes[1]);
   }
 
-  /** The newest snapshot of a group does not verify at this offset of its file. */
-  public void damaged(long group, long fileOffset) {
-    if (!isDamaged(group)) {
-      pair(group).isDamaged = true;
-      damagedGroups++;
-      traces.add(Trace.SNAPSHOT_DAMAGED, group, newestFile(group).id(), fileOffset);
+  // Damage.
+
+  /**
+   * A file does not verify at this offset. If it has the newest snapshot, the group is saved again
+   * from the state in memory.
+   */
+  public void damaged(FileId file, long fileOffset) {
+    repairs.found(DamagedPart.SNAPSHOT, group(file), file, fileOffset);
+    if (spoil(file)) {
+      traces.add(Trace.SNAPSHOT_DAMAGED, group(file), file.id(), fileOffset);
     }
   }
 
-  /** Whether the newest snapshot of a group must be saved again, from the state in memory. */
-  public boolean isDamaged(long group) {
-    return pair(group).isDamaged;
+  /** A boot has found that a group's snapshot is missing, and has {@linkplain #lose lost} it. */
+  public void lostNewest(long group) {
+    damaged(newestFile(group), 0);
   }
 
-  boolean isAnyDamaged() {
-    return damagedGroups > 0;
+  /** Returns whether that is news. */
+  private boolean spoil(FileId file) {
+    return !spoiled.contains(file) && spoiled.add(file);
+  }
+
+  /** Whether nobody may get the newest snapshot of a group. */
+  public boolean isDamaged(long group) {
+    Pair pair = pair(group);
+    return pair.isLost
+        || (!spoiled.isEmpty() && pair.newest != null && spoiled.contains(newestFile(group)));
+  }
+
+  boolean isAnySpoiled() {
+    return !spoiled.isEmpty();
+  }
+
+  /** Whether the newest snapshot is tried in place of a later one, which was damaged. */
+  boolean hasFallenBack(long group) {
+    return pair(group).abandonedPlace >= 0;
+  }
+
+  /**
+   * The newest snapshot cannot be loaded. From now on the older one counts, or else none, if the
+   * log leads on from there.
+   *
+   * @return false if it does not
+   */
+  boolean fallBack(GroupState state) {
+    Pair pair = pair(state.group());
+    spoil(newestFile(state.group()));
+    SnapshotHeader older = pair.older;
+    pair.older = null;
+    boolean olderSuffices = older != null && state.mayBeginAt(older.index(), older.term());
+    if (!olderSuffices && !state.mayBeginAt(0, 0)) {
+      return false;
+    }
+    pair.abandonedPlace = pair.abandonedPlace < 0 ? pair.newestPlace : pair.abandonedPlace;
+    pair.newest = olderSuffices ? older : null;
+    if (olderSuffices) {
+      pair.newestPlace = pair.next();
+      pair.newestSequence = pair.olderSequence;
+    }
+    return true;
+  }
+
+  /** The group has its state, from the snapshot that counts now. */
+  void loaded(long group) {
+    pair(group).abandonedPlace = -1;
+  }
+
+  /**
+   * The state of a group is lost. The peer's snapshot will go into the file that is worth less.
+   *
+   * @param firstIndex where the group's log begins
+   * @param isInUse whether the next file may be written at this moment
+   */
+  void lose(long group, long firstIndex, boolean isInUse) {
+    Pair pair = pair(group);
+    boolean isWorthLess =
+        pair.newest == null
+            ? pair.bytes[pair.newestPlace] == ABSENT
+            : pair.newest.index() < firstIndex - 1 || pair.abandonedPlace == pair.next();
+    if (pair.newest != null) {
+      spoil(newestFile(group)); // no later boot may fall back on it
+    }
+    if (isWorthLess && !isInUse) {
+      pair.newestPlace = pair.next();
+      pair.newest = null;
+    }
+    pair.abandonedPlace = -1;
+    pair.older = null;
+    pair.isLost = true;
+  }
+
+  /** The snapshot of a peer is {@linkplain #written written}, and ends that loss. */
+  void regain(long group) {
+    pair(group).isLost = false;
+    reportIfRepaired(group);
+  }
+
+  boolean isLost(long group) {
+    return pair(group).isLost;
+  }
+
+  /**
+   * Deletes a spoiled file that is needed no more. All groups are loaded, or lost.
+   *
+   * @param reservedGroup keeps its files
+   * @return false if there is none
+   */
+  boolean deleteSpoiled(long reservedGroup, Runnable then) {
+    for (int i = 0; i < spoiled.size() && !isDeleting; i++) {
+      FileId file = spoiled.get(i);
+      Pair pair = pair(group(file));
+      boolean counts = pair.newest != null && pair.newestPlace == place(file);
+      if (!counts && !pair.isLost && group(file) != reservedGroup) {
+        delete(file, then);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void reportIfRepaired(long group) {
+    if (!isLost(group) && !spoiled.contains(file(group, 0)) && !spoiled.contains(file(group, 1))) {
+      repairs.repaired(DamagedPart.SNAPSHOT, group);
+    }
   }
 
   // At boot.
@@ -189,10 +323,11 @@ public final class SnapshotFiles {
         (status, ignored, length) -> {
           if (status == DiskStatus.OK) {
             header(file);
-            readHeaders(files, from + 1, then);
           } else {
-            failed("reading", file, status);
+            pair(group(file)).bytes[place(file)] = UNKNOWN;
+            damaged(file, 0);
           }
+          readHeaders(files, from + 1, then);
         });
   }
 
@@ -206,12 +341,31 @@ public final class SnapshotFiles {
     long sequence = Sectors.sequence(buffer, 0);
     if (header == null || header.group() != group(file)) {
       pair.bytes[place(file)] = UNKNOWN;
-    } else if (sequence > pair.newestSequence) {
+      judgeHeaderless(file);
+    } else if (sequence <= pair.newestSequence) {
+      pair.older = header;
+      pair.olderSequence = sequence;
+    } else {
+      pair.older = pair.newest;
+      pair.olderSequence = pair.newestSequence;
       found.remove(pair.newest);
       found.add(header);
       pair.newest = header;
       pair.newestPlace = place(file);
       pair.newestSequence = sequence;
+    }
+  }
+
+  /** A broken creation leaves no sector that verifies. */
+  private void judgeHeaderless(FileId file) {
+    int second = Sectors.SECTOR_BYTES;
+    if (sectors.classify(file, 0, buffer, 0) != Sectors.Kind.INVALID) {
+      return;
+    }
+    if (sectors.classify(file, second, buffer, second) == Sectors.Kind.VALID) {
+      damaged(file, 0);
+    } else {
+      spoil(file);
     }
   }
 
@@ -249,7 +403,9 @@ public final class SnapshotFiles {
   public boolean fits(long group, long payloadBytes) {
     long has = pair(group).bytes[pair(group).next()];
     long needs = SnapshotWriter.fileBytes(payloadBytes);
-    return has >= needs && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
+    return !spoiled.contains(next(group))
+        && has >= needs
+        && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
   }
 
   /**
@@ -260,11 +416,12 @@ public final class SnapshotFiles {
   public void make(long group, long payloadBytes, Made then) {
     FileId file = next(group);
     Pair pair = pair(group);
+    pair.older = null;
     if (pair.isNextUnused && pair.bytes[place(file)] < SnapshotWriter.fileBytes(payloadBytes)) {
       pair.spare.outgrown();
     }
     long bytes = fileBytes(pair.spare, payloadBytes);
-    if (pair.bytes[place(file)] == ABSENT) {
+    if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
       create(file, bytes, then);
     } else {
       delete(file, () -> create(file, bytes, then));
@@ -316,8 +473,8 @@ public final class SnapshotFiles {
     pair.newestPlace = pair.next();
     pair.isNextUnused = false;
     pair.spare = new SpareRoom();
-    damagedGroups -= pair.isDamaged ? 1 : 0;
-    pair.isDamaged = false;
+    pair.older = null;
+    pair.abandonedPlace = -1;
     pair.newest = header;
     pair.newestSequence = sequence;
   }
@@ -328,10 +485,13 @@ public final class SnapshotFiles {
   void forget(long group) {
     Pair pair = pair(group);
     found.remove(pair.newest);
-    damagedGroups -= pair.isDamaged ? 1 : 0;
-    pair.isDamaged = false;
+    pair.isLost = false;
     pair.isNextUnused = false;
     pair.newest = null;
+    pair.older = null;
+    pair.abandonedPlace = -1;
+    spoiled.removeIf(file -> group(file) == group);
+    reportIfRepaired(group);
   }
 
   /** Whether a group has any file. */
@@ -356,6 +516,9 @@ public final class SnapshotFiles {
         (status, ignored, length) -> {
           if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
             pair(group(file)).bytes[place(file)] = ABSENT;
+            if (spoiled.remove(file)) {
+              reportIfRepaired(group(file));
+            }
             then.run();
           } else {
             failed("deleting", file, status);

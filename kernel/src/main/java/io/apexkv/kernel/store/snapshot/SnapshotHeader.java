@@ -59,6 +59,12 @@ public record SnapshotHeader(
     return 31 * ofItems + ofSessions;
   }
 
+  /** A snapshot without sessions and items, which takes the place of a state and its log. */
+  public static SnapshotHeader empty(long group, long index, long term) {
+    return new SnapshotHeader(
+        group, index, term, 0, 0, 0, 0, 0, 0, 0, true, Configuration.FIRST, 0);
+  }
+
   /** Bytes of sessions and items together. */
   public long payloadBytes() {
     return sessionBytes + itemBytes;

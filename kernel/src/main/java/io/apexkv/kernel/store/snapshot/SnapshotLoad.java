@@ -1,11 +1,8 @@
 package io.apexkv.kernel.store.snapshot;
 
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.PutStatus;
-import io.apexkv.kernel.store.wal.Damage;
-import io.apexkv.kernel.store.wal.Halt;
 
 /** Makes a group's state what a snapshot holds, while the node runs. */
 final class SnapshotLoad {
@@ -18,13 +15,14 @@ final class SnapshotLoad {
     LOADING,
     LOADED,
     /** There is no memory for the next session or item: the state is empty again. */
-    NO_ROOM
+    NO_ROOM,
+    /** The file is not what was written: the state is empty again. */
+    DAMAGED
   }
 
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
-  private final Halt halt;
   private long sessionBytesLeft;
   private long itemBytesLeft;
   private long digest;
@@ -32,8 +30,11 @@ final class SnapshotLoad {
   /** Whether nothing is left of the state before. */
   private boolean isEmpty;
 
-  /** There was no room: what was loaded is removed again. */
+  /** There was no room, or damage: what was loaded is removed again. */
   private boolean isGivenUp;
+
+  /** Whether all was read, and is not what the header says. */
+  private boolean isWrong;
 
   /**
    * Begins.
@@ -41,11 +42,10 @@ final class SnapshotLoad {
    * @param state what it is now is removed
    * @param reader has begun with the snapshot of this header
    */
-  SnapshotLoad(GroupState state, SnapshotHeader header, SnapshotReader reader, Halt halt) {
+  SnapshotLoad(GroupState state, SnapshotHeader header, SnapshotReader reader) {
     this.state = state;
     this.header = header;
     this.reader = reader;
-    this.halt = halt;
     sessionBytesLeft = header.sessionBytes();
     itemBytesLeft = header.itemBytes();
   }
@@ -64,6 +64,7 @@ final class SnapshotLoad {
     if (!isEmpty) {
       return Progress.LOADING;
     }
+    isGivenUp |= reader.isDamaged();
     for (int left = STEP_BYTES; left > 0 && !isGivenUp && hasNext(); ) {
       int bytes = sessionBytesLeft > 0 ? loadSession() : loadItem();
       isGivenUp = bytes == 0;
@@ -71,16 +72,32 @@ final class SnapshotLoad {
       left -= bytes;
     }
     if (isGivenUp) {
-      return isCleared() ? Progress.NO_ROOM : Progress.LOADING;
+      Progress end = isWrong || reader.isDamaged() ? Progress.DAMAGED : Progress.NO_ROOM;
+      return isCleared() ? end : Progress.LOADING;
     }
     reader.readOn();
     if (sessionBytesLeft + itemBytesLeft > 0 || reader.isReading()) {
       return Progress.LOADING;
     }
     state.sessions().expire(header.logTimeMillis());
+    if (!isWhole()) {
+      isWrong = true;
+      isGivenUp = true;
+      return Progress.LOADING;
+    }
     state.setVersionOffset(header.versionOffset());
-    verify();
     return Progress.LOADED;
+  }
+
+  /** What is damaged, for a person. */
+  String damage() {
+    return reader.isDamaged()
+        ? reader.damage()
+        : "the snapshot of group "
+            + header.group()
+            + " at index "
+            + header.index()
+            + " is not what its header says";
   }
 
   private boolean isCleared() {
@@ -119,22 +136,10 @@ final class SnapshotLoad {
     return bytes;
   }
 
-  private void verify() {
-    long found = SnapshotHeader.digest(digest, state.sessions().digest());
-    boolean isWhole =
-        reader.crc() == header.crc()
-            && found == header.digest()
-            && state.engine().size() == header.items()
-            && state.sessions().size() == header.sessions();
-    if (!isWhole) {
-      halt.halt(
-          HaltReason.DAMAGE,
-          "the snapshot of group "
-              + header.group()
-              + " at index "
-              + header.index()
-              + " is not what its header says. "
-              + Damage.ADVICE);
-    }
+  private boolean isWhole() {
+    return reader.crc() == header.crc()
+        && SnapshotHeader.digest(digest, state.sessions().digest()) == header.digest()
+        && state.engine().size() == header.items()
+        && state.sessions().size() == header.sessions();
   }
 }

@@ -9,7 +9,6 @@ import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -49,6 +48,11 @@ public final class SnapshotReader {
   private int askedBytes;
   private boolean isReading;
 
+  /** Where in the file the first damage is; -1 if none was found. */
+  private long damagedAt = -1;
+
+  private String damage = "";
+
   /**
    * A reader that is idle.
    *
@@ -71,6 +75,7 @@ public final class SnapshotReader {
     leftBytes = payloadBytes;
     from = 0;
     to = 0;
+    damagedAt = -1;
     crc.begin();
     readOn();
   }
@@ -100,9 +105,10 @@ public final class SnapshotReader {
       return false;
     }
     if (Items.hasUnknownFlags(window, from)) {
-      refuse(
+      halt.halt(
           HaltReason.WRONG_IDENTITY,
-          "a key has flags that this version does not know; use the version that wrote it");
+          name()
+              + ": a key has flags that this version does not know; use the version that wrote it");
       return false;
     }
     return length() >= Items.bytes(window, from);
@@ -118,6 +124,21 @@ public final class SnapshotReader {
     return isReading;
   }
 
+  /** Whether a part did not verify, or could not be read. Then nothing more is read. */
+  public boolean isDamaged() {
+    return damagedAt >= 0;
+  }
+
+  /** Where in the file that is. */
+  public long damagedAt() {
+    return damagedAt;
+  }
+
+  /** What was found there, for a person. */
+  public String damage() {
+    return damage;
+  }
+
   /** The checksum of all payload that was read. */
   public int crc() {
     return crc.value();
@@ -125,7 +146,7 @@ public final class SnapshotReader {
 
   /** Reads on, if nothing is under way and there is room for more. */
   public void readOn() {
-    if (isReading || leftBytes == 0) {
+    if (isReading || leftBytes == 0 || isDamaged()) {
       return;
     }
     int wantedBytes = Sectors.payloadCapacity(Math.min(raw.capacity(), MOST_READ_BYTES));
@@ -149,14 +170,12 @@ public final class SnapshotReader {
 
   private void wasRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status != DiskStatus.OK) {
-      refuse(HaltReason.DISK_FAILURE, "reading it failed with " + status);
+      damaged(fileOffset, "cannot be read: " + status);
       return;
     }
     for (int done = 0, at = 0; done < askedBytes; at += Sectors.SECTOR_BYTES) {
       if (!belongs(at)) {
-        refuse(
-            HaltReason.DAMAGE,
-            "offset " + (fileOffset + at) + " does not hold what was written. " + Damage.ADVICE);
+        damaged(fileOffset + at, "does not hold what was written");
         return;
       }
       int piece = Math.min(askedBytes - done, Sectors.PAYLOAD_BYTES);
@@ -177,7 +196,13 @@ public final class SnapshotReader {
         && Sectors.number(raw, at) == (int) (offset / Sectors.SECTOR_BYTES);
   }
 
-  private void refuse(HaltReason reason, String what) {
-    halt.halt(reason, "snapshot file " + Long.toHexString(file.id()) + ": " + what);
+  private void damaged(long offset, String what) {
+    isReading = false;
+    damagedAt = offset;
+    damage = name() + ": offset " + offset + " " + what;
+  }
+
+  private String name() {
+    return "snapshot file " + Long.toHexString(file.id());
   }
 }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -42,9 +43,15 @@ public final class Snapshots {
   /** In place of a group. */
   private static final long NONE = -1;
 
+  /** Hears that neither a group's snapshots nor its log can give it its state. */
+  public interface Losses {
+    /** Has to {@link #lose} the group, or to halt with these words. */
+    void stateLost(long group, String damage);
+  }
+
   private final Wal wal;
   private final TraceQueue traces;
-  private final Halt halt;
+  private final Losses losses;
   private final SnapshotFiles files;
   private final SnapshotWriter writer;
   private final SnapshotReader reader;
@@ -63,6 +70,7 @@ public final class Snapshots {
   private @Nullable SnapshotSave save;
   private @Nullable SnapshotLoad load;
   private boolean isMakingFile;
+  private boolean isDeleting;
   private boolean hasMore;
 
   /** The group into whose next file a snapshot of another server comes, if any. */
@@ -82,15 +90,22 @@ public final class Snapshots {
   /**
    * Snapshots that are not found yet.
    *
-   * @param halt stops the node if its disk fails or is damaged
+   * @param halt stops the node if its disk fails
    */
-  public Snapshots(Config config, Disk disk, Wal wal, TraceQueue traces, Halt halt) {
+  public Snapshots(
+      Config config,
+      Disk disk,
+      Wal wal,
+      TraceQueue traces,
+      Repairs repairs,
+      Losses losses,
+      Halt halt) {
     this.wal = wal;
     this.traces = traces;
-    this.halt = halt;
+    this.losses = losses;
     ByteBuffer[] chunks = {take(config.memory()), take(config.memory())};
     Sectors sectors = Sectors.ofLog(config.cluster(), config.node());
-    files = new SnapshotFiles(disk, sectors, chunks[0], traces, halt);
+    files = new SnapshotFiles(disk, sectors, chunks[0], traces, repairs, halt);
     writer = new SnapshotWriter(disk, sectors, chunks, halt);
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);
@@ -150,6 +165,7 @@ public final class Snapshots {
   /** The snapshots of a group are those of a dropped replica: they count no more. */
   public void forget(long group) {
     files.forget(group);
+    demand.forget(group);
   }
 
   /**
@@ -172,11 +188,15 @@ public final class Snapshots {
   public void remove(long group) {
     forget(group);
     groups.removeIf(each -> each.group() == group);
-    unloaded.removeIf(each -> each.group() == group);
+    stopLoading(group);
     if (save != null && save.group() == group) {
       writer.giveUp();
       save = null;
     }
+  }
+
+  private void stopLoading(long group) {
+    unloaded.removeIf(each -> each.group() == group);
     if (load != null && load.header().group() == group) {
       load = null;
     }
@@ -186,7 +206,7 @@ public final class Snapshots {
   public void recovered(long bootCounter) {
     nextSequence = (bootCounter << 40) + 1;
     for (GroupState group : groups) {
-      if (files.newest(group.group()) != null) {
+      if (files.newest(group.group()) != null && !files.isLost(group.group())) {
         if (group.group() == ClusterMap.GROUP) {
           unloaded.addFirst(group); // it is small, and a server that joined needs it to serve
         } else {
@@ -217,10 +237,10 @@ public final class Snapshots {
     } else if (save != null) {
       goOnSaving(save, nowNanos);
     } else if (!waitsForRoom() && !isBusy()) {
-      if (unloaded.isEmpty()) {
-        beginSaving(nowNanos);
-      } else {
+      if (!unloaded.isEmpty()) {
         beginLoading();
+      } else if (!beginDeleting()) {
+        beginSaving(nowNanos);
       }
     }
     requestedGroup = NONE;
@@ -246,7 +266,7 @@ public final class Snapshots {
 
   /** Whether the disk still works for a job that is over. */
   private boolean isBusy() {
-    return isMakingFile || writer.isWriting() || reader.isReading();
+    return isMakingFile || isDeleting || writer.isWriting() || reader.isReading();
   }
 
   /** When {@link #flush} has something to do though nothing happens until then. */
@@ -263,7 +283,7 @@ public final class Snapshots {
    * @return what to stamp it with, or 0 if the file may be in use
    */
   public long reserve(long group) {
-    if (isMakingFile || (save != null && save.group() == group)) {
+    if (isMakingFile || isDeleting || (save != null && save.group() == group)) {
       return 0;
     }
     reservedGroup = group;
@@ -287,6 +307,7 @@ public final class Snapshots {
       wal.covered(header.group(), header.index());
       return;
     }
+    files.regain(header.group());
     for (GroupState state : groups) {
       if (state.group() == header.group()) {
         unloaded.remove(state); // it may wait for an older one
@@ -307,6 +328,62 @@ public final class Snapshots {
     demand.keepForPeer(nowNanos, group, isLast);
   }
 
+  // Repairs.
+
+  /**
+   * The state of a group is lost. It is neither loaded nor saved nor given to anybody, until a
+   * peer's snapshot has {@link #arrived}. The log keeps all that it has of the group.
+   *
+   * @param firstIndex where that log begins
+   */
+  public void lose(long group, long firstIndex) {
+    if (files.isLost(group)) {
+      return;
+    }
+    stopLoading(group);
+    files.lose(group, firstIndex, reservedGroup == group || isSaving());
+    demand.forget(group);
+    wal.uncovered(group, firstIndex - 1);
+    for (GroupState state : groups) {
+      if (state.group() == group) {
+        state.willBeReplaced();
+      }
+    }
+    hasMore = true;
+  }
+
+  /** A group is saved next, unless its newest snapshot covers this applied entry. */
+  public void want(long group, long index) {
+    if (!files.isLost(group)) {
+      demand.want(group, index);
+      hasMore = true;
+    }
+  }
+
+  private boolean beginDeleting() {
+    isDeleting =
+        files.isAnySpoiled() && files.deleteSpoiled(reservedGroup, () -> isDeleting = false);
+    return isDeleting;
+  }
+
+  /** The older snapshot takes the place of a damaged one, or the whole log, or a peer's. */
+  private void unloadable(GroupState state, long fileOffset, String damage) {
+    long group = state.group();
+    if (!files.hasFallenBack(group)) {
+      files.damaged(files.newestFile(group), fileOffset);
+    }
+    if (reservedGroup == group || !files.fallBack(state)) {
+      losses.stateLost(group, damage);
+      return;
+    }
+    SnapshotHeader older = files.newest(group);
+    wal.uncovered(group, older == null ? 0 : older.index());
+    demand.forget(group);
+    if (older == null) {
+      loaded(state, 0);
+    }
+  }
+
   // Loading.
 
   private void beginLoading() {
@@ -314,8 +391,14 @@ public final class Snapshots {
       SnapshotHeader header = files.newest(state.group());
       if (header != null && state.mayLoad(header.index())) {
         long group = state.group();
+        if (files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
+          String name = Long.toHexString(files.newestFile(group).id());
+          hasMore = true;
+          unloadable(state, files.newestBytes(group), "snapshot file " + name + " is cut short");
+          return;
+        }
         reader.begin(files.newestFile(group), files.newestSequence(group), header.payloadBytes());
-        load = new SnapshotLoad(state, header, reader, halt);
+        load = new SnapshotLoad(state, header, reader);
         return;
       }
     }
@@ -333,10 +416,12 @@ public final class Snapshots {
       case LOADED -> {
         traces.add(Trace.SNAPSHOT_LOADED, header.group(), header.index(), header.payloadBytes());
         load = null;
-        unloaded.remove(job.state());
-        job.state().loaded(header.index());
-        wal.covered(header.group(), header.index());
+        loaded(job.state(), header.index());
+      }
+      case DAMAGED -> {
+        load = null;
         hasMore = true;
+        unloadable(job.state(), Math.max(0, reader.damagedAt()), job.damage());
       }
       case NO_ROOM -> {
         load = null;
@@ -346,6 +431,14 @@ public final class Snapshots {
         retryAtNanos = nowNanos + RETRY_NANOS;
       }
     }
+  }
+
+  private void loaded(GroupState state, long index) {
+    unloaded.remove(state);
+    files.loaded(state.group());
+    state.loaded(index);
+    wal.covered(state.group(), index);
+    hasMore = true;
   }
 
   // Saving.
@@ -359,12 +452,13 @@ public final class Snapshots {
    */
   public boolean request(long group) {
     requestedGroup = group;
-    return unloaded.isEmpty() && !waitsForRoom();
+    return unloaded.isEmpty() && !waitsForRoom() && !files.isLost(group);
   }
 
   private @Nullable GroupState requested(long nowNanos) {
     if (requestedGroup == NONE
         || requestedGroup == reservedGroup
+        || files.isLost(requestedGroup)
         || demand.isKept(nowNanos, requestedGroup)) {
       return null;
     }

@@ -116,6 +116,11 @@ final class GroupLog {
     coveredIndex = Math.max(coveredIndex, snapshotIndex);
   }
 
+  /** The snapshot that covered the entries behind this one is lost. */
+  void uncovered(long lastCoveredIndex) {
+    coveredIndex = Math.min(coveredIndex, lastCoveredIndex);
+  }
+
   /** Whether a snapshot holds the effect of all entries up to this one. */
   boolean covers(long lastIndex) {
     return lastIndex <= coveredIndex;

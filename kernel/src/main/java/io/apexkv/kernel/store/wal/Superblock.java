@@ -114,6 +114,9 @@ public record Superblock(
   /** A flag: the last boot has kept the directory's bits in its id. A release clears it. */
   static final int KEEPS_BITS = 32;
 
+  /** A flag: the local group may lack writes that it had acknowledged, until it is refilled. */
+  public static final int LOST_COPIES = 512;
+
   static final int MAGIC = 0x41505853; // "APXS"
 
   /** The version of the disk format in a cluster that was never changed. */
@@ -238,7 +241,7 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    return with(newBootCounter, doubt | unsafe | (flags & (JOINED | AT_LEVEL_2)));
+    return with(newBootCounter, doubt | unsafe | (flags & (LOST_COPIES | JOINED | AT_LEVEL_2)));
   }
 
   /** Whether a flag is set. */

@@ -25,6 +25,9 @@ public final class SuperblockNotes {
   /** The version of the first superblock at level 2; 0 if this boot has not written it. */
   private long level2Version;
 
+  /** The version of the superblock with the last change of {@link #hasLostCopies}. */
+  private long copiesVersion;
+
   SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
@@ -177,6 +180,21 @@ public final class SuperblockNotes {
   /** All groups have these entries again. */
   public void endDoubt() {
     store.write(store.current().without(Superblock.IN_DOUBT));
+  }
+
+  /** Whether the local group may lack writes that it had acknowledged. */
+  public boolean hasLostCopies() {
+    return store.current().has(Superblock.LOST_COPIES);
+  }
+
+  /** Saves that, or its end. Returns whether the disk says so already. */
+  public boolean saveLostCopies(boolean areLost) {
+    if (areLost != hasLostCopies()) {
+      Superblock now = store.current();
+      int flag = Superblock.LOST_COPIES;
+      copiesVersion = store.write(areLost ? now.with(flag) : now.without(flag));
+    }
+    return store.durableVersion() >= copiesVersion;
   }
 
   /**

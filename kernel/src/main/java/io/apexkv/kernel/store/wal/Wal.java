@@ -242,6 +242,11 @@ public final class Wal implements LogGauge {
     }
   }
 
+  /** A snapshot is lost: the log must keep the entries of its group behind this one after all. */
+  public void uncovered(long group, long index) {
+    group(group).uncovered(index);
+  }
+
   /** How many bytes of keys and values the node has; the log is kept in proportion to them. */
   public void dataBytes(long bytes) {
     front().dataBytes(bytes);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.SeededRuns;
@@ -101,7 +102,8 @@ final class SnapshotCrashTest {
       ByteBuffer.allocate(CHUNK_BYTES), ByteBuffer.allocate(CHUNK_BYTES)
     };
     final SnapshotFiles files =
-        new SnapshotFiles(queue, sectors, chunks[0], new TraceQueue(), Node::halted);
+        new SnapshotFiles(
+            queue, sectors, chunks[0], new TraceQueue(), Repairs.detached(), Node::halted);
     final SnapshotWriter writer = new SnapshotWriter(queue, sectors, chunks, Node::halted);
     final SnapshotReader reader = new SnapshotReader(queue, sectors, chunks, Node::halted);
 

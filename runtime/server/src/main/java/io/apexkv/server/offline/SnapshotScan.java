@@ -98,6 +98,9 @@ public final class SnapshotScan {
     if (host.halted() != null) {
       return host.halted();
     }
+    if (reader.isDamaged()) {
+      return reader.damage() + ". " + Damage.ADVICE;
+    }
     boolean isWhole =
         sessionBytes + itemBytes == 0 && count == header.items() && reader.crc() == header.crc();
     return isWhole ? null : "the snapshot is not what its header says. " + Damage.ADVICE;

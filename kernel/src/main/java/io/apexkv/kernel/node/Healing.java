@@ -1,0 +1,134 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Wal;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
+
+/**
+ * The repairs that replace a group's whole state, for all parts that find damage. They may be asked
+ * for once the log is read.
+ *
+ * <pre>
+ *   memory has the state           saveAnew, snapshotDamaged   Snapshots
+ *   only other replicas have it    lose                        LostStates
+ *   only other quorum copies do    refill                      Refill
+ * </pre>
+ */
+final class Healing implements PeerReceiver {
+
+  private final KernelClock clock;
+  private final Groups groups;
+  private final Wal wal;
+  private final Snapshots snapshots;
+  private final LostStates states;
+  private final Refill refill;
+
+  Healing(
+      KernelClock clock,
+      Groups groups,
+      Wal wal,
+      Snapshots snapshots,
+      LostStates states,
+      Refill refill) {
+    this.clock = clock;
+    this.groups = groups;
+    this.wal = wal;
+    this.snapshots = snapshots;
+    this.states = states;
+    this.refill = refill;
+  }
+
+  /** The log is read. A refill that the last boot has not ended begins again. */
+  void recovered() {
+    if (wal.notes().hasLostCopies()) {
+      refill();
+    }
+  }
+
+  /** Saves a group from memory, unless its newest snapshot has all that is applied. */
+  void saveAnew(long group) {
+    snapshots.want(group, groups.group(group).view().appliedIndex());
+  }
+
+  /** A file of snapshots is damaged. It is deleted, once its group is saved into the other one. */
+  void snapshotDamaged(FileId file, long offset) {
+    snapshots.files().damaged(file, offset);
+  }
+
+  /**
+   * Gives up the state of this node's replica, and gets another one from a peer. The local group is
+   * refilled. Nothing of this is saved, so a later boot has to find the damage again.
+   *
+   * @param part is reported as stuck or repaired; the caller reports what it has found
+   * @param index the last entry that the log cannot give; 0 if it can give all
+   * @return false below level 2, where the caller has to halt
+   */
+  boolean lose(DamagedPart part, long group, long index) {
+    if (!wal.notes().isAtLevel2()) {
+      return false;
+    }
+    Group replica = groups.group(group);
+    if (replica.view().replica() == 0) {
+      return true;
+    }
+    SnapshotHeader newest = snapshots.newest(group);
+    boolean holdsMemory = replica.view().appliedIndex() > 0;
+    long bytes = newest == null || holdsMemory ? 0 : newest.payloadBytes();
+    if (group == Config.LOCAL_GROUP) {
+      refill.begin(replica, newest == null ? 0 : newest.index());
+    }
+    states.add(part, replica);
+    replica.stateLoss().begin(clock.nowNanos(), index, bytes);
+    snapshots.lose(group, replica.view().firstIndex());
+    return true;
+  }
+
+  /**
+   * The local group has lost writes, and a later boot may not be able to tell.
+   *
+   * @return as {@link #lose}
+   */
+  boolean refill() {
+    if (!wal.notes().isAtLevel2()) {
+      return false;
+    }
+    // Its first term is in the superblock before it takes a write.
+    boolean exists = groups.find(Config.LOCAL_GROUP) != null;
+    wal.notes().saveLostCopies(exists);
+    return !exists || lose(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP, 0);
+  }
+
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    if (groups.isDrained()) {
+      return null;
+    }
+    int kind = PeerFrame.kind(buffer, offset);
+    boolean isOfState = kind == PeerFrame.STATE_WANTED || kind == PeerFrame.STATE_OFFER;
+    return (isOfState ? states : refill).accept(nowNanos, peer, buffer, offset, length);
+  }
+
+  /** Entries were applied, and the log is neither staged yet nor ending. */
+  void flush(long nowNanos) {
+    refill.flush(nowNanos);
+    states.flush(nowNanos);
+  }
+
+  long nextDeadlineNanos() {
+    return groups.isDrained()
+        ? Long.MAX_VALUE
+        : Math.min(states.nextDeadlineNanos(), refill.nextDeadlineNanos());
+  }
+}

@@ -1,0 +1,236 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.peer.PeerReceiver;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.StateLoss;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.FrameError;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.SnapshotOffer;
+import io.apexkv.kernel.wire.StateWanted;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/**
+ * Finds snapshots for this node's replicas whose {@linkplain StateLoss state is lost}, and offers
+ * its own to such replicas elsewhere. The first offer is fetched like a leader's.
+ *
+ * <p>It asks all connected servers, again and again. It cannot go by the group's configuration or
+ * by the map, because either may be what was lost.
+ */
+final class LostStates implements PeerReceiver {
+
+  private static final int ROUNDS_IN_TIMEOUT = 4;
+
+  /** A node fetches one snapshot at a time, so it need not ask for more in one round. */
+  private static final int GROUPS_IN_ROUND = 16;
+
+  /** After so many election timeouts without a leader or a fetch, the repair counts as stuck. */
+  static final int STUCK_TIMEOUTS = 20;
+
+  /** A damage that ends when its replica has loaded a peer's snapshot. */
+  private static final class Loss {
+    final DamagedPart part;
+    final Group group;
+    long hopedNanos;
+
+    Loss(DamagedPart part, Group group, long nowNanos) {
+      this.part = part;
+      this.group = group;
+      hopedNanos = nowNanos;
+    }
+  }
+
+  private final int node;
+  private final long timeoutNanos;
+  private final KernelClock clock;
+  private final Groups groups;
+  private final Snapshots snapshots;
+  private final Transfers transfers;
+  private final Outbox outbox;
+  private final Repairs repairs;
+
+  /** In the order in which they are asked for. */
+  private final ArrayDeque<Loss> losses = new ArrayDeque<>();
+
+  private long roundAtNanos = TimerQueue.NONE;
+  private boolean wasFetching;
+
+  LostStates(
+      Config config,
+      KernelClock clock,
+      Groups groups,
+      Snapshots snapshots,
+      Transfers transfers,
+      Outbox outbox,
+      Repairs repairs) {
+    node = config.node();
+    timeoutNanos = config.timing().electionTimeoutNanos();
+    this.clock = clock;
+    this.groups = groups;
+    this.snapshots = snapshots;
+    this.transfers = transfers;
+    this.outbox = outbox;
+    this.repairs = repairs;
+  }
+
+  // The side that has lost a state.
+
+  void add(DamagedPart part, Group group) {
+    losses.removeIf(loss -> loss.part == part && loss.group == group);
+    losses.add(new Loss(part, group, clock.nowNanos()));
+    roundAtNanos = clock.nowNanos();
+  }
+
+  void flush(long nowNanos) {
+    if (losses.isEmpty()) {
+      return;
+    }
+    boolean isFetching = transfers.isFetching(nowNanos);
+    if (nowNanos >= roundAtNanos || (wasFetching && !isFetching)) {
+      round(nowNanos, isFetching);
+    }
+    wasFetching = isFetching;
+  }
+
+  private void round(long nowNanos, boolean isFetching) {
+    losses.removeIf(this::reportIfOver);
+    for (Loss loss : losses) {
+      if (isFetching || !loss.group.stateLoss().isOn() || loss.group.leaderNode() != 0) {
+        loss.hopedNanos = nowNanos;
+      } else if (nowNanos - loss.hopedNanos >= STUCK_TIMEOUTS * timeoutNanos && !isLocal(loss)) {
+        repairs.stuck(loss.part, loss.group.view().group());
+      }
+    }
+    for (int left = Math.min(losses.size(), GROUPS_IN_ROUND); left > 0; left--) {
+      Loss loss = losses.removeFirst();
+      losses.addLast(loss);
+      if (loss.group.stateLoss().isOn() && !isLocal(loss)) {
+        ask(loss.group);
+      }
+    }
+    roundAtNanos = losses.isEmpty() ? TimerQueue.NONE : nowNanos + timeoutNanos / ROUNDS_IN_TIMEOUT;
+  }
+
+  /** Its next state comes from {@link Refill}. */
+  private static boolean isLocal(Loss loss) {
+    return loss.group.view().group() == Config.LOCAL_GROUP;
+  }
+
+  private boolean reportIfOver(Loss loss) {
+    boolean isOver = groups.isDropped(loss.group) || !loss.group.view().isLoading();
+    // These two are repaired later, and report that themselves.
+    if (isOver && loss.part != DamagedPart.SNAPSHOT && loss.part != DamagedPart.LOCAL_GROUP) {
+      repairs.repaired(loss.part, loss.group.view().group());
+    }
+    return isOver;
+  }
+
+  private void ask(Group group) {
+    GroupView view = group.view();
+    long index = group.stateLoss().wantedIndex();
+    StateWanted wanted =
+        new StateWanted(
+            view.group(), index, view.termAt(index), group.stateLoss().isWantedCommitted());
+    for (int peer : outbox.peers()) {
+      int body = begin(peer, PeerFrame.STATE_WANTED, view, StateWanted.BYTES);
+      if (body >= 0) {
+        wanted.encode(outbox.buffer(), body);
+        outbox.end(StateWanted.BYTES);
+      }
+    }
+  }
+
+  /** Nobody hears of a term that a crash might take. */
+  private int begin(int peer, int kind, GroupView view, int bodyBytes) {
+    return view.durableTerm() == view.term()
+        ? outbox.begin(peer, kind, 0, node, peer, view.term(), bodyBytes)
+        : Outbox.NO_ROOM;
+  }
+
+  long nextDeadlineNanos() {
+    return roundAtNanos;
+  }
+
+  /** Takes STATE_WANTED and STATE_OFFER. */
+  @Override
+  public @Nullable FrameError accept(
+      long nowNanos, int peer, ByteBuffer buffer, int offset, int length) {
+    int body = offset + PeerFrame.HEADER_BYTES;
+    int bodyBytes = length - PeerFrame.HEADER_BYTES;
+    long term = PeerFrame.term(buffer, offset);
+    if (PeerFrame.kind(buffer, offset) == PeerFrame.STATE_WANTED) {
+      StateWanted wanted = StateWanted.decode(buffer, body, bodyBytes, term);
+      return wanted == null ? FrameError.BODY : onWanted(nowNanos, peer, term, wanted);
+    }
+    SnapshotHeader header =
+        SnapshotOffer.valid(buffer, body, bodyBytes, term)
+            ? SnapshotHeader.decode(buffer, body + SnapshotOffer.HEADER_AT)
+            : null;
+    if (header == null) {
+      return FrameError.BODY;
+    }
+    Group group = replicaOf(header.group());
+    if (group != null && group.stateLoss().isEndedBy(header.index(), header.term())) {
+      if (!group.stateLoss().hearTerm(nowNanos, term)) {
+        return FrameError.TERM;
+      }
+      transfers.offered(nowNanos, header.group(), peer, buffer, body, bodyBytes);
+    }
+    return null;
+  }
+
+  private @Nullable Group replicaOf(long id) {
+    Group group = id == Config.LOCAL_GROUP ? null : groups.find(id);
+    return group == null || group.view().replica() == 0 ? null : group;
+  }
+
+  // The side that helps.
+
+  private @Nullable FrameError onWanted(long nowNanos, int peer, long term, StateWanted wanted) {
+    Group group = replicaOf(wanted.group());
+    if (group == null || group.stateLoss().isOn()) {
+      return null;
+    }
+    if (!group.stateLoss().hearTerm(nowNanos, term)) {
+      return FrameError.TERM;
+    }
+    if (wanted.isCommitted()) {
+      group.stateLoss().hearCommitted(wanted.index(), wanted.term());
+    }
+    GroupView view = group.view();
+    SnapshotHeader newest = snapshots.newest(wanted.group());
+    long applied = view.appliedIndex();
+    if (newest != null && wanted.isMetBy(newest.index(), newest.term())) {
+      offer(peer, view);
+    } else if (applied > 0 && wanted.isMetBy(applied, view.termAt(applied))) {
+      snapshots.want(wanted.group(), Math.clamp(wanted.index(), 1, applied));
+    }
+    return null;
+  }
+
+  private void offer(int peer, GroupView view) {
+    long group = view.group();
+    int bytes = transfers.offerBytes(group);
+    int body =
+        snapshots.files().isDamaged(group)
+            ? Outbox.NO_ROOM
+            : begin(peer, PeerFrame.STATE_OFFER, view, bytes);
+    if (body >= 0) {
+      transfers.putOffer(group, outbox.buffer(), body);
+      SnapshotOffer.putCommit(outbox.buffer(), body, 0);
+      outbox.end(bytes);
+    }
+  }
+}

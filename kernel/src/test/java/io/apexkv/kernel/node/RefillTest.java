@@ -1,0 +1,121 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.map.Holding;
+import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.PeerFrame;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A server whose local group has lost writes becomes a new copy. */
+@Tag("full")
+final class RefillTest {
+
+  private final MiniCluster cluster = new MiniCluster(3, 1, LostStateTest.LIMITS);
+  private final MiniOperator operator = new MiniOperator(cluster);
+  private final MiniServer damaged = cluster.server(1);
+
+  private MiniKeyspace filled(int read, int write) {
+    cluster.raiseLevel(2);
+    MiniKeyspace carts =
+        new MiniKeyspace(operator, new KeyspaceSettings("carts", 3, read, write, false, 100));
+    for (int i = 0; i < 40; i++) {
+      assertEquals("-", carts.put(1, "k" + i % 20, i + "v".repeat(4_000)));
+    }
+    cluster.run(50);
+    LostStateTest.save(cluster, damaged, Config.LOCAL_GROUP);
+    return carts;
+  }
+
+  private FileId damage() {
+    damaged.files.remove(damaged.kernel.snapshots().files().next(Config.LOCAL_GROUP));
+    FileId file = SnapshotHarm.FLIPPED.strike(damaged, Config.LOCAL_GROUP);
+    cluster.restart(damaged);
+    cluster.await(() -> !damaged.kernel.repairs().isWhole(), "the damage is found");
+    return file;
+  }
+
+  private void awaitRefilled(MiniKeyspace carts) {
+    cluster.await(() -> damaged.kernel.repairs().isWhole(), "the end of the refill");
+    carts.awaitEqualCopies();
+    cluster.assertNobodyHalted();
+  }
+
+  private void dropComparisons() {
+    cluster.lose(PeerFrame.COMPARE);
+  }
+
+  private void awaitEmptied(int times) {
+    String emptied = "SNAPSHOT_FETCHED " + Config.LOCAL_GROUP;
+    cluster.await(() -> damaged.traced(emptied) == times, "an empty state");
+    cluster.run(500);
+  }
+
+  @Test
+  void itGetsAlsoTheValuesThatAreOlderThanForgottenTombstones() {
+    MiniKeyspace carts = filled(2, 2);
+    assertEquals("-", carts.delete(1, "k0"));
+    cluster.await(() -> carts.row().horizons().forgotten() > 0, "the tombstone is forgotten");
+    int epoch = carts.row().epoch();
+    damage();
+    awaitRefilled(carts);
+    assertEquals(19, carts.holding(1).keys());
+    assertEquals(epoch + 1, carts.row().epoch());
+  }
+
+  @Test
+  void itAnswersNoReadAndNoTombstoneGoesUntilItIsRefilledAlsoAfterACrash() {
+    MiniKeyspace carts = filled(2, 2);
+    cluster.fate = (from, to, frame) -> to == 3 ? 0 : 1;
+    assertEquals("-", carts.put(1, "only on 1 and 2", "v"));
+    cluster.run(500);
+    dropComparisons();
+    damage();
+    awaitEmptied(1);
+    cluster.restart(damaged);
+    awaitEmptied(2);
+    assertEquals("-", carts.delete(2, "k0"));
+    cluster.kill(cluster.server(2));
+    MiniClient.assertBegins("NO_QUORUM", carts.get(1, "only on 1 and 2"));
+    assertEquals(0, carts.row().horizons().sealed());
+
+    cluster.healAll();
+    cluster.restart(cluster.server(2));
+    awaitRefilled(carts);
+    assertEquals("v", carts.get(1, "only on 1 and 2"));
+    cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstone is forgotten");
+  }
+
+  @Test
+  void aLossWhileWritesWaitForTheDiskLeavesNothingPending() {
+    MiniKeyspace carts = filled(2, 3);
+    damaged.diskHeld = true;
+    carts.send(operator.client(2), ClientCommand.PUT, "pending", "v");
+    cluster.run(10);
+    assertTrue(damaged.kernel.healing().refill());
+    damaged.diskHeld = false;
+    awaitRefilled(carts);
+    carts.awaitServed();
+    assertEquals("-", carts.put(2, "needs all three", "v"));
+  }
+
+  @Test
+  void withWOfOneItKeepsItsFilesAndWaitsForAnOperator() {
+    filled(3, 1);
+    FileId file = damage();
+    byte[] kept = damaged.copyOfFiles().get(file);
+    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) > 0, "it says so");
+    assertArrayEquals(kept, damaged.files.get(file));
+    assertEquals(
+        "OK",
+        operator
+            .client(1)
+            .ask(ClientCommand.PUT, new MiniClient.Payload().string("k").string("v")));
+  }
+}
