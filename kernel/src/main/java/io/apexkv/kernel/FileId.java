@@ -11,7 +11,7 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
 
   /** The kinds of files; codes are part of the disk format. */
   public enum Kind {
-    /** Identity, boot counter and hard state, in two copies; exactly one file, id 0. */
+    /** Identity, boot counter and hard state, in two copies; id 0, and from level 2 on also 1. */
     SUPERBLOCK(1, "superblock"),
     /** A segment of the write-ahead log. */
     WAL(2, "wal"),

@@ -179,7 +179,7 @@ public final class Kernel implements Inputs {
     this.engines = engines;
     slabs = new Slabs(config.memory(), pools.valueChunks(), pools.reservedBytes());
     outbox = new Outbox(config);
-    wal = new Wal(config, disk, news, news);
+    wal = new Wal(config, disk, news, repairs, news);
     snapshots = new Snapshots(config, disk, wal, traces, repairs, news, news);
     diskWatch = new DiskWatch(config.limits(), life, traces, wal, snapshots, this::groups);
     SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, this::groups);

@@ -11,6 +11,7 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.store.wal.OwnRow;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -64,8 +65,12 @@ class StrangerTest {
     cluster.run(50);
   }
 
-  private static SuperblockFile file(MiniServer server) {
-    return SuperblockFile.read(ByteBuffer.wrap(server.copyOfFiles().get(Superblock.FILE)));
+  private static SuperblockFiles file(MiniServer server) {
+    Map<FileId, byte[]> files = server.copyOfFiles();
+    byte[] second = files.getOrDefault(Superblock.SECOND_FILE, new byte[Superblock.FILE_BYTES]);
+    return new SuperblockFiles(
+        SuperblockFile.read(ByteBuffer.wrap(files.get(Superblock.FILE))),
+        SuperblockFile.read(ByteBuffer.wrap(second)));
   }
 
   private static Superblock superblock(MiniServer server) {

@@ -82,7 +82,7 @@ final class TransferNode implements TransferOwner {
             this::halted);
     ByteBuffer rows = ByteBuffer.allocate(4096);
     disk.list(rows, 0, 4096, (status, ignored, length) -> files.find(rows, length, () -> {}));
-    Wal wal = new Wal(config, disk, NO_LOG, this::halted);
+    Wal wal = new Wal(config, disk, NO_LOG, Repairs.detached(), this::halted);
     transfers =
         new Transfers(config, disk, wal, files, outbox, new TraceQueue(), this::halted, this);
     lastSequence = (long) life << 40;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 /** The files of a data directory, and whether they are the ones that a superblock records. */
 final class FileList {
 
-  private long superblockBytes = -1;
+  private final long[] superblockBytes = {-1, -1};
   private long[] segments = new long[0];
   private long[] segmentBytes = new long[0];
 
@@ -23,10 +23,11 @@ final class FileList {
     for (int row = 0; row < rows; row++) {
       int at = offset + row * Host.LIST_ROW_BYTES;
       int kind = buffer.get(at);
-      if (kind == FileId.Kind.SUPERBLOCK.code()) {
-        list.superblockBytes = buffer.getLong(at + 16);
+      long id = buffer.getLong(at + 8);
+      if (kind == FileId.Kind.SUPERBLOCK.code() && id < list.superblockBytes.length) {
+        list.superblockBytes[(int) id] = buffer.getLong(at + 16);
       } else if (kind == FileId.Kind.WAL.code()) {
-        ids[found] = buffer.getLong(at + 8);
+        ids[found] = id;
         sizes[found] = buffer.getLong(at + 16);
         found++;
       }
@@ -36,9 +37,9 @@ final class FileList {
     return list;
   }
 
-  /** Size of the superblock's file, -1 if there is none. */
-  long superblockBytes() {
-    return superblockBytes;
+  /** Size of a file of the superblock, -1 if it does not exist. */
+  long superblockBytes(FileId file) {
+    return superblockBytes[(int) file.id()];
   }
 
   /** How many segments there are. */

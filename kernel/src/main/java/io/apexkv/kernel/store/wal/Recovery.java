@@ -25,19 +25,21 @@ final class Recovery {
   private final Disk disk;
   private final Sectors sectors;
   private final LogWindow window;
+  private final SuperblockPair superblocks;
   private final LogReplay replay;
   private final Settling settling;
   private final Halt halt;
   private final int segmentBytes;
 
   private FileList files = FileList.read(ByteBuffer.allocate(0), 0, 0);
-  private final @Nullable SuperblockSlot[] slots = new @Nullable SuperblockSlot[2];
+  private long nextSuperblock;
 
   Recovery(
       Config config,
       Disk disk,
       Sectors sectors,
       ByteBuffer buffer,
+      SuperblockPair superblocks,
       LogReplay replay,
       Settling settling,
       Halt halt) {
@@ -46,6 +48,7 @@ final class Recovery {
     this.sectors = sectors;
     this.segmentBytes = config.limits().walSegmentBytes();
     this.window = new LogWindow(disk, buffer, segmentBytes, halt);
+    this.superblocks = superblocks;
     this.replay = replay;
     this.settling = settling;
     this.halt = halt;
@@ -61,64 +64,32 @@ final class Recovery {
       return;
     }
     files = FileList.read(window.buffer(), 0, length);
-    if (files.superblockBytes() < 0) {
+    if (files.superblockBytes(Superblock.FILE) < 0
+        && files.superblockBytes(Superblock.SECOND_FILE) < 0) {
       halt.halt(
           HaltReason.NOT_FORMATTED,
           files.segments() == 0
               ? "the data directory is not formatted: format it once, before the first start"
               : "the data directory holds log segments but no superblock; " + Damage.WHAT_TO_DO);
-    } else if (files.superblockBytes() != Superblock.FILE_BYTES) {
-      damage(
-          "the superblock has "
-              + files.superblockBytes()
-              + " bytes, expected "
-              + Superblock.FILE_BYTES);
     } else {
-      replay.findSnapshots(window.buffer(), length, () -> readSlot(0));
+      replay.findSnapshots(
+          window.buffer(), length, () -> superblocks.read(files, this::superblockRead));
     }
   }
 
-  private void readSlot(int slot) {
-    disk.read(
-        Superblock.FILE,
-        (long) slot * Superblock.SLOT_BYTES,
-        window.buffer(),
-        0,
-        Superblock.SLOT_BYTES,
-        (status, buffer, length) -> slotRead(slot, status, length));
-  }
-
-  private void slotRead(int slot, DiskStatus status, int length) {
-    if (status != DiskStatus.OK || length != Superblock.SLOT_BYTES) {
+  private void superblockRead(SuperblockFiles read) {
+    Superblock found = read.newest();
+    String problem = read.problem();
+    nextSuperblock = read.nextSequence();
+    if (read.otherVersion() != 0) {
+      matches("disk format version", read.otherVersion(), Superblock.VERSION);
+    } else if (problem != null && superblocks.failedRead() != null) {
       halt.halt(
           HaltReason.DISK_FAILURE,
-          "reading the superblock gave " + length + " bytes and " + status);
-      return;
-    }
-    slots[slot] = SuperblockSlot.decode(window.buffer(), 0, slot);
-    if (slot == 0) {
-      readSlot(1);
-    } else {
-      superblockRead();
-    }
-  }
-
-  private void superblockRead() {
-    SuperblockSlot newest = slot(slot(0).sequence() > slot(1).sequence() ? 0 : 1);
-    SuperblockSlot other = slot(slot(0).sequence() > slot(1).sequence() ? 1 : 0);
-    int otherVersion = Math.max(newest.otherVersion(), other.otherVersion());
-    Superblock found = newest.copy();
-    if (otherVersion != 0) {
-      matches("disk format version", otherVersion, Superblock.VERSION);
-    } else if (other.damagedAt() >= 0) {
-      damage(
-          "the superblock at offset "
-              + other.damagedAt()
-              + " holds neither zeros nor what was written there, so that a newer copy than the"
-              + " intact one may be lost");
-    } else if (found == null) {
-      damage("the superblock has no intact copy");
-    } else if (isOurs(found)) {
+          "reading the superblock failed with " + superblocks.failedRead());
+    } else if (problem != null) {
+      damage(problem);
+    } else if (found != null && isOurs(found)) {
       judgeAge(found);
     }
   }
@@ -242,13 +213,11 @@ final class Recovery {
 
   private void settle(Superblock found, long highestBoot, boolean torn) {
     boolean isUnrecorded = files.segmentBytes(found.log().unrecorded()) >= 0;
-    long highestSeen = Math.max(slot(0).highestSequence(), slot(1).highestSequence());
-    long sequence = SuperblockStore.nextSequence(found.sequence(), highestSeen);
     long bootCounter = Math.max(found.bootCounter(), highestBoot) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
     Superblock booted = known.booted(bootCounter, config.durability());
     booted = OwnRow.of(known).goOn(known, booted, replay.sink().firstBootId(bootCounter));
-    settling.begin(booted, sequence, isUnrecorded, torn);
+    settling.begin(booted, nextSuperblock, isUnrecorded, torn);
   }
 
   private boolean isOurs(Superblock found) {
@@ -312,9 +281,5 @@ final class Recovery {
 
   private void damage(String what) {
     halt.halt(HaltReason.DAMAGE, what + "; " + Damage.WHAT_TO_DO);
-  }
-
-  private SuperblockSlot slot(int number) {
-    return Known.value(slots[number], "both slots were read");
   }
 }

@@ -15,7 +15,7 @@ final class Settling {
   private final Disk disk;
   private final LogReplay replay;
   private final int segmentBytes;
-  private final ByteBuffer superblockBuffer;
+  private final SuperblockPair superblockFiles;
   private final Wal wal;
   private final Halt halt;
 
@@ -29,13 +29,13 @@ final class Settling {
       Disk disk,
       LogReplay replay,
       int segmentBytes,
-      ByteBuffer superblockBuffer,
+      SuperblockPair superblockFiles,
       Wal wal,
       Halt halt) {
     this.disk = disk;
     this.replay = replay;
     this.segmentBytes = segmentBytes;
-    this.superblockBuffer = superblockBuffer;
+    this.superblockFiles = superblockFiles;
     this.wal = wal;
     this.halt = halt;
   }
@@ -53,17 +53,10 @@ final class Settling {
     this.sequence = sequence;
     this.torn = torn;
     this.unrecorded = unrecorded;
-    disk.sync(Superblock.FILE, this::superblockSynced);
+    superblockFiles.open(this::superblockSynced);
   }
 
-  /**
-   * What can be read need not be durable: if the last process was killed, the write of the newest
-   * copy may have been under way, and the next one overwrites the only other.
-   */
-  private void superblockSynced(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (!succeeded(status, "making the superblock durable")) {
-      return;
-    }
+  private void superblockSynced() {
     if (unrecorded) {
       disk.delete(content().log().unrecorded(), this::unrecordedDeleted);
     } else {
@@ -119,8 +112,7 @@ final class Settling {
   private void writeSuperblock() {
     replay.end();
     SuperblockStore store =
-        new SuperblockStore(
-            disk, content(), sequence, superblockBuffer, this::superblockDurable, halt);
+        new SuperblockStore(superblockFiles, content(), sequence, this::superblockDurable);
     superblocks = store;
     store.logDurable(replay.last().sequence);
     store.write(GroupLog.withHardStates(content(), replay.groups()));

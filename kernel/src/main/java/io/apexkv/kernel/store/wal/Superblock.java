@@ -87,13 +87,19 @@ public record Superblock(
     }
   }
 
-  /** The one superblock of a data directory. */
+  /** The first file of the superblock. The stamps of both have this one's id. */
   public static final FileId FILE = new FileId(FileId.Kind.SUPERBLOCK, 0);
+
+  /** The file that gets the same bytes, from level 2 on. */
+  public static final FileId SECOND_FILE = new FileId(FileId.Kind.SUPERBLOCK, 1);
+
+  /** Both. */
+  public static final List<FileId> FILES = List.of(FILE, SECOND_FILE);
 
   /** Size of each of its two slots. */
   public static final int SLOT_BYTES = 65_536;
 
-  /** Size of the file. */
+  /** Size of each file. */
   public static final int FILE_BYTES = 2 * SLOT_BYTES;
 
   /** A flag: the node was started with unsafe durability, and has not stopped cleanly since. */
@@ -116,6 +122,9 @@ public record Superblock(
 
   /** A flag: the local group may lack writes that it had acknowledged, until it is refilled. */
   public static final int LOST_COPIES = 512;
+
+  /** A flag: the second file was there when this copy was written. */
+  static final int IN_TWO_FILES = 128;
 
   static final int MAGIC = 0x41505853; // "APXS"
 

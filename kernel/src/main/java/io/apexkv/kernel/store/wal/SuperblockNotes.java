@@ -205,6 +205,11 @@ public final class SuperblockNotes {
     closingVersion = store.write(store.current().without(Superblock.RUNS_UNSAFE));
   }
 
+  /** Reads the files of the superblock, and writes anew what is damaged. */
+  public void check(Runnable then) {
+    store.check(then);
+  }
+
   boolean isClosing() {
     return closingVersion != 0;
   }

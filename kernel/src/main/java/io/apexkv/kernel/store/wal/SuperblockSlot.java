@@ -12,9 +12,22 @@ import java.nio.ByteBuffer;
  *     crash leaves; -1 if there is none
  * @param highestSequence the highest that any valid sector states, 0 if there is none; a later copy
  *     must be above it, so that it can't complete itself with sectors of a torn one
+ * @param mayHideCopy whether the damage may have destroyed a copy that was written whole
  */
 public record SuperblockSlot(
-    @Nullable Superblock copy, int otherVersion, long damagedAt, long highestSequence) {
+    @Nullable Superblock copy,
+    int otherVersion,
+    long damagedAt,
+    long highestSequence,
+    boolean mayHideCopy) {
+
+  /** A slot of zeros. */
+  static final SuperblockSlot EMPTY = new SuperblockSlot(null, 0, -1, 0, false);
+
+  /** A slot that the device can't read. */
+  static SuperblockSlot unreadable(int slot) {
+    return new SuperblockSlot(null, 0, (long) slot * Superblock.SLOT_BYTES, 0, true);
+  }
 
   /** Reads a slot of {@link Superblock#SLOT_BYTES} bytes; the buffer's content is used up. */
   static SuperblockSlot decode(ByteBuffer buffer, int offset, int slot) {
@@ -51,23 +64,25 @@ public record SuperblockSlot(
       long damagedAt,
       long highestSequence) {
     int contentBytes = buffer.getInt(offset + 8);
-    boolean whole =
+    boolean begins =
         sectorCount > 0
             && buffer.getInt(offset) == Superblock.MAGIC
             && contentBytes >= Superblock.VERSIONED_BYTES
-            && contentBytes <= Sectors.payloadCapacity(Superblock.SLOT_BYTES)
-            && Sectors.sectoredBytes(contentBytes) <= sectorCount * Sectors.SECTOR_BYTES;
+            && contentBytes <= Sectors.payloadCapacity(Superblock.SLOT_BYTES);
+    int copyBytes = begins ? Sectors.sectoredBytes(contentBytes) : Superblock.SLOT_BYTES;
+    boolean whole = begins && copyBytes <= sectorCount * Sectors.SECTOR_BYTES;
+    boolean mayHideCopy = damagedAt >= 0 && damagedAt % Superblock.SLOT_BYTES < copyBytes;
     int version = buffer.getShort(offset + 4) & 0xFFFF;
     if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_AT_LEVEL_2)) {
-      return new SuperblockSlot(null, version, damagedAt, highestSequence);
+      return new SuperblockSlot(null, version, damagedAt, highestSequence, mayHideCopy);
     }
     Superblock copy = null;
     if (whole && contentBytes >= Superblock.HEADER_BYTES) {
-      Sectors.compact(buffer, offset, Sectors.sectoredBytes(contentBytes));
+      Sectors.compact(buffer, offset, copyBytes);
       copy = Superblock.decodePayload(buffer, offset, contentBytes);
     }
     boolean intact = copy != null && copy.sequence() == sequence;
-    return new SuperblockSlot(intact ? copy : null, 0, damagedAt, highestSequence);
+    return new SuperblockSlot(intact ? copy : null, 0, damagedAt, highestSequence, mayHideCopy);
   }
 
   /** The sequence of the intact copy, 0 if there is none. */

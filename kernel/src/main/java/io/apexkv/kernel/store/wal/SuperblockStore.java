@@ -1,10 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.DiskStatus;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.base.Nullable;
-import java.nio.ByteBuffer;
 
 /**
  * Keeps the superblock durable: alternating slots, one write in flight, and changes that come in
@@ -13,13 +9,10 @@ import java.nio.ByteBuffer;
  * <p>The copy under way always leaves the other slot's intact one alone, so at every moment one
  * intact copy exists that holds everything that was acknowledged.
  */
-final class SuperblockStore {
+final class SuperblockStore implements SuperblockPair.Owner {
 
-  private final Disk disk;
-  private final ByteBuffer buffer;
+  private final SuperblockPair files;
   private final Runnable durable;
-  private final Halt halt;
-  private final Disk.Handler written = this::written;
 
   private Superblock current;
 
@@ -40,22 +33,14 @@ final class SuperblockStore {
    * @param current the newest intact copy
    * @param sequence above every sequence seen in either slot, and for the slot in which the newest
    *     intact copy is <em>not</em>, after adding 2 if need be: see {@link #nextSequence}
-   * @param buffer room for one slot, this store's alone
    * @param durable called when a content became durable; it asks for {@link #durableVersion}
    */
-  SuperblockStore(
-      Disk disk,
-      Superblock current,
-      long sequence,
-      ByteBuffer buffer,
-      Runnable durable,
-      Halt halt) {
-    this.disk = disk;
+  SuperblockStore(SuperblockPair files, Superblock current, long sequence, Runnable durable) {
+    this.files = files;
     this.current = current.withSequence(sequence - 1);
     this.logSequence = current.durableSequence();
-    this.buffer = buffer;
     this.durable = durable;
-    this.halt = halt;
+    files.belongsTo(this);
   }
 
   /**
@@ -81,9 +66,7 @@ final class SuperblockStore {
   long write(Superblock content) {
     current = content.withSequence(current.sequence());
     requested++;
-    if (writing == durableVersion) {
-      writeNext();
-    }
+    writeNext();
     return requested;
   }
 
@@ -102,26 +85,30 @@ final class SuperblockStore {
     return durableVersion;
   }
 
-  private void writeNext() {
-    current = current.withSequence(current.sequence() + 1).withDurableSequence(logSequence);
-    writing = requested;
-    int bytes = current.encode(buffer, 0);
-    long offset = Superblock.slotOffset(current.sequence());
-    disk.write(Superblock.FILE, offset, buffer, 0, bytes, true, written);
+  /** See {@link SuperblockPair#check}. */
+  void check(Runnable then) {
+    files.check(then);
   }
 
-  private void written(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (status != DiskStatus.OK) {
-      halt.halt(
-          HaltReason.DISK_FAILURE,
-          "writing the superblock failed with " + status + "; see the device and its free space");
-      return;
+  private void writeNext() {
+    if (requested > durableVersion && files.isReady()) {
+      current = current.withSequence(current.sequence() + 1).withDurableSequence(logSequence);
+      writing = requested;
+      files.write(current);
     }
+  }
+
+  @Override
+  public void written() {
     Check.that(writing > durableVersion, "one superblock write is in flight", writing);
     durableVersion = writing;
-    if (requested > durableVersion) {
-      writeNext();
-    }
+    writeNext();
     durable.run();
+  }
+
+  @Override
+  public void resume(boolean wantsCopy) {
+    requested += wantsCopy ? 1 : 0;
+    writeNext();
   }
 }

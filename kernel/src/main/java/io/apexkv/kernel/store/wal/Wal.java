@@ -5,6 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -35,7 +36,7 @@ public final class Wal implements LogGauge {
 
   private final ByteBuffer batch;
   private final ByteBuffer window;
-  private final ByteBuffer superblockBuffer;
+  private final SuperblockPair superblockFiles;
   private final Sectors sectors;
   private final BatchWriter writer;
 
@@ -71,7 +72,7 @@ public final class Wal implements LogGauge {
   private boolean serving;
 
   /** A log that knows nothing yet. Takes three chunks of memory for good. */
-  public Wal(Config config, Disk disk, WalListener listener, Halt halt) {
+  public Wal(Config config, Disk disk, WalListener listener, Repairs repairs, Halt halt) {
     this.config = config;
     this.disk = disk;
     this.listener = listener;
@@ -81,7 +82,7 @@ public final class Wal implements LogGauge {
     this.maxBatchBytes = Math.min(memory.chunkBytes(), segmentBytes) & -Sectors.BLOCK_BYTES;
     this.batch = take(memory);
     this.window = take(memory);
-    this.superblockBuffer = take(memory);
+    this.superblockFiles = new SuperblockPair(disk, take(memory), repairs, halt);
     this.sectors = Sectors.ofLog(config.cluster(), config.node());
     this.writer = new BatchWriter(batch, maxBatchBytes, config.groups());
   }
@@ -91,8 +92,8 @@ public final class Wal implements LogGauge {
     Check.that(this.sink == null, "a log recovers once");
     this.sink = sink;
     LogReplay replay = new LogReplay(config.groups(), sink);
-    Settling settling = new Settling(disk, replay, segmentBytes, superblockBuffer, this, halt);
-    new Recovery(config, disk, sectors, window, replay, settling, halt).begin();
+    Settling settling = new Settling(disk, replay, segmentBytes, superblockFiles, this, halt);
+    new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, halt).begin();
   }
 
   /** True if a batch may be staged and submitted now. */

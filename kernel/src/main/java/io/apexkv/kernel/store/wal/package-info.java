@@ -16,6 +16,7 @@
  *       the next one ready.
  *   <li><em>superblock</em>: identity, boot counter, segments and hard state, in two copies: {@link
  *       io.apexkv.kernel.store.wal.Superblock}, {@code SuperblockSlot}, {@code SuperblockStore}.
+ *       {@code SuperblockPair} writes them to two files, and {@code SuperblockFiles} judges these.
  *       {@code SuperblockNotes} has what tells a later boot of a loss.
  *   <li><em>torn</em>: left by a crash, never acknowledged, cut. <em>damaged</em>: left by no
  *       crash, never cut. {@code TailRule} is the table that tells them apart.

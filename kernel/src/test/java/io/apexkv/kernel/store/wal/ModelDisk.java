@@ -264,6 +264,9 @@ public class ModelDisk extends BareHost {
           }
         }
         case "delete" -> {
+          if (!files.containsKey(op.file())) {
+            continue;
+          }
           if (random.nextBoolean()) {
             random.nextBytes(file(op));
           }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Repairs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +186,8 @@ class RingTest {
     ByteBuffer buffer = ByteBuffer.allocate(Superblock.SLOT_BYTES);
     Disk disk = new Disk();
     Halt halt = (reason, message) -> {};
-    SuperblockStore store = new SuperblockStore(disk, block, 3, buffer, () -> {}, halt);
+    SuperblockPair pair = new SuperblockPair(disk, buffer, Repairs.detached(), halt);
+    SuperblockStore store = new SuperblockStore(pair, block, 3, () -> {});
     Segments segments = new Segments(disk, store, SEGMENT_BYTES, 4096, halt);
     segments.logReached(files.size(), SEGMENT_BYTES);
     assertTrue(segments.isFull());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,16 +81,14 @@ class WalDamageTest {
   }
 
   @Test
-  void aFlippedBitAnywhereInTheSuperblockHaltsExceptBehindTheNewestCopy() {
+  void aFlippedBitAnywhereInTheSuperblockHaltsExceptBehindACopy() {
     Random random = new Random(8);
-    byte[] block = node.disk.bytes(Superblock.FILE);
-    int newest = sequenceIn(block, 0) > sequenceIn(block, 1) ? 0 : 1;
     for (int sector = 0; sector < Superblock.FILE_BYTES / 512; sector++) {
       int at = 512 * sector;
       WalNode damaged = bootWith(Superblock.FILE, at + random.nextInt(512), random);
-      int behind = at - newest * Superblock.SLOT_BYTES;
-      if (behind >= 4096 && behind < Superblock.SLOT_BYTES) {
+      if (at % Superblock.SLOT_BYTES >= 4096) {
         assertNull(damaged.haltReason, damaged.haltMessage);
+        assertEquals(List.of(), SuperblockFiles.read(damaged.disk.image()).damages());
       } else {
         assertEquals(HaltReason.DAMAGE, damaged.haltReason, "sector " + sector);
         assertTrue(damaged.haltMessage.contains("offset " + at + " "), damaged.haltMessage);
@@ -105,10 +103,6 @@ class WalDamageTest {
     assertTrue(Damage.ADVICE.contains("Leave this node down"));
     assertTrue(Damage.ADVICE.contains("Do not start it with an older copy"));
     assertFalse(Damage.ADVICE.contains("estore"));
-  }
-
-  private static long sequenceIn(byte[] block, int slot) {
-    return ByteBuffer.wrap(block).getLong(slot * Superblock.SLOT_BYTES + 496);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
@@ -28,6 +29,7 @@ final class WalNode implements WalListener {
 
   final ModelDisk disk;
   final Disk queue = new Disk();
+  final Repairs repairs = Repairs.detached();
   final Wal wal;
   final Config config;
 
@@ -61,7 +63,7 @@ final class WalNode implements WalListener {
     this.recovered = new ModelLog(config.groups());
     this.durable = recovered;
     this.staged = recovered;
-    this.wal = new Wal(config, queue, this, this::halted);
+    this.wal = new Wal(config, queue, this, repairs, this::halted);
   }
 
   static Config config(int groups) {

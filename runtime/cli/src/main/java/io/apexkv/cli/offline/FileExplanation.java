@@ -12,7 +12,7 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
-import io.apexkv.kernel.store.wal.SuperblockSlot;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.backup.SavedKeyspace;
@@ -41,7 +41,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
    * @param rows gets each batch of a log file, or each key of a snapshot
    */
   static FileExplanation of(StoppedFiles files, FileId file, Consumer<Facts> rows) {
-    SuperblockFile superblocks = files.superblock();
+    SuperblockFiles superblocks = files.superblock();
     Superblock newest = superblocks.newest();
     if (newest == null && superblocks.otherVersion() != 0) {
       StartRefused other = OtherDiskFormat.refusal(files.directory(), superblocks.otherVersion());
@@ -54,7 +54,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
           "To see what is wrong: ./apex verify DIR.");
     }
     return switch (file.kind()) {
-      case SUPERBLOCK -> superblock(superblocks, newest);
+      case SUPERBLOCK -> superblock(file, superblocks.of(file), newest);
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
       case SNAPSHOT -> {
         FileId other = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);
@@ -91,7 +91,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
     }
   }
 
-  private static FileExplanation superblock(SuperblockFile file, Superblock newest) {
+  private static FileExplanation superblock(FileId id, SuperblockFile file, Superblock newest) {
     List<Facts> hardStates =
         newest.hardStates().stream()
             .map(
@@ -123,7 +123,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("logFiles", newest.log().files().stream().map(FileId::id).toList())
             .add("sequence", newest.sequence())
             .add("hardStates", hardStates);
-    return new FileExplanation(isIntact(file.even()) && isIntact(file.odd()), facts);
+    return new FileExplanation(file.damages(id).isEmpty(), facts);
   }
 
   private static List<Long> servers(Superblock superblock, boolean cameLater) {
@@ -131,10 +131,6 @@ record FileExplanation(boolean isIntact, Facts facts) {
         .filter(voter -> voter.cameLater() == cameLater)
         .map(Superblock.Voter::node)
         .toList();
-  }
-
-  private static boolean isIntact(SuperblockSlot slot) {
-    return slot.damagedAt() < 0;
   }
 
   /**

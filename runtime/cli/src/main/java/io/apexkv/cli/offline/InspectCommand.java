@@ -7,10 +7,10 @@ import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.backup.BackupFile;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.SuperblockPaths;
 import io.apexkv.server.offline.StoppedFiles;
 import io.apexkv.sim.cli.shell.ShellLine;
 import java.io.IOException;
@@ -106,7 +106,7 @@ public final class InspectCommand extends ApexCommand {
   private Path directory() {
     Path parent = path.getParent();
     Path directory = parent == null ? Path.of(".") : parent;
-    if (!Files.exists(directory.resolve(FileNames.of(Superblock.FILE)))) {
+    if (!SuperblockPaths.existIn(directory)) {
       throw new UserMistake(
           "there is no superblock in '" + directory + "'.",
           "Copy it there from the same data directory: it tells whose file this is, and without"

@@ -76,7 +76,7 @@ public final class VerifyCommand extends ApexCommand {
       if (progress.moves()) {
         files.watch(bytes -> progress.show("Checked " + Amounts.bytes(bytes)));
       }
-      if (Migration.isOld(files.superblock())) {
+      if (Migration.isOld(files.superblock().first())) {
         String damage = Migration.damage(files);
         oldLog = damage == null ? "Its log is intact." : "It is also damaged: " + damage + ".";
       }

@@ -1,8 +1,7 @@
 package io.apexkv.cli.process;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -57,7 +56,7 @@ public final class Wipe {
     if (!Files.isDirectory(node, LinkOption.NOFOLLOW_LINKS)) {
       return false;
     }
-    if (Files.exists(node.resolve("data").resolve(FileNames.of(Superblock.FILE)))) {
+    if (SuperblockPaths.existIn(node.resolve("data"))) {
       return true;
     }
     try (DirectoryStream<Path> content = Files.newDirectoryStream(node)) {

@@ -30,6 +30,9 @@ final class DataFiles implements Closeable {
   /** What is open at most: two channels a file, three files in slices, a directory, a probe. */
   static final int DESCRIPTORS = 2 * MOST_OPEN + 5;
 
+  /** The same if only one file is ever used: its two channels, and a directory. */
+  static final int DESCRIPTORS_FOR_ONE = 3;
+
   private final Path directory;
   private final DiskMode mode;
   private final DiskMode.Opener opener;

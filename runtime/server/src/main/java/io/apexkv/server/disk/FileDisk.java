@@ -5,6 +5,7 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.wal.Superblock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,9 +13,10 @@ import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
 /**
- * The disk of a real node, its operations performed by two {@link DiskThread}s: one for snapshots,
- * and one for the log and all else. So the log never waits for the sync or the deletion of a large
- * file, and a snapshot does not get just one slice between two large batches.
+ * The disk of a real node, its operations performed by three {@link DiskThread}s: one for
+ * snapshots, one for the superblock's second file, and one for the log and all else. So the log
+ * never waits for the sync or the deletion of a large file, a snapshot does not get just one slice
+ * between two large batches, and a vote goes to both files of the superblock at once.
  *
  * <p>Even a single small write goes to a thread. On two cores and a virtual disk, a durable write
  * of 4 KiB took 117 us with the thread (median; 151 us in the 99th percentile), and 108 us (139 us)
@@ -27,13 +29,14 @@ public final class FileDisk implements AsyncDisk {
   private static final int OPERATIONS = 256;
 
   /** The most files that it has open at a time. */
-  public static final int DESCRIPTORS = 2 * DataFiles.DESCRIPTORS;
+  public static final int DESCRIPTORS = 2 * DataFiles.DESCRIPTORS + DataFiles.DESCRIPTORS_FOR_ONE;
 
   /** How long a stop waits for everything that was asked. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final DiskThread log;
   private final DiskThread snapshots;
+  private final DiskThread secondSuperblock;
   private final Duration patience;
   private final ArrayDeque<DiskOperation> free = new ArrayDeque<>();
 
@@ -88,6 +91,8 @@ public final class FileDisk implements AsyncDisk {
     this.patience = patience;
     log = new DiskThread(threadName, OPERATIONS, performers.get(), wakeLoop);
     snapshots = new DiskThread(threadName + "-snapshots", OPERATIONS, performers.get(), wakeLoop);
+    secondSuperblock =
+        new DiskThread(threadName + "-superblock", OPERATIONS, performers.get(), wakeLoop);
   }
 
   @Override
@@ -136,23 +141,30 @@ public final class FileDisk implements AsyncDisk {
   public void begin() {
     while (!asked.isEmpty() && atThread < OPERATIONS) {
       DiskOperation operation = asked.removeFirst();
-      boolean isSnapshot = operation.file != null && operation.file.kind() == FileId.Kind.SNAPSHOT;
-      DiskThread thread = isSnapshot ? snapshots : log;
+      DiskThread thread = threadOf(operation.file);
       thread.ask(operation);
       thread.wake();
       atThread++;
     }
   }
 
+  private DiskThread threadOf(@Nullable FileId file) {
+    if (Superblock.SECOND_FILE.equals(file)) {
+      return secondSuperblock;
+    }
+    return file != null && file.kind() == FileId.Kind.SNAPSHOT ? snapshots : log;
+  }
+
   @Override
   public boolean hasCompletions() {
-    return log.hasEnded() || snapshots.hasEnded();
+    return log.hasEnded() || snapshots.hasEnded() || secondSuperblock.hasEnded();
   }
 
   @Override
   public void complete(Inputs kernel, long nowNanos) {
     complete(log, kernel, nowNanos);
     complete(snapshots, kernel, nowNanos);
+    complete(secondSuperblock, kernel, nowNanos);
   }
 
   private void complete(DiskThread thread, Inputs kernel, long nowNanos) {
@@ -169,6 +181,7 @@ public final class FileDisk implements AsyncDisk {
     long beganNanos = System.nanoTime();
     hangs = !log.close(patience);
     hangs |= !snapshots.close(patience.minusNanos(System.nanoTime() - beganNanos));
+    hangs |= !secondSuperblock.close(patience.minusNanos(System.nanoTime() - beganNanos));
   }
 
   @Override

@@ -136,7 +136,7 @@ public final class Migration {
       throws StartRefused {
     Map<Path, OldSuperblock> superblocks = new LinkedHashMap<>();
     for (Map.Entry<Path, StoppedFiles> one : opened.entrySet()) {
-      requireNotNewer(one.getKey(), one.getValue().superblock());
+      requireNotNewer(one.getKey(), one.getValue().superblock().first());
       try {
         OldSuperblock superblock = OldSuperblock.read(one.getValue());
         for (Map.Entry<Path, OldSuperblock> other : superblocks.entrySet()) {

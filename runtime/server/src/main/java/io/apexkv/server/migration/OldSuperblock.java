@@ -40,7 +40,7 @@ record OldSuperblock(
       throw new OldDamage(
           "the superblock has " + bytes + " bytes, expected " + Superblock.FILE_BYTES);
     }
-    SuperblockFile file = files.superblock();
+    SuperblockFile file = files.superblock().first();
     OldSuperblock newest = null;
     for (int slot = 0; slot < 2; slot++) {
       if (slot(file, slot).otherVersion() == VERSION) {

@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.DiskMode;
 import io.apexkv.server.disk.FileNames;
@@ -136,9 +136,8 @@ public final class DataDirectory implements Closeable {
   }
 
   static void refuseUnlessEmpty(Path path, Set<String> allowed) throws IOException, StartRefused {
-    Path superblock = path.resolve(FileNames.of(Superblock.FILE));
-    if (Files.exists(superblock) && !allowed.contains(FileNames.of(Superblock.FILE))) {
-      Superblock found = read(superblock).newest();
+    if (SuperblockPaths.existIn(path) && !allowed.contains(FileNames.of(Superblock.FILE))) {
+      Superblock found = SuperblockPaths.read(path).newest();
       String owner = found == null ? "" : ", for " + owner(found);
       throw new StartRefused(
           "'" + path + "' is already formatted" + owner + ".",
@@ -207,14 +206,15 @@ public final class DataDirectory implements Closeable {
     }
     JoinFiles.refuseIfInterrupted(path);
     FoundingFile.refuseIfUnfinished(path);
-    if (!Files.exists(file) && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
+    boolean isFormatted = SuperblockPaths.existIn(path);
+    if (!isFormatted && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
       throw new StartRefused(
           "'" + path + "' holds snapshots, but no '" + file.getFileName() + "'.",
           "If 'apex restore' was interrupted here, delete the directory and restore it again."
               + " Otherwise it is damaged. "
               + Damage.ADVICE);
     }
-    if (!Files.exists(file)) {
+    if (!isFormatted) {
       throw new StartRefused(
           "'"
               + path
@@ -225,7 +225,8 @@ public final class DataDirectory implements Closeable {
           "If this node never ran, make it with: " + format + ". " + LOST);
     }
     try {
-      SuperblockFile found = read(file); // before the lock, which writes into the directory
+      // Before the lock, which writes into the directory.
+      SuperblockFiles found = SuperblockPaths.read(path);
       if (found.newest() == null && found.otherVersion() != 0) {
         throw OtherDiskFormat.refusal(path, found.otherVersion());
       }
@@ -253,10 +254,10 @@ public final class DataDirectory implements Closeable {
 
   private static Superblock identify(Path path, Path file, int node, @Nullable ClusterId cluster)
       throws IOException, StartRefused {
-    Superblock superblock = read(file).newest();
+    SuperblockFiles found = SuperblockPaths.read(path);
+    Superblock superblock = found.newest();
     if (superblock == null) {
-      throw new StartRefused(
-          "'" + file + "' is damaged: neither of its two copies is intact.", Damage.ADVICE);
+      throw new StartRefused("'" + file + "' is damaged: " + found.problem() + ".", Damage.ADVICE);
     }
     boolean otherCluster = cluster != null && !superblock.cluster().equals(cluster);
     if (otherCluster || superblock.node() != node) {
@@ -266,16 +267,6 @@ public final class DataDirectory implements Closeable {
           "Give the directory of this node, or start the node that this one belongs to.");
     }
     return superblock;
-  }
-
-  static SuperblockFile read(Path file) throws IOException {
-    ByteBuffer whole = ByteBuffer.allocate(Superblock.FILE_BYTES);
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      while (whole.hasRemaining() && channel.read(whole) >= 0) {
-        // A file that is too short is judged like one that ends in zeros.
-      }
-    }
-    return SuperblockFile.read(whole);
   }
 
   private static String owner(Superblock superblock) {

@@ -10,8 +10,7 @@ import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
-import io.apexkv.kernel.store.wal.SuperblockSlot;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.node.OtherDiskFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -83,15 +82,14 @@ public final class DirectoryCheck {
   }
 
   private void run() {
-    SuperblockFile found = files.superblock();
-    check(found.even());
-    check(found.odd());
+    SuperblockFiles found = files.superblock();
+    damages.addAll(found.damages());
     Superblock newest = found.newest();
     superblock = newest;
     if (newest == null) {
       refusal =
           found.otherVersion() == 0
-              ? "the superblock has no intact copy. " + Damage.ADVICE
+              ? found.problem() + ". " + Damage.ADVICE
               : OtherDiskFormat.refusal(files.directory(), found.otherVersion()).getMessage();
       return;
     }
@@ -100,13 +98,6 @@ public final class DirectoryCheck {
     checkSnapshots(newest);
     String atBoot = DryBoot.refusal(files, newest);
     refusal = atBoot == null ? refusal : atBoot;
-  }
-
-  private void check(SuperblockSlot slot) {
-    if (slot.damagedAt() >= 0) {
-      String what = DamagedRange.DAMAGED + ". They may have been the newest copy";
-      damages.add(new DamagedRange(Superblock.FILE, slot.damagedAt(), Sectors.SECTOR_BYTES, what));
-    }
   }
 
   private void checkLog(Superblock newest) {

@@ -5,16 +5,16 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.FileImage;
 import io.apexkv.kernel.store.wal.Superblock;
-import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import io.apexkv.server.disk.DirectoryLock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.node.SuperblockPaths;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -64,7 +64,7 @@ public final class StoppedFiles implements FileImage, Closeable {
   /** The same with an opener: a test plays a device that can't read everything. */
   static StoppedFiles open(Path directory, Opener opener) throws StartRefused, IOException {
     JoinFiles.refuseIfInterrupted(directory);
-    if (!Files.exists(directory.resolve(FileNames.of(Superblock.FILE)))) {
+    if (!SuperblockPaths.existIn(directory)) {
       throw new StartRefused(
           "'"
               + directory
@@ -98,10 +98,8 @@ public final class StoppedFiles implements FileImage, Closeable {
   }
 
   /** What the superblock says, as far as it is intact. */
-  public SuperblockFile superblock() {
-    ByteBuffer whole = ByteBuffer.allocate(Superblock.FILE_BYTES);
-    read(Superblock.FILE, 0, whole, 0, Superblock.FILE_BYTES);
-    return SuperblockFile.read(whole);
+  public SuperblockFiles superblock() {
+    return SuperblockFiles.read(this);
   }
 
   @Override

@@ -103,7 +103,7 @@ class StartTest {
     bytes[100] ^= 1;
     bytes[Superblock.SLOT_BYTES + 100] ^= 1;
     Files.write(file, bytes);
-    refused(() -> open(1), "is damaged: neither of its two copies is intact");
+    refused(() -> open(1), "is damaged: the superblock has no intact copy");
   }
 
   @Test

@@ -44,7 +44,7 @@ class StrangerNodeTest {
   private Superblock await(String name, Predicate<Superblock> condition) throws Exception {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (true) {
-      Superblock found = DataDirectory.read(file(name)).newest();
+      Superblock found = SuperblockPaths.read(temporary.resolve(name)).newest();
       if (found != null && condition.test(found)) {
         return found;
       }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskFiles {
 
-  private static final FileId SUPERBLOCK = new FileId(FileId.Kind.SUPERBLOCK, 0);
   private static final int SLOT_BYTES = 65_536;
   private static final int SUPERBLOCK_HEADER_BYTES = 104;
   private static final int SNAPSHOT_MAGIC = 0x41505850; // "APXP"
@@ -35,13 +34,14 @@ public final class DiskFiles {
     this.sectors = sectors;
   }
 
-  /** Reads the superblock. */
+  /** Reads the newest copy in the two files of the superblock. */
   public void readSuperblock() {
     long newest = 0;
     firstSegment = 1;
     segments.clear();
-    for (int slot = 0; slot < 2; slot++) {
-      DiskSectors.Batch copy = ofSuperblock.readBatch(image, SUPERBLOCK, (long) slot * SLOT_BYTES);
+    for (int slot = 0; slot < 4; slot++) {
+      FileId file = new FileId(FileId.Kind.SUPERBLOCK, slot / 2);
+      DiskSectors.Batch copy = ofSuperblock.readBatch(image, file, (long) (slot % 2) * SLOT_BYTES);
       if (copy != null && copy.payload().getLong(16) > newest) {
         newest = copy.payload().getLong(16);
         readLog(copy.payload());

@@ -158,7 +158,8 @@ public final class DiskSectors {
   /** Whether the first sectors of some pages were written at this place, one after the other. */
   private boolean verifies(
       FileId file, long offset, byte[][] pages, long sectors, long sequence, int firstNumber) {
-    context.putLong(24, (long) file.kind().code() << 56 | file.id());
+    long id = file.kind() == FileId.Kind.SUPERBLOCK ? 0 : file.id(); // both have the same bytes
+    context.putLong(24, (long) file.kind().code() << 56 | id);
     for (int sector = 0; sector < sectors; sector++) {
       int position = sector * SECTOR_BYTES;
       ByteBuffer page = ByteBuffer.wrap(pages[position / PAGE_BYTES]);

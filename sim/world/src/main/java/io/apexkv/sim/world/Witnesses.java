@@ -1,9 +1,11 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.BootId;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
 import java.nio.ByteBuffer;
 
 /** Reads on the nodes' disks what they remember of each other's starts. */
@@ -45,8 +47,15 @@ final class Witnesses {
     if (node.isSpare()) {
       return null;
     }
-    ByteBuffer file = ByteBuffer.allocate(Superblock.FILE_BYTES);
-    node.disk().read(Superblock.FILE, 0, file, 0, Superblock.FILE_BYTES);
-    return SuperblockFile.read(file).newest();
+    return new SuperblockFiles(read(node, Superblock.FILE), read(node, Superblock.SECOND_FILE))
+        .newest();
+  }
+
+  private static SuperblockFile read(SimNode node, FileId file) {
+    ByteBuffer bytes = ByteBuffer.allocate(Superblock.FILE_BYTES);
+    if (node.disk().sizeBytes(file) == Superblock.FILE_BYTES) {
+      node.disk().read(file, 0, bytes, 0, Superblock.FILE_BYTES);
+    }
+    return SuperblockFile.read(bytes);
   }
 }

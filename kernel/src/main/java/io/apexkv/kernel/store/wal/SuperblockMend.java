@@ -1,0 +1,100 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Makes each file of the superblock that has its size fit for the next copy. One operation is under
+ * way at a time, and none touches an intact copy that counts. So a crash loses no proof.
+ *
+ * <ol>
+ *   <li>Sync. What can be read need not be durable, if the last process was killed.
+ *   <li>Write the newest copy to a file that lacks it. The next copy overwrites the one before, and
+ *       the file must not fall back behind that one.
+ *   <li>Write zeros over damage. That comes last, because an empty slot says that nothing newer was
+ *       written.
+ * </ol>
+ */
+final class SuperblockMend {
+
+  private final Disk disk;
+  private final ByteBuffer buffer;
+  private final Halt halt;
+  private final Runnable then;
+  private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+
+  /**
+   * @param buffer room for one slot
+   */
+  SuperblockMend(Disk disk, ByteBuffer buffer, Halt halt, Runnable then) {
+    this.disk = disk;
+    this.buffer = buffer;
+    this.halt = halt;
+    this.then = then;
+  }
+
+  void begin(SuperblockFiles found, Superblock newest) {
+    for (FileId file : Superblock.FILES) {
+      if (found.of(file).hasItsSize()) {
+        steps.add(() -> disk.sync(file, this::done));
+      }
+    }
+    for (FileId file : Superblock.FILES) {
+      if (found.of(file).hasItsSize()) {
+        plan(file, found.of(file), newest);
+      }
+    }
+    next();
+  }
+
+  private void plan(FileId file, SuperblockFile found, Superblock newest) {
+    SuperblockSlot own = found.slotOf(newest.sequence());
+    SuperblockSlot other = found.slotOf(newest.sequence() + 1);
+    boolean lacksNewest = own.sequence() != newest.sequence();
+    if (lacksNewest) {
+      steps.add(() -> writeCopy(file, newest));
+    }
+    for (SuperblockSlot slot : lacksNewest ? List.of(other) : List.of(own, other)) {
+      if (slot.damagedAt() >= 0) {
+        steps.add(() -> writeZeros(file, slot.damagedAt() & -Sectors.BLOCK_BYTES));
+      }
+    }
+  }
+
+  private void writeCopy(FileId file, Superblock copy) {
+    clearBuffer();
+    copy.encode(buffer, 0);
+    long offset = Superblock.slotOffset(copy.sequence());
+    disk.write(file, offset, buffer, 0, Superblock.SLOT_BYTES, true, this::done);
+  }
+
+  /** Up to the end of the slot. */
+  private void writeZeros(FileId file, long offset) {
+    clearBuffer();
+    int bytes = (int) (Superblock.SLOT_BYTES - offset % Superblock.SLOT_BYTES);
+    disk.write(file, offset, buffer, 0, bytes, true, this::done);
+  }
+
+  private void clearBuffer() {
+    for (int at = 0; at < Superblock.SLOT_BYTES; at += Long.BYTES) {
+      buffer.putLong(at, 0);
+    }
+  }
+
+  private void done(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
+    if (status == DiskStatus.OK) {
+      next();
+    } else {
+      halt.halt(HaltReason.DISK_FAILURE, "making the superblock durable failed with " + status);
+    }
+  }
+
+  private void next() {
+    (steps.isEmpty() ? then : steps.remove()).run();
+  }
+}

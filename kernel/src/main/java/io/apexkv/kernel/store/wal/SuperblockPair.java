@@ -1,0 +1,250 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The files of the superblock: one below level 2, and two from then on. Both get the same bytes,
+ * side by side, and a copy is durable when all files <em>in use</em> have it.
+ *
+ * <p>Every file that has its size is in use. Any other is deleted and made anew, while copies go to
+ * the one that is left. It is in use before it gets its first copy. So a file with an intact copy
+ * has got every later one that was acknowledged, and {@link SuperblockFiles} can rely on that.
+ */
+final class SuperblockPair {
+
+  /** Who has the content. */
+  interface Owner {
+    /** The copy under way is durable. */
+    void written();
+
+    /** The pair may be {@link #isReady ready} again. */
+    void resume(boolean wantsCopy);
+  }
+
+  private final Disk disk;
+  private final ByteBuffer buffer;
+  private final SuperblockScan scan;
+  private final Repairs repairs;
+  private final Halt halt;
+  private final Disk.Handler written = this::written;
+
+  private final List<FileId> inUse = new ArrayList<>();
+  private final List<FileId> beingMade = new ArrayList<>();
+
+  /** Whether a file in use has no copy yet, and gets none from the writes under way. */
+  private boolean hasEmptyFile;
+
+  private @Nullable Owner owner;
+  private @Nullable SuperblockFiles found;
+
+  /** The copy that is being written, or else the last one. */
+  private @Nullable Superblock copy;
+
+  private int writesUnderWay;
+
+  /** Who waits for a check, which begins when no write is under way. */
+  private @Nullable Runnable checked;
+
+  /**
+   * @param buffer room for one slot, this pair's alone
+   */
+  SuperblockPair(Disk disk, ByteBuffer buffer, Repairs repairs, Halt halt) {
+    this.disk = disk;
+    this.buffer = buffer;
+    this.scan = new SuperblockScan(disk, buffer);
+    this.repairs = repairs;
+    this.halt = halt;
+  }
+
+  /** Reads the files at a boot, and changes nothing. */
+  void read(FileList files, Consumer<SuperblockFiles> then) {
+    scan.read(
+        files.superblockBytes(Superblock.FILE),
+        files.superblockBytes(Superblock.SECOND_FILE),
+        read -> {
+          found = read;
+          then.accept(read);
+        });
+  }
+
+  /** How a read has failed, or null if none has. */
+  @Nullable
+  DiskStatus failedRead() {
+    return scan.failedRead();
+  }
+
+  /** Mends what {@link #read} has found, which must have no {@link SuperblockFiles#problem}. */
+  void open(Runnable then) {
+    SuperblockFiles files = Known.value(found, "the files were read");
+    files.damages().forEach(damage -> report(damage.file(), damage.offset()));
+    for (FileId file : Superblock.FILES) {
+      if (files.of(file).hasItsSize()) {
+        inUse.add(file);
+      }
+    }
+    Superblock newest = Known.value(files.newest(), "a copy is intact");
+    new SuperblockMend(disk, buffer, halt, then).begin(files, newest);
+  }
+
+  void belongsTo(Owner newOwner) {
+    owner = newOwner;
+  }
+
+  /** Whether a copy can be written now. */
+  boolean isReady() {
+    return writesUnderWay == 0 && checked == null && !inUse.isEmpty();
+  }
+
+  void write(Superblock content) {
+    int flag = Superblock.IN_TWO_FILES;
+    Superblock next = inUse.contains(Superblock.SECOND_FILE) ? content.with(flag) : content;
+    copy = next;
+    hasEmptyFile = false;
+    int bytes = next.encode(buffer, 0);
+    writesUnderWay = inUse.size();
+    for (FileId file : inUse) {
+      disk.write(file, Superblock.slotOffset(next.sequence()), buffer, 0, bytes, true, written);
+    }
+  }
+
+  private void written(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
+    if (status != DiskStatus.OK) {
+      failed("writing", status);
+    } else if (--writesUnderWay == 0) {
+      complete();
+      if (checked != null) {
+        list();
+      }
+      owner().written();
+    }
+  }
+
+  /** Begins to make the files that are not in use. After a full disk, this is the next attempt. */
+  private void complete() {
+    boolean isWhole = !hasEmptyFile;
+    for (FileId file : Superblock.FILES) {
+      boolean isDue = file.equals(Superblock.FILE) || copy().has(Superblock.AT_LEVEL_2);
+      if (isDue && !inUse.contains(file)) {
+        isWhole = false;
+        make(file);
+      }
+    }
+    if (isWhole) {
+      repairs.repaired(DamagedPart.SUPERBLOCK, 0);
+    }
+  }
+
+  private void make(FileId file) {
+    if (!beingMade.contains(file)) {
+      beingMade.add(file);
+      disk.delete(file, (status, ignored, length) -> deleted(file, status));
+    }
+  }
+
+  private void deleted(FileId file, DiskStatus deletion) {
+    if (deletion == DiskStatus.OK || deletion == DiskStatus.NO_SUCH_FILE) {
+      disk.create(file, Superblock.FILE_BYTES, (status, ignored, length) -> created(file, status));
+    } else {
+      failed("deleting a file of", deletion);
+    }
+  }
+
+  private void created(FileId file, DiskStatus status) {
+    beingMade.remove(file);
+    if (status == DiskStatus.OK) {
+      inUse.add(file);
+      hasEmptyFile = true;
+      owner().resume(true);
+    } else if (status != DiskStatus.NO_SPACE || (inUse.isEmpty() && beingMade.isEmpty())) {
+      failed("creating a file of", status);
+    } else if (repairs.isOpen(DamagedPart.SUPERBLOCK, 0)) {
+      repairs.stuck(DamagedPart.SUPERBLOCK, 0);
+    }
+  }
+
+  /** Reads the files of a running node, and mends them from memory. Copies wait meanwhile. */
+  void check(Runnable then) {
+    checked = then;
+    if (writesUnderWay == 0) {
+      list();
+    }
+  }
+
+  private void list() {
+    List<FileId> filled = hasEmptyFile ? List.of() : List.copyOf(inUse);
+    disk.list(
+        buffer,
+        0,
+        buffer.capacity(),
+        (status, ignored, length) -> {
+          if (status != DiskStatus.OK || filled.isEmpty()) {
+            endCheck(); // a new file waits for its copy, which is more urgent
+            return;
+          }
+          FileList files = FileList.read(buffer, 0, length);
+          scan.read(
+              bytesOf(Superblock.FILE, filled, files),
+              bytesOf(Superblock.SECOND_FILE, filled, files),
+              read -> judge(filled, read));
+        });
+  }
+
+  private static long bytesOf(FileId file, List<FileId> filled, FileList files) {
+    return filled.contains(file) ? files.superblockBytes(file) : -1;
+  }
+
+  private void judge(List<FileId> filled, SuperblockFiles files) {
+    boolean isIntact = true;
+    for (FileId file : filled) {
+      List<DamagedRange> damages = files.of(file).damages(file);
+      if (!damages.isEmpty() || files.of(file).sequence() != copy().sequence()) {
+        isIntact = false;
+        long newestAt = Superblock.slotOffset(copy().sequence());
+        report(file, damages.isEmpty() ? newestAt : damages.getFirst().offset());
+      }
+      if (!files.of(file).hasItsSize()) {
+        inUse.remove(file);
+      }
+    }
+    if (isIntact) {
+      endCheck();
+    } else {
+      new SuperblockMend(disk, buffer, halt, this::endCheck).begin(files, copy());
+    }
+  }
+
+  private void endCheck() {
+    Runnable then = Known.value(checked, "somebody waits for the check");
+    checked = null;
+    complete();
+    owner().resume(false);
+    then.run();
+  }
+
+  private void report(FileId file, long offset) {
+    repairs.found(DamagedPart.SUPERBLOCK, 0, file, offset);
+  }
+
+  private void failed(String what, DiskStatus status) {
+    halt.halt(
+        HaltReason.DISK_FAILURE,
+        what + " the superblock failed with " + status + "; see the device and its free space");
+  }
+
+  private Superblock copy() {
+    return Known.value(copy, "a copy was written");
+  }
+
+  private Owner owner() {
+    return Known.value(owner, "the pair has an owner");
+  }
+}

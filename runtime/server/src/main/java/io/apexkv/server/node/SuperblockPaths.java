@@ -1,0 +1,48 @@
+package io.apexkv.server.node;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.SuperblockFile;
+import io.apexkv.kernel.store.wal.SuperblockFiles;
+import io.apexkv.server.disk.FileNames;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The superblock of a directory, for those who must know whose it is before a kernel runs. */
+public final class SuperblockPaths {
+
+  private SuperblockPaths() {}
+
+  /** Whether the directory has one of the two files. */
+  public static boolean existIn(Path directory) {
+    return Superblock.FILES.stream()
+        .anyMatch(file -> Files.exists(directory.resolve(FileNames.of(file))));
+  }
+
+  /**
+   * Reads both files. What the device can't read counts as damaged.
+   *
+   * @throws AccessDeniedException if this user may not read them
+   */
+  static SuperblockFiles read(Path directory) throws AccessDeniedException {
+    return new SuperblockFiles(
+        read(directory, Superblock.FILE), read(directory, Superblock.SECOND_FILE));
+  }
+
+  private static SuperblockFile read(Path directory, FileId file) throws AccessDeniedException {
+    Path path = directory.resolve(FileNames.of(file));
+    try {
+      long bytes = Files.exists(path) ? Files.size(path) : -1;
+      return bytes == Superblock.FILE_BYTES
+          ? SuperblockFile.read(ByteBuffer.wrap(Files.readAllBytes(path)))
+          : SuperblockFile.ofWrongSize(bytes);
+    } catch (AccessDeniedException denied) {
+      throw denied;
+    } catch (IOException unreadable) {
+      return SuperblockFile.UNREADABLE;
+    }
+  }
+}
