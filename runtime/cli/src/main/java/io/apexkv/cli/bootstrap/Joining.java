@@ -12,6 +12,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.StartRefused;
 import java.io.IOException;
@@ -57,6 +58,9 @@ public final class Joining {
               .filter(server -> server.id() <= row.id()) // later ones dial this one
               .map(server -> new Member(server.id(), addressOf(server, told)))
               .toList());
+      if (map.level() >= ClusterLevel.TWO) {
+        files.copyServers();
+      }
       return first;
     } catch (StartRefused refused) {
       throw new UserMistake(refused.problem(), refused.remedy());

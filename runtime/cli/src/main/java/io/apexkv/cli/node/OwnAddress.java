@@ -15,10 +15,9 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
+import io.apexkv.server.disk.CheckedText;
 import io.apexkv.server.node.NodeSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The map may rightly have another address than the server calls its own: that of a proxy, or
  * another name. So the file {@code address} keeps what the server called its own when it last
- * agreed with the map. While that stays, nothing has moved. The file is empty during a move.
+ * agreed with the map. While that stays, nothing has moved. It has no address during a move.
  */
 final class OwnAddress {
 
@@ -60,7 +59,7 @@ final class OwnAddress {
   /** Whether {@link #own} is only where the node listens: a forwarded port may lead there. */
   private final boolean isInferred;
 
-  /** What the file had at the start; null if there was none. */
+  /** What the file had at the start; null if there was none, or it was damaged. */
   private final @Nullable String before;
 
   private String lastWarning = "";
@@ -77,7 +76,7 @@ final class OwnAddress {
     local = (bindsAll ? "127.0.0.1" : host) + ":" + settings.port();
     isInferred = hasJoined && !bindsAll && !local.equals(listed(settings));
     own = isInferred ? local : listed(settings);
-    before = read(file);
+    before = CheckedText.read(file).map(String::strip).orElse(null);
   }
 
   /** The address that a node's settings list for it. */
@@ -244,18 +243,10 @@ final class OwnAddress {
     lastWarning = warning;
   }
 
-  private static @Nullable String read(Path file) {
-    try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-    } catch (IOException none) {
-      return null;
-    }
-  }
-
   /** If this fails, as on a full disk, the next start only asks again. */
   private void write(String address) {
     try {
-      Files.writeString(file, address + "\n");
+      CheckedText.write(file, address + "\n");
     } catch (IOException failed) {
       LOG.debug("'{}' can't be written: {}", file, failed.toString());
     }

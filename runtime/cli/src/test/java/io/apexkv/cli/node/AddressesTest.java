@@ -64,7 +64,7 @@ class AddressesTest {
     await(announcer::isSettled);
     await(() -> third(first).address().equals(moved));
     await(() -> report(moved).connected().containsAll(List.of(1, 2))); // it dials nobody
-    assertEquals(moved, Files.readString(directory.resolve("3/address")).strip());
+    assertEquals(moved, Files.readAllLines(directory.resolve("3/address")).getFirst());
     assertTrue(report(first).map().isAsFounded(), "a move alone begins no rebalancing");
     try (ApexClient client = ApexClient.connect(first)) {
       assertEquals(moved, client.describe(first).addressOf(3));

@@ -8,16 +8,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 
 /**
  * The files of one data directory, with blocking operations. One thread at a time uses it. Files
  * are opened at their first use, and the most recently used ones stay open.
+ *
+ * <p>Somebody else may cut a file short or delete it. That is damage, which the kernel must find
+ * and repair, while a failed write would halt it. So a read of what is gone fails, and a write
+ * within the former size succeeds. The file is not filled up: its size tells the next process of
+ * the loss.
  */
 final class DataFiles implements Closeable {
 
@@ -38,16 +46,25 @@ final class DataFiles implements Closeable {
   private final DiskMode.Opener opener;
   private final DiskCounters counters;
 
+  /** The sizes that the files were made or first listed with. All threads of a disk share it. */
+  private final ConcurrentMap<FileId, Long> formerSizes;
+
   /** The one that was not used for longest comes first. */
   private final Map<FileId, OpenFile> open = new LinkedHashMap<>(2 * MOST_OPEN, 0.75f, true);
 
   private final ByteViews views = new ByteViews();
 
   DataFiles(Path directory, DiskMode mode, DiskCounters counters) {
-    this(directory, mode, DiskMode.Opener.SYSTEM, counters);
+    this(directory, mode, DiskMode.Opener.SYSTEM, counters, new ConcurrentHashMap<>());
   }
 
-  DataFiles(Path directory, DiskMode mode, DiskMode.Opener opener, DiskCounters counters) {
+  DataFiles(
+      Path directory,
+      DiskMode mode,
+      DiskMode.Opener opener,
+      DiskCounters counters,
+      ConcurrentMap<FileId, Long> formerSizes) {
+    this.formerSizes = formerSizes;
     this.directory = directory;
     this.mode = mode;
     this.opener = opener;
@@ -55,32 +72,70 @@ final class DataFiles implements Closeable {
   }
 
   /** Begins to make a file; the caller steps it to its end. */
-  Creation create(FileId file, long sizeBytes) throws IOException {
-    return new Creation(directory, FileNames.of(file), sizeBytes, mode, opener, counters);
+  SlicedWork create(FileId file, long sizeBytes) throws IOException {
+    Creation creation =
+        new Creation(directory, FileNames.of(file), sizeBytes, mode, opener, counters);
+    close(file); // one that somebody else has deleted
+    return () -> {
+      boolean isMade = creation.step();
+      if (isMade) {
+        formerSizes.put(file, sizeBytes);
+      }
+      return isMade;
+    };
   }
 
   void write(
       FileId file, long fileOffset, ByteBuffer buffer, int offset, int length, boolean durable)
       throws IOException {
-    open(file).write(views.of(buffer, offset, length), fileOffset, durable);
+    try {
+      open(file).write(views.of(buffer, offset, length), fileOffset, durable);
+    } catch (NoSuchFileException deleted) {
+      openEmpty(file, deleted).write(views.of(buffer, offset, length), fileOffset, durable);
+    }
   }
 
   void read(FileId file, long fileOffset, ByteBuffer buffer, int offset, int length)
       throws IOException {
+    OpenFile opened = open.get(file);
+    if (opened != null && !opened.hasItsName()) {
+      close(file);
+    }
     open(file).read(views.of(buffer, offset, length), fileOffset);
   }
 
   void sync(FileId file) throws IOException {
-    open(file).sync();
+    try {
+      open(file).sync();
+    } catch (NoSuchFileException deleted) {
+      openEmpty(file, deleted).sync();
+    }
+  }
+
+  /** Gives a file that somebody else has deleted its name again. Any other stays missing. */
+  private OpenFile openEmpty(FileId file, NoSuchFileException deleted) throws IOException {
+    if (!formerSizes.containsKey(file)) {
+      throw deleted;
+    }
+    close(file);
+    Path path = directory.resolve(FileNames.of(file));
+    opener.open(path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)).close();
+    syncDirectory(directory, opener, counters);
+    return open(file);
+  }
+
+  private void close(FileId file) throws IOException {
+    OpenFile opened = open.remove(file);
+    if (opened != null) {
+      opened.close();
+    }
   }
 
   /** Deletes a file durably; returns what is left to do, or null. */
   @Nullable
   Deletion delete(FileId file) throws IOException {
-    OpenFile opened = open.remove(file);
-    if (opened != null) {
-      opened.close();
-    }
+    formerSizes.remove(file);
+    close(file);
     Path path = directory.resolve(FileNames.of(file));
     boolean isSliced = Files.size(path) > Deletion.SLICE_BYTES && hasOneName(path);
     FileChannel last = isSliced ? opener.open(path, Set.of(StandardOpenOption.WRITE)) : null;
@@ -103,7 +158,9 @@ final class DataFiles implements Closeable {
 
   /** Lists all files of the directory; see {@link FileNames#list}. */
   int list(ByteBuffer buffer, int offset, int length) throws IOException {
-    return FileNames.list(FileNames.sizes(directory), buffer, offset, length);
+    Map<FileId, Long> sizes = FileNames.sizes(directory);
+    sizes.forEach(formerSizes::putIfAbsent);
+    return FileNames.list(sizes, buffer, offset, length);
   }
 
   /** Makes creations and deletions of entries of a directory durable. */
@@ -123,7 +180,13 @@ final class DataFiles implements Closeable {
         unused.next().close();
         unused.remove();
       }
-      opened = new OpenFile(directory.resolve(FileNames.of(file)), mode, opener, counters);
+      opened =
+          new OpenFile(
+              directory.resolve(FileNames.of(file)),
+              formerSizes.getOrDefault(file, 0L),
+              mode,
+              opener,
+              counters);
       open.put(file, opened);
     }
     return opened;

@@ -85,7 +85,7 @@ public final class DirectoryLock implements Closeable {
 
   /** The process id in the file. One that does not live any more did not hold the lock last. */
   private static String holder(Path file) throws IOException {
-    String written = Files.readString(file, StandardCharsets.US_ASCII).strip();
+    String written = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     boolean lives =
         written.matches("\\d{1,18}") && ProcessHandle.of(Long.parseLong(written)).isPresent();
     return lives ? written : "";

@@ -10,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
@@ -68,18 +70,17 @@ public final class FileDisk implements AsyncDisk {
       String threadName,
       Runnable wakeLoop,
       Runnable makeRoom) {
-    this(
-        () ->
-            new Performer(
-                directory,
-                new DataFiles(
-                    directory,
-                    mode,
-                    new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom),
-                    counters)),
-        threadName,
-        PATIENCE,
-        wakeLoop);
+    this(performers(directory, mode, counters, makeRoom), threadName, PATIENCE, wakeLoop);
+  }
+
+  private static Supplier<Performer> performers(
+      Path directory, DiskMode mode, DiskCounters counters, Runnable makeRoom) {
+    ConcurrentMap<FileId, Long> formerSizes = new ConcurrentHashMap<>();
+    return () -> {
+      PatientOpener opener = new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom);
+      return new Performer(
+          directory, new DataFiles(directory, mode, opener, counters, formerSizes));
+    };
   }
 
   /**

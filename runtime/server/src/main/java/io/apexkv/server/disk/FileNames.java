@@ -8,6 +8,7 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,7 +54,11 @@ public final class FileNames {
       for (Path path : paths) {
         FileId file = parse(String.valueOf(path.getFileName()));
         if (file != null) {
-          sizes.put(file, Files.size(path));
+          try {
+            sizes.put(file, Files.size(path));
+          } catch (NoSuchFileException deletedMeanwhile) {
+            // Another thread deletes snapshots.
+          }
         }
       }
     }

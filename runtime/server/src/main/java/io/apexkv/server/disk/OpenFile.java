@@ -5,8 +5,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 
 /**
  * A data file with its channels: one for reads and for writes that need not be durable at once,
@@ -20,20 +24,46 @@ final class OpenFile implements Closeable {
   private final DiskCounters counters;
   private final FileChannel plain;
 
-  /** Fixed from creation on. */
+  /** What it should have; it has less if somebody has cut it short. */
   private final long sizeBytes;
+
+  /** Tells it from another file with the same name; null if the system has no such thing. */
+  private final @Nullable Object key;
 
   /** Opened at the first durable write. Null before, and always in the buffered mode. */
   private @Nullable FileChannel durable;
 
   OpenFile(Path path, DiskMode mode, DiskMode.Opener opener, DiskCounters counters)
       throws IOException {
+    this(path, 0, mode, opener, counters);
+  }
+
+  /**
+   * @param formerBytes the size that it is known to have had, or 0
+   */
+  OpenFile(
+      Path path, long formerBytes, DiskMode mode, DiskMode.Opener opener, DiskCounters counters)
+      throws IOException {
+    this.key = keyOf(path);
     this.path = path;
     this.mode = mode;
     this.opener = opener;
     this.counters = counters;
     this.plain = opener.open(path, mode.options(StandardOpenOption.READ, StandardOpenOption.WRITE));
-    this.sizeBytes = plain.size();
+    this.sizeBytes = Math.max(formerBytes, plain.size());
+  }
+
+  private static @Nullable Object keyOf(Path path) throws IOException {
+    return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+  }
+
+  /** Whether its name still leads to it. If not, the next process will not see its bytes. */
+  boolean hasItsName() throws IOException {
+    try {
+      return Objects.equals(key, keyOf(path));
+    } catch (NoSuchFileException deleted) {
+      return false;
+    }
   }
 
   /** Writes all that remains in {@code bytes}. */

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class JoinFiles implements Closeable {
   private static final String JOINING = "joining";
-  private static final String SERVERS = "servers";
+  private static final String SERVERS = JoinedServers.FILE_NAME;
   private static final String SUPERBLOCK = FileNames.of(Superblock.FILE);
   private static final String LOCK = DirectoryLock.FILE_NAME;
 
@@ -103,6 +103,11 @@ public final class JoinFiles implements Closeable {
     FileWrites.syncDirectory(directory);
   }
 
+  /** Gives the list of servers a second copy. For a join that has finished at level 2. */
+  public void copyServers() {
+    JoinedServers.mend(directory);
+  }
+
   private static void write(Path file, String text) throws IOException {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -145,7 +150,7 @@ public final class JoinFiles implements Closeable {
     Path file = directory.resolve(SERVERS);
     List<Member> servers = new ArrayList<>();
     try {
-      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+      for (String line : JoinedServers.text(directory).lines().toList()) {
         int colon = line.lastIndexOf(':');
         servers.add(
             new Member(Integer.parseInt(line.substring(colon + 1)), line.substring(0, colon)));

@@ -337,6 +337,9 @@ public final class Node {
 
   /** Runs the node on this thread until it is stopped or halts. */
   public Ending run() {
+    if (directory.superblock().has(Superblock.AT_LEVEL_2)) {
+      JoinedServers.mend(directory.path());
+    }
     MDC.put("node", Integer.toString(settings.node())); // in every line that this thread logs
     if (directory.mode().isFallback()) {
       LOG.atWarn()

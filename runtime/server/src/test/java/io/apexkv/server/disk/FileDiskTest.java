@@ -2,6 +2,7 @@ package io.apexkv.server.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -99,6 +100,32 @@ class FileDiskTest {
     disk.write(3, SEGMENT, BLOCK, buffer, 0, 2 * BLOCK, true);
     assertEquals(DiskStatus.IO_ERROR, bench.await(disk).status());
     assertEquals(2 * BLOCK, Files.size(directory.resolve("wal-000000000000002a")));
+  }
+
+  @Test
+  void ofAFileThatWasCutShortReadsFailAndWritesGoOn() throws Exception {
+    create(SEGMENT, 8 * BLOCK);
+    Files.write(directory.resolve("wal-000000000000002a"), new byte[BLOCK + 100]);
+    assertLostAndWritable();
+  }
+
+  @Test
+  void ofAnOpenFileThatWasDeletedReadsFailAndWritesGoOn() throws Exception {
+    create(SEGMENT, 8 * BLOCK);
+    disk.read(2, SEGMENT, 0, buffer, 0, BLOCK);
+    assertEquals(DiskStatus.OK, bench.await(disk).status());
+    Files.delete(directory.resolve("wal-000000000000002a"));
+    assertLostAndWritable();
+  }
+
+  private void assertLostAndWritable() throws Exception {
+    disk.read(3, SEGMENT, BLOCK, buffer, 0, BLOCK);
+    assertNotEquals(DiskStatus.OK, bench.await(disk).status());
+    disk.write(4, SEGMENT, 2 * BLOCK, buffer, 0, BLOCK, true);
+    assertEquals(DiskStatus.OK, bench.await(disk).status());
+    assertEquals(3 * BLOCK, Files.size(directory.resolve("wal-000000000000002a")));
+    disk.write(5, SEGMENT, 8 * BLOCK, buffer, 0, BLOCK, true);
+    assertEquals(DiskStatus.IO_ERROR, bench.await(disk).status(), "beyond its former size");
   }
 
   @Test

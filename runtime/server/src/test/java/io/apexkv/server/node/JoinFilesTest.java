@@ -60,6 +60,24 @@ class JoinFilesTest {
     refused("can't be read as lines of host:port:id", () -> JoinFiles.servers(directory));
   }
 
+  @Test
+  void eachCopyOfTheListOfServersMendsTheOther() throws Exception {
+    try (JoinFiles files = JoinFiles.begin(directory)) {
+      files.finish(FIRST, SERVERS);
+      files.copyServers();
+    }
+    for (String name : List.of("servers", "servers.copy")) {
+      Path file = directory.resolve(name);
+      String intact = Files.readString(file);
+      for (String damaged : List.of(intact.replace("7001", "7003"), intact.substring(0, 9), "")) {
+        Files.writeString(file, damaged);
+        assertEquals(SERVERS, JoinFiles.servers(directory));
+        JoinedServers.mend(directory);
+        assertEquals(intact, Files.readString(file));
+      }
+    }
+  }
+
   private Path superblock() {
     return directory.resolve(FileNames.of(Superblock.FILE));
   }
