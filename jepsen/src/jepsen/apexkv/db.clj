@@ -71,6 +71,17 @@
     (c/su (c/exec :rm :-rf hosts/data))
     answer))
 
+(defn damage!
+  "Damages a file of the current node: [:damaged offset] or [:none]."
+  [harm]
+  (script! (scripts/damage harm)))
+
+(defn scrub!
+  "Lets the current node check and repair its files. Throws if it is not whole within ten seconds."
+  [{:keys [node-java-home nodes] :as test} node]
+  (c/su (c/exec (c/env (when node-java-home {:JAVA_HOME node-java-home})) :timeout 10 (str hosts/app "/bin/apex")
+                :scrub (hosts/node-id nodes node) :--wait :--servers (str (client/address test node) ":" hosts/port))))
+
 (defn start-node!
   "[:started pid] or [:running pid]"
   [{:keys [nodes classes-first node-java-home nemesis-faults election-timeout] :as test} node joined?]

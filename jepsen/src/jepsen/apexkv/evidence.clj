@@ -10,7 +10,7 @@
 
 (defn log-facts
   "Of the lines of one node's log: how often it started and stopped by itself, its last boot counter, the terms in which it led, its errors,
-  the wall-clock times that it wrote, in ms, the lives in which it fetched a snapshot, and how many replicas of partitions it was given.
+  the wall-clock times that it wrote, in ms, the lives in which it fetched a snapshot, its repairs, and the replicas of partitions it was given.
   Its first start begins life 1. It is no error that a server ends because it was removed: own-deaths knows whether it was asked to."
   [lines]
   (let [json   (filter #(str/starts-with? % "{") lines)
@@ -24,6 +24,7 @@
      :led-terms    (vec (distinct (keep (partial number "term") (with "LEADER"))))
      :fetched-in   (set (for [[life line] (map vector lives json) :when (says? "SNAPSHOT_FETCHED" line)] life))
      :new-replicas (count (filter pos? (keep (partial number "group") (with "REPLICA_CREATED"))))
+     :repairs      (count (filter #(str/includes? % "\"message\":\"DAMAGE_REPAIRED") json))
      :errors       (filterv #(and (str/includes? % "\"level\":\"ERROR\"") (not (str/includes? % "\"reason\":\"REMOVED\""))) json)
      :wall-ms      (into [] (keep #(some-> (re-find #"\"@timestamp\":\"([^\"]+)\"" %) second Instant/parse .toEpochMilli)) json)}))
 
@@ -151,6 +152,9 @@
                   :servers-replaced (:replace finished 0)
                   :servers-joined   (count (filter #(= :join (:step %)) ops))
                   :new-replicas     (reduce + (map :new-replicas (vals facts)))})
+   :corruption {:files-damaged    (count (answered ops :corrupt :damaged))
+                :nodes-healed     (count (answered ops :scrub :healed))
+                :damages-repaired (reduce + (map :repairs (vals facts)))}
    :host-clock {:clocks-stepped (count (stepped ops))}})
 
 (def ^:private proofs
@@ -164,6 +168,7 @@
    :clock      [[:rates-measured] [:clocks-set :false-log-times]]
    :absence    [[:snapshots-fetched]]
    :membership [[:servers-joined :new-replicas]]
+   :corruption [[:files-damaged :damages-repaired]]
    :host-clock [[:clocks-stepped]]})
 
 (defn idle
@@ -186,6 +191,11 @@
   [ops]
   (vec (reverse (take-while (complement :finished) (reverse (filter (some-fn :begun :step) ops))))))
 
+(defn- of-damage?
+  "Whether an error in a log only tells of a damaged file."
+  [line]
+  (re-find #"\"message\":\"(SNAPSHOT_DAMAGED|REPAIR_STUCK)|\"operation\":\"READ\"" line))
+
 (defn verdict
   "Of a whole run. `ops` are the nemesis's completed operations, `facts` log-facts by node, with the times :between which it ran."
   [faults ops facts]
@@ -194,12 +204,17 @@
         miscounted (miscounted ops facts)
         deaths     (own-deaths ops)
         unfinished (unfinished ops)
-        errors     (into (sorted-map) (for [[node {:keys [errors]}] facts :when (seq errors)] [node (take 3 errors)]))]
-    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? unfinished) (empty? errors))
+        unhealed   (- (get-in effects [:corruption :files-damaged]) (get-in effects [:corruption :nodes-healed]))
+        errors     (into (sorted-map) (for [[node {:keys [errors]}] facts
+                                            :let  [errors (cond->> errors (:corruption faults) (remove of-damage?))]
+                                            :when (seq errors)]
+                                        [node (take 3 errors)]))]
+    {:valid?     (and (empty? idle) (empty? miscounted) (empty? deaths) (empty? unfinished) (zero? unhealed) (empty? errors))
      :effects    effects
      :leaders    (count (distinct (mapcat :led-terms (vals facts))))
      :idle       idle
      :miscounted miscounted
      :own-deaths deaths
      :unfinished unfinished
+     :unhealed   unhealed
      :errors     errors}))

@@ -1,5 +1,5 @@
 (ns jepsen.apexkv.nemesis
-  "Faults: partitions of several shapes, kills, pauses, clocks, absences, servers that change; alone or together. Every operation's
+  "Faults: partitions of several shapes, kills, pauses, clocks, absences, damaged files, servers that change; alone or together. Every operation's
   completion says what really happened on each node, for jepsen.apexkv.evidence."
   (:require [clojure.tools.logging :refer [info]]
             [jepsen [control :as c]
@@ -11,6 +11,7 @@
                            [apex-store :as apex-store]
                            [client :as client]
                            [clocks :as clocks]
+                           [corruption :as corruption]
                            [db :as apex-db]
                            [grudges :as grudges]
                            [hosts :as hosts]
@@ -130,6 +131,35 @@
      :final-generator (assoc return :within-ms 60000)
      :perf            #{{:name "absence", :start #{:leave}, :stop #{:return}, :color "#B5E9A0"}}}))
 
+;; Damaged files
+
+(defrecord Corruptions [damaged]
+  nemesis/Reflection
+  (fs [_] #{:corrupt :scrub})
+
+  nemesis/Nemesis
+  (setup! [this _] this)
+  (invoke! [_ test op]
+    (let [cluster {:damage! (fn [node harm] (on-node test node #(apex-db/damage! harm)))
+                   :scrub!  (fn [node]
+                              (try (on-node test node #(apex-db/scrub! test node))
+                                   true
+                                   (catch Exception e (info node "is not whole yet:" (ex-message e)))))}]
+      (case (:f op)
+        :corrupt (corruption/corrupt! damaged cluster op)
+        :scrub   (corruption/scrub! damaged cluster op))))
+  (teardown! [_ _] (reset! damaged nil)))
+
+(defn- corruption-package [{:keys [nemesis-interval]}]
+  (let [damaged (atom nil)
+        scrub   {:type :info, :f :scrub, :value nil}]
+    {:nemesis         (->Corruptions damaged)
+     :generator       (flip-flop nemesis-interval
+                                 (fn [test _] {:type :info, :f :corrupt, :value [(rand-nth (:nodes test)) (corruption/harm)]})
+                                 scrub)
+     :final-generator (gen/time-limit 120 (gen/stagger 0.5 (fn [_ _] (when @damaged scrub))))
+     :perf            #{{:name "corruption", :fs #{:corrupt}, :color "#E9B5A0"}}}))
+
 ;; Servers that leave or are lost, and join as new ones
 
 (defn- ask!
@@ -205,4 +235,5 @@
             (when (:host-clock nemesis-faults) [(host-clock-package opts)])
             ;; Last, because their final operations wait for the cluster: the other faults must have ended.
             (when (:membership nemesis-faults) [(membership-package opts)])
-            (when (:absence nemesis-faults) [(absence-package opts)]))))
+            (when (:absence nemesis-faults) [(absence-package opts)])
+            (when (:corruption nemesis-faults) [(corruption-package opts)]))))

@@ -19,11 +19,11 @@
 
 (def faults
   "Kinds of faults, for --nemesis."
-  #{:partition :kill :pause :clock :absence :membership :host-clock})
+  #{:partition :kill :pause :clock :absence :membership :corruption :host-clock})
 
 (def all-faults
-  "What --nemesis all stands for. Not :membership, which does not go with :absence, nor :host-clock, which steps the clock of whole
-  machines."
+  "What --nemesis all stands for. Not :membership, which does not go with :absence, nor :corruption, which releases do not survive, nor
+  :host-clock, which steps the clock of whole machines."
   #{:partition :kill :pause :clock :absence})
 
 (def partitions
@@ -61,7 +61,7 @@
     :validate [#(re-find #"\.(tar\.gz|tgz|tar|zip)$" %) "Must end in .tar.gz, .tgz, .tar or .zip"]]
    [nil "--local" "Nodes are the hosts that local/up made on this machine, not hosts reached by ssh."
     :default false]
-   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock, absence; all of these, or none; membership, host-clock."
+   [nil "--nemesis FAULTS" "Kinds of faults, separated by commas: partition, kill, pause, clock, absence; all of these, or none; membership, corruption, host-clock."
     :default all-faults :default-desc "all"
     :parse-fn parse-faults
     :validate [(known faults) (str "Must be all, none or some of " (names faults))]]
@@ -124,6 +124,8 @@
     (conj "--nemesis host-clock steps the clock of whole machines; hosts made by local/up share one")
     (and (:membership nemesis) (:absence nemesis))
     (conj "--nemesis membership does not go with absence: the absent server may have no replica. Name the faults one by one")
+    (and (:membership nemesis) (:corruption nemesis))
+    (conj "--nemesis membership does not go with corruption: a wiped and a damaged server may be a majority of a partition")
     (and (:membership nemesis) (<= (count nodes) hosts/copies))
     (conj (str "--nemesis membership needs at least " (inc hosts/copies) " nodes, so that one can leave"))))
 

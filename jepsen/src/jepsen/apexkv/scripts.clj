@@ -59,6 +59,22 @@
        "done\n"
        "echo \"the node did not come up: $(tail -n 3 " hosts/log ")\" >&2; exit 1"))
 
+(defn damage
+  "Overwrites a block of a data file with random bytes, or cuts the file there; says at which byte. `choice` and `block` count round. It
+  spares a node without a second superblock, which is below the level that heals. The write goes around the page cache if it can, because
+  that could undo a write of the node."
+  [{:keys [how kind choice block]}]
+  (let [write "dd if=/dev/urandom of=$file bs=4096 seek=$block count=1 iflag=fullblock conv=notrunc,nocreat,fsync status=none"]
+    (str "cd " hosts/data " && [ -e superblock-0000000000000001 ] || { echo none; exit 0; }\n"
+         "files=(" kind "-*); file=${files[" choice " % ${#files[@]}]}\n"
+         "blocks=$(($(stat -c %s \"$file\" 2>/dev/null || echo 0) / 4096)); [ $blocks -gt 0 ] || { echo none; exit 0; }\n"
+         "block=$((" block " % blocks))\n"
+         (case how
+           :scramble (str write " oflag=direct 2>/dev/null || " write)
+           :truncate "truncate -c -s $((block * 4096)) $file")
+         " || { echo none; exit 0; }\n"
+         "echo damaged $((block * 4096))")))
+
 (def dropped-packets
   "How many packets the rules of partitions have dropped since they were made."
   "iptables -w -L INPUT -v -x -n | awk '$3 == \"DROP\" { n += $1 } END { print n + 0 }'")

@@ -109,3 +109,22 @@
   (let [{:keys [exit err]} (run start)]
     (is (= 1 exit))
     (is (str/includes? err "the port is taken"))))
+
+(deftest a-file-is-damaged-only-when-the-node-can-heal
+  (let [file   (fn [name] (io/file (here hosts/data) name))
+        marker (file "superblock-0000000000000001")
+        log    (file "wal-0000000000000001")
+        text   (str/join (repeat 8192 "x"))
+        damage (fn [how kind] (said (scripts/damage {:how how, :kind kind, :choice 7, :block 3})))]
+    (io/make-parents log)
+    (io/delete-file marker true)
+    (spit log text)
+    (is (= [:none] (damage :scramble "wal")))
+    (spit marker "")
+    (is (= [:none] (damage :scramble "snapshot")))
+    (is (= text (slurp log)))
+    (is (= [:damaged 4096] (damage :scramble "wal")))
+    (is (= [8192 4096] [(.length log) (min 4096 (count (take-while #{\x} (slurp log))))]))
+    (is (not= text (slurp log)))
+    (is (= [:damaged 4096] (damage :truncate "wal")))
+    (is (= 4096 (.length log)))))
