@@ -33,6 +33,7 @@ final class Healing implements PeerReceiver {
   private final Snapshots snapshots;
   private final LostStates states;
   private final Refill refill;
+  private final HoleWatch holes;
 
   Healing(
       KernelClock clock,
@@ -40,13 +41,19 @@ final class Healing implements PeerReceiver {
       Wal wal,
       Snapshots snapshots,
       LostStates states,
-      Refill refill) {
+      Refill refill,
+      HoleWatch holes) {
     this.clock = clock;
     this.groups = groups;
     this.wal = wal;
     this.snapshots = snapshots;
     this.states = states;
     this.refill = refill;
+    this.holes = holes;
+  }
+
+  HoleWatch holes() {
+    return holes;
   }
 
   /** The log is read. A refill that the last boot has not ended begins again. */
@@ -124,6 +131,7 @@ final class Healing implements PeerReceiver {
   void flush(long nowNanos) {
     refill.flush(nowNanos);
     states.flush(nowNanos);
+    holes.flush(nowNanos);
   }
 
   long nextDeadlineNanos() {

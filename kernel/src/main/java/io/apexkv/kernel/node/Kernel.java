@@ -271,7 +271,8 @@ public final class Kernel implements Inputs {
     NewEpochs epochs = new NewEpochs(config, groups, maps, outbox);
     Refill refill =
         new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
-    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill);
+    HoleWatch holes = new HoleWatch(config.timing(), groups, transfers, lostStates, repairs);
+    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
     router =
         new PeerRouter(
             config,

@@ -77,6 +77,23 @@ final class LogAccess implements LogSink, LogReads, LogView {
   }
 
   @Override
+  public int fill(long group, long firstIndex, int count, ByteBuffer entries) {
+    return wal.fill(group, firstIndex, count, entries);
+  }
+
+  @Override
+  public void readWanted(long group, long index, int maxBytes, int peer) {
+    Group reader = groups.get().group(group);
+    ReadHandler handler =
+        (first, count, buffer, offset, length) -> {
+          if (!groups.get().isDropped(reader)) {
+            reader.onWantedRead(peer, first, count, buffer, offset);
+          }
+        };
+    wal.read(group, index, maxBytes, handler);
+  }
+
+  @Override
   public boolean read(long group, long index, int maxBytes, int peer) {
     Group reader = groups.get().group(group);
     ReadHandler handler =

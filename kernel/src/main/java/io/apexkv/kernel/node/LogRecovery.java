@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.BootId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.raft.GroupSet;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.RecoverySink;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /** At boot: what the log holds, given to Raft's groups. */
@@ -122,6 +124,19 @@ final class LogRecovery implements RecoverySink {
           "the log's tail does not fit into memory; give the node more memory");
     }
     replayOrder.entries(place(group), firstIndex + count - 1, length);
+    if (EntryCodec.kind(buffer, offset) == EntryCodec.PLACEHOLDER) {
+      healing.holes().hadEntriesOf(group);
+    }
+  }
+
+  @Override
+  public void batchLost(FileId file, long offset) {
+    healing.holes().batchLost(file, offset);
+  }
+
+  @Override
+  public void filled(long group, long firstIndex, int count, ByteBuffer buffer, int offset) {
+    groups.group(group).recovery().filled(firstIndex, count, buffer, offset);
   }
 
   @Override
@@ -151,6 +166,9 @@ final class LogRecovery implements RecoverySink {
       }
     }
 
+    if (healing.holes().recovered()) {
+      healing.refill(); // no peer has the log of the local group
+    }
     owner.recovered(bootCounter, entries);
   }
 

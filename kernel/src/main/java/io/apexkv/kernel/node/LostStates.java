@@ -143,6 +143,11 @@ final class LostStates implements PeerReceiver {
     StateWanted wanted =
         new StateWanted(
             view.group(), index, view.termAt(index), group.stateLoss().isWantedCommitted());
+    ask(view, wanted);
+  }
+
+  /** Asks all connected servers once. */
+  void ask(GroupView view, StateWanted wanted) {
     for (int peer : outbox.peers()) {
       int body = begin(peer, PeerFrame.STATE_WANTED, view, StateWanted.BYTES);
       if (body >= 0) {
@@ -182,13 +187,19 @@ final class LostStates implements PeerReceiver {
       return FrameError.BODY;
     }
     Group group = replicaOf(header.group());
-    if (group != null && group.stateLoss().isEndedBy(header.index(), header.term())) {
+    if (group != null && isWanted(group, header)) {
       if (!group.stateLoss().hearTerm(nowNanos, term)) {
         return FrameError.TERM;
       }
       transfers.offered(nowNanos, header.group(), peer, buffer, body, bodyBytes);
     }
     return null;
+  }
+
+  private boolean isWanted(Group group, SnapshotHeader header) {
+    return group.stateLoss().isEndedBy(header.index(), header.term())
+        || (group.view().firstHole() != 0
+            && groups.lacks(header.group(), header.index(), header.term()));
   }
 
   private @Nullable Group replicaOf(long id) {

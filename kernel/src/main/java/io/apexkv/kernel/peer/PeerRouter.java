@@ -77,7 +77,9 @@ public final class PeerRouter {
           PeerFrame.TRANSFER,
           PeerFrame.APPEND,
           PeerFrame.APPEND_ANSWER,
-          PeerFrame.SNAPSHOT ->
+          PeerFrame.SNAPSHOT,
+          PeerFrame.WANT_ENTRIES,
+          PeerFrame.WANTED_ENTRIES ->
           raft.accept(nowNanos, peer, buffer, offset, length);
       case PeerFrame.HEARTBEAT, PeerFrame.HEARTBEAT_ANSWER ->
           acceptForNode(raft, nowNanos, peer, buffer, offset, length);

@@ -61,6 +61,8 @@ public final class Group {
   private final GroupHeartbeats heartbeats;
   private final GroupSnapshots snapshots;
   private final GroupWriter writer;
+  private final HoleFilling filling;
+  private final HoleAnswers holeAnswers;
   private final LeadershipTransfer transfer;
   private final Takeover takeover;
   private final Reconfiguration reconfiguration;
@@ -90,6 +92,8 @@ public final class Group {
     snapshots =
         new GroupSnapshots(group, node, hardState, log, clock, standing, receiver, activity);
     writer = new GroupWriter(node, group, replicas, hardState, time);
+    filling = new HoleFilling(group, node, replicas, log, clock);
+    holeAnswers = new HoleAnswers(group, node, replicas, log, writer);
     Successors successors = new Successors(node, group, replicas, log, writer);
     transfer =
         new LeadershipTransfer(node, view, replicas, standing, leadership, readIndex, successors);
@@ -360,7 +364,7 @@ public final class Group {
       return nowNanos; // confirmed too late for this flush
     }
     return Math.min(
-        transfer.nextDeadlineNanos(),
+        Math.min(transfer.nextDeadlineNanos(), filling.nextDeadlineNanos(nowNanos)),
         standing.isLeader() ? leadership.nextDeadlineNanos(nowNanos) : standing.electionAtNanos());
   }
 
@@ -562,22 +566,39 @@ public final class Group {
     activity.happened();
   }
 
+  // Holes.
+
+  void onWantedEntries(ByteBuffer buffer, int body) {
+    filling.onEntries(buffer, body);
+    activity.happened();
+  }
+
+  HoleAnswers holeAnswers() {
+    return holeAnswers;
+  }
+
+  /** The answer of {@link LogReads#readWanted}, like that of {@link #onLogRead}. */
+  public void onWantedRead(int peer, long firstIndex, int count, ByteBuffer buffer, int offset) {
+    holeAnswers.onRead(peer, firstIndex, count, buffer, offset);
+  }
+
   // The flush.
 
   /** Whether anything is to be made durable that no batch has. */
   public boolean wantsStage() {
-    return !hardState.isStaged() || log.hasUnstaged();
+    return !hardState.isStaged() || log.hasUnstaged() || filling.wantsStage();
   }
 
   /** Stages term and vote, then entries; false if the batch was full before the end. */
   boolean stage(LogSink sink) {
-    return hardState.stage(group, sink) && log.stage(sink);
+    return hardState.stage(group, sink) && log.stage(sink) && filling.stage(sink);
   }
 
   /** Everything that was staged is durable. */
   void batchDurable(long nowNanos, long wallMillis) {
     hardState.durable();
     log.durable();
+    filling.batchDurable(nowNanos);
     takeover.onDurable(nowNanos);
     if (standing.isLeader()) {
       leadership.advanceCommit(nowNanos);
@@ -592,6 +613,7 @@ public final class Group {
     elections.send(nowNanos, writer);
     standing.doubt().reconsider();
     receiver.sendAnswers(writer);
+    filling.send(nowNanos, writer);
   }
 
   /** The log, of which the owner of all groups knows what must stay and what may go. */

@@ -42,6 +42,11 @@ public final class GroupRecovery {
     log.recoverStart(firstIndex, termBeforeFirst);
   }
 
+  /** Encoded entries of which some may have come as placeholders. */
+  public void filled(long firstIndex, int count, ByteBuffer buffer, int offset) {
+    log.filled(firstIndex, count, buffer, offset);
+  }
+
   /** Entries at and above an index are void. */
   public void truncate(long fromIndex) {
     if (fromIndex <= log.lastIndex()) {
@@ -56,7 +61,7 @@ public final class GroupRecovery {
    */
   void snapshot(long index, long logTimeMillis, Configuration configuration) {
     log.configurations().covered(configuration);
-    log.commitTo(index);
+    log.commitToSnapshot(index);
     log.covers(logTimeMillis);
     standing.reluctance().setLoading(true);
   }

@@ -29,13 +29,14 @@ public final class GroupRescue {
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
     LastCampaign last = standing.lastCampaign();
     long agoNanos = last.term() == 0 ? 0 : nowNanos - last.beganNanos();
+    long wholeTo = Math.min(view.lastIndex(), group.log().holes().wholeTo());
     return new GroupReport(
         view.replica(),
         group.leaderNode(),
         view.term(),
         view.votedFor(),
-        view.lastIndex(),
-        group.log().lastTerm(),
+        wholeTo,
+        view.termAt(wholeTo),
         view.commitIndex(),
         troubles,
         new LastCampaign(last.term(), last.cause(), last.formerLeader(), agoNanos),
@@ -47,7 +48,8 @@ public final class GroupRescue {
    * commits its whole log. This breaks Raft's rules on purpose: entries that only the lost replicas
    * had are gone, and those replicas must never be heard again.
    *
-   * <p>The survivors still agree with each other if this one's log is the most up to date of all.
+   * <p>The survivors still agree with each other if this one's log is the most up to date of all. A
+   * log with {@link Holes} ends before the first one, also in the {@link #report}.
    *
    * @param term above that of every survivor, so that none has another entry of it
    * @param jumps whether versions shall first skip all that the lost entries may have given
@@ -71,6 +73,9 @@ public final class GroupRescue {
     Proposal alone =
         Proposal.of(List.of(Row.voter(group.replicas().self().node(), view.replica())));
     RaftLog log = group.log();
+    if (view.firstHole() != 0) {
+      log.truncateFrom(view.firstHole());
+    }
     Proposal jump = Proposal.jump(wallMillis, log.owesJump() ? Long.MAX_VALUE : sureVersion);
     boolean fits =
         (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))

@@ -58,12 +58,17 @@ final class GroupSnapshots {
     standing.follow(nowNanos, from, term);
     standing.doubt().heard(SnapshotOffer.commit(buffer, body));
     long index = SnapshotOffer.index(buffer, body);
-    if (lacks(index, SnapshotOffer.term(buffer, body))) {
+    if (lacks(index, SnapshotOffer.term(buffer, body)) || closesHole(index)) {
       transfer.offered(nowNanos, group, from.node(), buffer, body, bodyBytes);
     } else {
       log.commitTo(Math.max(log.commitIndex(), index));
       receiver.matchesTo(index);
     }
+  }
+
+  /** Whether the state after an entry that is committed would close a hole. */
+  boolean closesHole(long index) {
+    return index > log.holes().wholeTo();
   }
 
   /** Whether this replica needs the state after an entry that is committed. */
@@ -97,7 +102,10 @@ final class GroupSnapshots {
       log.configurations().covered(configuration);
       clock.follow(nowNanos, logTimeMillis);
     } else {
-      log.commitTo(Math.max(log.commitIndex(), index));
+      if (closesHole(index)) {
+        log.covers(logTimeMillis);
+      }
+      log.commitToSnapshot(index);
     }
     Check.that(log.commitIndex() >= index, "a snapshot holds committed entries only", index);
     receiver.matchesTo(index);

@@ -60,6 +60,9 @@ public interface GroupView {
   /** Whether it may have lost entries that it had acknowledged, and has not got them back yet. */
   boolean isInDoubt();
 
+  /** The first entry that damage has taken, and that no peer has given back yet; 0 if none. */
+  long firstHole();
+
   /** The last index that is durable here; may be below the commit index. */
   long durableIndex();
 

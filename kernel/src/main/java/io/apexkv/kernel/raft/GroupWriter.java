@@ -1,5 +1,6 @@
 package io.apexkv.kernel.raft;
 
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.wire.Append;
 import io.apexkv.kernel.wire.AppendAnswer;
@@ -8,6 +9,7 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.kernel.wire.VoteAnswer;
 import io.apexkv.kernel.wire.VoteRequest;
+import io.apexkv.kernel.wire.WantedEntries;
 import java.nio.ByteBuffer;
 
 /**
@@ -91,6 +93,29 @@ final class GroupWriter {
     transfer.putOffer(group, outbox.buffer(), body);
     SnapshotOffer.putCommit(outbox.buffer(), body, commit);
     outbox.end(bytes);
+    return true;
+  }
+
+  /** Asks for the entry of a hole. Neither this nor its answer has a term of the sender. */
+  boolean wantEntries(Replica to, long index, long term) {
+    int body = begin(to, PeerFrame.WANT_ENTRIES, 0, WantedEntries.FIXED_BYTES);
+    if (body < 0) {
+      return false;
+    }
+    WantedEntries.putRequest(outbox.buffer(), body, index, term);
+    outbox.end(WantedEntries.FIXED_BYTES);
+    return true;
+  }
+
+  boolean wantedEntries(
+      Replica to, long firstIndex, int count, ByteBuffer entries, int offset, int bytes) {
+    int body = begin(to, PeerFrame.WANTED_ENTRIES, 0, WantedEntries.FIXED_BYTES + bytes);
+    if (body < 0) {
+      return false;
+    }
+    WantedEntries.putAnswer(outbox.buffer(), body, firstIndex, count);
+    Bytes.copy(entries, offset, outbox.buffer(), body + WantedEntries.FIXED_BYTES, bytes);
+    outbox.end(WantedEntries.FIXED_BYTES + bytes);
     return true;
   }
 

@@ -46,6 +46,7 @@ final class Invariants {
       Check.that(now.lastIndex() >= lastIndex, "a leader only appends", now.lastIndex());
     }
     if (now.role() == Role.LEADER) {
+      Check.that(now.firstHole() == 0, "a leader has no hole", now.firstHole());
       Check.that(
           now.durableVote() == now.replica() && now.durableTerm() == now.term(),
           "a leader's own vote is durable",

@@ -99,6 +99,11 @@ record LiveGroupView(
   }
 
   @Override
+  public long firstHole() {
+    return log.holes().first();
+  }
+
+  @Override
   public long durableIndex() {
     return log.durableIndex();
   }

@@ -12,4 +12,10 @@ public interface LogReads {
    * @return false if no read could be begun now
    */
   boolean read(long group, long index, int maxBytes, int peer);
+
+  /**
+   * The same for a peer's holes. The answer comes as {@link Group#onWantedRead}. Logs that cannot
+   * be damaged have no use for this.
+   */
+  default void readWanted(long group, long index, int maxBytes, int peer) {}
 }

@@ -31,6 +31,11 @@ public interface LogSink {
             long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {
           return count;
         }
+
+        @Override
+        public int fill(long group, long firstIndex, int count, ByteBuffer entries) {
+          return count;
+        }
       };
 
   /**
@@ -58,4 +63,11 @@ public interface LogSink {
    * @return how many of them, from the first on, fitted into the batch
    */
   int entries(long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length);
+
+  /**
+   * Stages encoded entries for {@link Holes}, which begin the buffer, as the group's last record.
+   *
+   * @return how many of them, from the first on, fitted into the batch
+   */
+  int fill(long group, long firstIndex, int count, ByteBuffer entries);
 }

@@ -34,6 +34,7 @@ final class RaftLog {
   private final DurabilityMode durability;
   private final TermRuns terms = new TermRuns();
   private final Configurations configurations = new Configurations();
+  private final Holes holes = new Holes();
   private final Crc crc = new Crc();
 
   private long firstIndex = 1;
@@ -72,6 +73,10 @@ final class RaftLog {
     return configurations;
   }
 
+  Holes holes() {
+    return holes;
+  }
+
   long firstIndex() {
     return firstIndex;
   }
@@ -94,7 +99,7 @@ final class RaftLog {
 
   /** The last index that counts as stored here: see {@link CommitRule#heldIndex}. */
   long heldIndex() {
-    return CommitRule.heldIndex(durability, this);
+    return Math.min(CommitRule.heldIndex(durability, this), holes.wholeTo());
   }
 
   long commitIndex() {
@@ -245,6 +250,7 @@ final class RaftLog {
     }
     stagedIndex = Math.min(stagedIndex, fromIndex - 1);
     durableIndex = Math.min(durableIndex, fromIndex - 1);
+    holes.close(fromIndex, lastIndex);
     lastIndex = fromIndex - 1;
     lastJumpIndex = Math.min(lastJumpIndex, lastIndex);
     terms.truncateFrom(fromIndex);
@@ -295,10 +301,22 @@ final class RaftLog {
 
   // Commit and apply.
 
+  /** The commit index stays before the first hole, so nothing behind that is applied. */
   void commitTo(long toIndex) {
     Check.that(toIndex >= commitIndex, "the commit index never goes back", toIndex);
     Check.that(toIndex <= lastIndex, "what is committed is in the log", toIndex);
-    commitIndex = toIndex;
+    commitIndex = Math.min(toIndex, holes.wholeTo());
+  }
+
+  /**
+   * A durable snapshot ends with this entry of the log. Nobody needs the holes up to there any
+   * more, and the log begins behind them, so that nobody reads them.
+   */
+  void commitToSnapshot(long toIndex) {
+    long lastHole = holes.lastAtMost(toIndex);
+    holes.close(1, toIndex);
+    commitTo(Math.max(commitIndex, toIndex));
+    forgetTo(lastHole, termAt(lastHole));
   }
 
   void appliedTo(long toIndex) {
@@ -349,6 +367,18 @@ final class RaftLog {
   /** The batch under way is durable. */
   void durable() {
     durableIndex = stagedIndex;
+  }
+
+  /** The disk has these entries again, which were holes. */
+  void filled(long first, int count, ByteBuffer buffer, int offset) {
+    int at = offset;
+    for (long entryIndex = first; entryIndex < first + count; entryIndex++) {
+      if (holes.has(entryIndex)) {
+        covers(EntryCodec.logTimeMillis(buffer, at));
+      }
+      at += EntryCodec.bytes(buffer, at);
+    }
+    holes.close(first, first + count - 1);
   }
 
   /** The lowest position in the tail that is not durable yet. */
@@ -414,6 +444,7 @@ final class RaftLog {
     stagedIndex = lastIndex;
     durableIndex = lastIndex;
     commitIndex = lastIndex;
+    holes.close(1, Long.MAX_VALUE);
     lastJumpIndex = 0;
     lastLogTimeMillis = 0;
     configurations.clear();
@@ -452,8 +483,13 @@ final class RaftLog {
     int bytes = EntryCodec.bytes(buffer, at);
     lastIndex++;
     terms.append(term);
-    lastLogTimeMillis = logTimeMillis;
     index.append(position, bytes, Math.max(appliedIndex, snapshotIndex));
+    if (EntryCodec.kind(buffer, at) == EntryCodec.PLACEHOLDER) {
+      holes.open(lastIndex, lastIndex);
+      index.leaveAll(Math.max(appliedIndex, snapshotIndex)); // its entry will be on disk only
+      return;
+    }
+    lastLogTimeMillis = logTimeMillis;
     if (EntryCodec.kind(buffer, at) == EntryCodec.JUMP) {
       lastJumpIndex = lastIndex;
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {

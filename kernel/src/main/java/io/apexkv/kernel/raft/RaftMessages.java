@@ -12,6 +12,7 @@ import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import io.apexkv.kernel.wire.VoteAnswer;
 import io.apexkv.kernel.wire.VoteRequest;
+import io.apexkv.kernel.wire.WantedEntries;
 import java.nio.ByteBuffer;
 
 /**
@@ -101,6 +102,8 @@ final class RaftMessages {
       case PeerFrame.TRANSFER -> bodyBytes == 0;
       case PeerFrame.APPEND -> Append.valid(buffer, body, bodyBytes, term);
       case PeerFrame.SNAPSHOT -> SnapshotOffer.valid(buffer, body, bodyBytes, term);
+      case PeerFrame.WANT_ENTRIES -> WantedEntries.isValidRequest(buffer, body, bodyBytes);
+      case PeerFrame.WANTED_ENTRIES -> WantedEntries.isValidAnswer(buffer, body, bodyBytes);
       default -> AppendAnswer.valid(buffer, body, bodyBytes);
     };
   }
@@ -165,6 +168,12 @@ final class RaftMessages {
               body + Append.FIXED_BYTES);
       case PeerFrame.SNAPSHOT ->
           group.snapshots().onOffer(nowNanos, sender, term, buffer, body, bodyBytes);
+      case PeerFrame.WANT_ENTRIES ->
+          group
+              .holeAnswers()
+              .onWant(
+                  sender, WantedEntries.firstIndex(buffer, body), WantedEntries.term(buffer, body));
+      case PeerFrame.WANTED_ENTRIES -> group.onWantedEntries(buffer, body);
       default ->
           group.onAppendAnswer(
               nowNanos,

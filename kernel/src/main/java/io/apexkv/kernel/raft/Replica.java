@@ -69,6 +69,14 @@ final class Replica {
   /** Whether that reading is counted, and was told since this replica's last entry was made. */
   boolean isCounted;
 
+  // For holes, here or there: HoleFilling and HoleAnswers.
+
+  /** Whether it is to be asked for this replica's first hole. */
+  boolean wantOwed;
+
+  /** Whether entries are being read for a hole of its own. */
+  boolean isReadingWanted;
+
   // What is owed to it: VoteAnswers, GroupHeartbeats and AppendReceiver.
 
   /** Whether an answer to a pre-vote is owed; and which, to a question of which term. */

@@ -115,14 +115,16 @@ final class Standing {
 
   /**
    * Whether this replica votes. If the configuration that took its vote is not known to be
-   * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2).
+   * committed, it may still campaign: its log may be the only one that can win (thesis, 4.2.2). A
+   * replica with {@link Holes} may not, because a leader must have every entry.
    */
   boolean mayCampaign() {
     Configurations configurations = log.configurations();
     long newest = configurations.newest().index();
     long self = replicas.self().id();
-    return configurations.newest().hasVote(self)
-        || (newest > log.commitIndex() && configurations.at(newest - 1).hasVote(self));
+    return log.holes().isEmpty()
+        && (configurations.newest().hasVote(self)
+            || (newest > log.commitIndex() && configurations.at(newest - 1).hasVote(self)));
   }
 
   /** The leader is silent, and this replica can't take its place. */
@@ -137,6 +139,7 @@ final class Standing {
   boolean canTakeOver() {
     return reluctance.canTakeOver()
         && !doubt.isInDoubt()
+        && log.holes().isEmpty()
         && log.unappliedBytes(log.commitIndex()) <= windowBytes;
   }
 

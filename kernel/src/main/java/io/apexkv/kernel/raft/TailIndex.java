@@ -44,15 +44,26 @@ final class TailIndex {
   /** Adds a row, and drops those of entries that have left memory. */
   void append(long position, int bytes, long appliedIndex) {
     while (!positions.isEmpty() && positions.first() < tail.base()) {
-      if (markIndex == NO_MARK || firstIndex <= appliedIndex + 1) {
-        markIndex = firstIndex;
-        markStart = starts.first();
-      }
-      removeFirst();
+      leave(appliedIndex);
     }
     positions.addLast(position);
     starts.addLast(end);
     end += bytes;
+  }
+
+  /** All entries count as having left memory. */
+  void leaveAll(long appliedIndex) {
+    while (!positions.isEmpty()) {
+      leave(appliedIndex);
+    }
+  }
+
+  private void leave(long appliedIndex) {
+    if (markIndex == NO_MARK || firstIndex <= appliedIndex + 1) {
+      markIndex = firstIndex;
+      markStart = starts.first();
+    }
+    removeFirst();
   }
 
   /** Drops the rows up to an index. */

@@ -42,6 +42,12 @@ public final class EntryCodec {
   /** The length of its payload. */
   public static final int JUMP_BYTES = 2 * Long.BYTES;
 
+  /**
+   * Stands for an entry whose bytes were lost to damage. It has that entry's term and nothing else.
+   * It never travels, and is never applied.
+   */
+  public static final int PLACEHOLDER = 9;
+
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
 

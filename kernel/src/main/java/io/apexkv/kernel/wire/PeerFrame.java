@@ -34,6 +34,8 @@ public final class PeerFrame {
   public static final int APPEND = 20;
   public static final int APPEND_ANSWER = 21;
   public static final int SNAPSHOT = 22;
+  public static final int WANT_ENTRIES = 23;
+  public static final int WANTED_ENTRIES = 24;
   public static final int HEARTBEAT = 30;
   public static final int HEARTBEAT_ANSWER = 31;
   public static final int FORWARD = 40;

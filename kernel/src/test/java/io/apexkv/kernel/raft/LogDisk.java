@@ -71,6 +71,12 @@ final class LogDisk implements LogSink {
     underWay = false;
   }
 
+  /** The batch under way is lost. */
+  void crash() {
+    batch.clear();
+    underWay = false;
+  }
+
   /** Feeds fresh groups with what is durable. */
   void recover(Groups groups) {
     for (int i = 0; i < images.size(); i++) {
@@ -164,6 +170,19 @@ final class LogDisk implements LogSink {
       taken++;
     }
     return taken;
+  }
+
+  @Override
+  public int fill(long group, long firstIndex, int count, ByteBuffer entries) {
+    int at = 0;
+    for (int i = 0; i < count; i++) {
+      byte[] entry = new byte[EntryCodec.bytes(entries, at)];
+      entries.get(at, entry);
+      int place = (int) (firstIndex + i - image(group).before) - 1;
+      batch.add(() -> image(group).entries.set(place, entry));
+      at += entry.length;
+    }
+    return count;
   }
 
   private boolean takes(int bytes) {

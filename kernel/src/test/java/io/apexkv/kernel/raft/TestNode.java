@@ -110,6 +110,21 @@ final class TestNode implements RaftListener {
   /** A read of the log that the node asked for. */
   record LogRead(long group, long index, int maxBytes, int peer) {}
 
+  /** Reads wait for the test, but for those of a peer's holes. */
+  private final class Reads implements LogReads {
+    @Override
+    public boolean read(long group, long index, int maxBytes, int peer) {
+      return logReads.add(new LogRead(group, index, maxBytes, peer));
+    }
+
+    @Override
+    public void readWanted(long group, long index, int maxBytes, int peer) {
+      int[] count = new int[1];
+      ByteBuffer buffer = disk.read(group, index, maxBytes, count);
+      group(group).onWantedRead(peer, index, count[0], buffer, 0);
+    }
+  }
+
   final int node;
   final Config config;
   final LogDisk disk;
@@ -131,16 +146,7 @@ final class TestNode implements RaftListener {
     config = Configs.of(node, nodes, groups, limits, new HeapMemory(98));
     outbox = new Outbox(config);
     this.groups =
-        new Groups(
-            config,
-            MemoryPools.of(config),
-            seed,
-            outbox,
-            (group, index, maxBytes, peer) ->
-                logReads.add(new LogRead(group, index, maxBytes, peer)),
-            transfer,
-            room,
-            this);
+        new Groups(config, MemoryPools.of(config), seed, outbox, new Reads(), transfer, room, this);
     PeerReceiver nobody = (now, peer, buffer, offset, length) -> null;
     router =
         new PeerRouter(

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /** Offsets and codes of a batch's payload, its records and the entries in them. */
@@ -8,6 +10,9 @@ final class BatchFormat {
   static final int MAGIC = 0x41505842; // "APXB"
   static final int VERSION = 2;
   static final int STARTS_SEGMENT = 1;
+
+  /** A flag: the batch before was {@linkplain Directory#isPlain plain}. */
+  static final int FOLLOWS_PLAIN = 2;
 
   static final int MAGIC_AT = 0;
   static final int VERSION_AT = 4;
@@ -28,6 +33,9 @@ final class BatchFormat {
   static final int TRUNCATE = 3;
   static final int GROUP_HEAD = 4;
   static final int LOG_START = 5;
+
+  /** Entries for holes, in the form of ENTRIES. They are in no directory. */
+  static final int FILL = 6;
 
   static final int RECORD_HEADER_BYTES = 16;
   static final int RECORD_BODY_BYTES_AT = 4;
@@ -53,6 +61,26 @@ final class BatchFormat {
 
   static long entryTerm(ByteBuffer buffer, int entry) {
     return buffer.getLong(entry + ENTRY_TERM_AT);
+  }
+
+  /**
+   * Whether a replica can do without an entry's bytes until it applies it. A configuration or a
+   * jump counts as soon as it is in the log, and a boot needs the map that the node has acted on.
+   */
+  static boolean isPlain(long group, ByteBuffer buffer, int entry) {
+    int kind = EntryCodec.kind(buffer, entry);
+    return kind != EntryCodec.CONFIGURATION && kind != EntryCodec.JUMP && group != ClusterMap.GROUP;
+  }
+
+  /** The batch that the header at the offset names as its predecessor. */
+  static BatchRef previous(ByteBuffer buffer, int header) {
+    BatchRef previous = new BatchRef();
+    previous.set(
+        buffer.getLong(header + PREVIOUS_SEQUENCE_AT),
+        buffer.getLong(header + PREVIOUS_SEGMENT_AT),
+        buffer.getInt(header + PREVIOUS_OFFSET_AT),
+        buffer.getInt(header + PREVIOUS_BYTES_AT));
+    return previous;
   }
 
   /** True if the header at the offset names this batch as its predecessor. */

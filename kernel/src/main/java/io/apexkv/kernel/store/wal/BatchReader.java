@@ -112,13 +112,7 @@ final class BatchReader {
 
   /** The batch that this one names as its predecessor. */
   BatchRef previous() {
-    BatchRef previous = new BatchRef();
-    previous.set(
-        buffer.getLong(offset + PREVIOUS_SEQUENCE_AT),
-        buffer.getLong(offset + PREVIOUS_SEGMENT_AT),
-        buffer.getInt(offset + PREVIOUS_OFFSET_AT),
-        buffer.getInt(offset + PREVIOUS_BYTES_AT));
-    return previous;
+    return BatchFormat.previous(buffer, offset);
   }
 
   /** What that one held. */
@@ -180,7 +174,7 @@ final class BatchReader {
     return buffer.getInt(record + RECORD_HEADER_BYTES + 8);
   }
 
-  /** Where in the window the entries of an ENTRIES record begin. */
+  /** Where in the window the entries of an ENTRIES or FILL record begin. */
   int entriesOffset() {
     return record + RECORD_HEADER_BYTES + ENTRIES_HEADER_BYTES;
   }
@@ -201,6 +195,7 @@ final class BatchReader {
         case ENTRIES ->
             visitor.entries(
                 group(), firstIndex(), count(), buffer, entriesOffset(), entriesBytes());
+        case FILL -> visitor.fill(group(), firstIndex(), count());
         case HARD_STATE -> {
           visitor.life(group(), life());
           visitor.hardState(group(), number(0), number(1));
@@ -222,7 +217,8 @@ final class BatchReader {
     int flags = buffer.getShort(offset + FLAGS_AT) & 0xFFFF;
     long rows = directoryRows() & 0xFFFF_FFFFL;
     int end = offset + contentBytes;
-    if (flags > STARTS_SEGMENT || offset + HEADER_BYTES + rows * Directory.ROW_BYTES > end) {
+    if (flags > (STARTS_SEGMENT | FOLLOWS_PLAIN)
+        || offset + HEADER_BYTES + rows * Directory.ROW_BYTES > end) {
       return false;
     }
     long at = offset + HEADER_BYTES + rows * Directory.ROW_BYTES;
@@ -245,7 +241,7 @@ final class BatchReader {
 
   private boolean isBodyWellFormed() {
     return switch (type()) {
-      case ENTRIES -> bodyBytes() >= ENTRIES_HEADER_BYTES && areEntriesWellFormed();
+      case ENTRIES, FILL -> bodyBytes() >= ENTRIES_HEADER_BYTES && areEntriesWellFormed();
       case HARD_STATE -> bodyBytes() == HARD_STATE_BYTES;
       case TRUNCATE -> bodyBytes() == TRUNCATE_BYTES;
       case GROUP_HEAD -> bodyBytes() == GROUP_HEAD_BYTES;

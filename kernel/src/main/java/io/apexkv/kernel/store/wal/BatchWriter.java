@@ -44,6 +44,7 @@ final class BatchWriter {
   private int recordsBytes;
   private int recordCount;
   private boolean hasHardState;
+  private boolean tellsPlain;
 
   /** Where in the records the last one begins if it is an ENTRIES record, else -1. */
   private int openEntries = -1;
@@ -167,6 +168,7 @@ final class BatchWriter {
       if (!fits || !directory.add(group, firstIndex + taken, entryTerm(source, offset + bytes))) {
         break;
       }
+      directory.has(isPlain(group, source, offset + bytes));
       bytes += (int) entryBytes;
       taken++;
     }
@@ -188,6 +190,33 @@ final class BatchWriter {
     put(source, offset, bytes, recordsBytes);
     recordsBytes += bytes;
     return taken;
+  }
+
+  /** Stages whole entries for holes, from the buffer's start, as many as fit; returns how many. */
+  int fill(long group, long firstIndex, int count, ByteBuffer source) {
+    int left = room - recordsBytes - ENTRIES_HEAD_BYTES;
+    int taken = 0;
+    int bytes = 0;
+    while (taken < count && bytes + entryBytes(source, bytes) <= left) {
+      bytes += (int) entryBytes(source, bytes);
+      taken++;
+    }
+    if (taken > 0) {
+      putRecordHeader(entriesHead, 0, FILL, ENTRIES_HEADER_BYTES + bytes, group);
+      entriesHead.putLong(RECORD_HEADER_BYTES, firstIndex);
+      entriesHead.putLong(RECORD_HEADER_BYTES + 8, (long) taken << 32);
+      put(entriesHead, 0, ENTRIES_HEAD_BYTES, recordsBytes);
+      put(source, 0, bytes, recordsBytes + ENTRIES_HEAD_BYTES);
+      recordsBytes += ENTRIES_HEAD_BYTES + bytes;
+      recordCount++;
+      openEntries = -1;
+    }
+    return taken;
+  }
+
+  /** From now on a batch says whether the one before was plain. Below level 2 none may. */
+  void tellPlain() {
+    tellsPlain = true;
   }
 
   /** Stages a truncation and the entries behind it into an empty batch; nothing unless all fit. */
@@ -236,7 +265,9 @@ final class BatchWriter {
     int contentBytes = prefixBytes + recordsBytes;
     prefix.putInt(MAGIC_AT, MAGIC);
     prefix.putShort(VERSION_AT, (short) VERSION);
-    prefix.putShort(FLAGS_AT, (short) (startsSegment ? STARTS_SEGMENT : 0));
+    boolean followsPlain = tellsPlain && previous.sequence != 0 && previousDirectory.isPlain();
+    int flags = (startsSegment ? STARTS_SEGMENT : 0) | (followsPlain ? FOLLOWS_PLAIN : 0);
+    prefix.putShort(FLAGS_AT, (short) flags);
     prefix.putInt(CONTENT_BYTES_AT, contentBytes);
     prefix.putInt(RECORDS_AT, recordCount + (startsSegment ? groups : 0));
     prefix.putLong(SEQUENCE_AT, sequence);
@@ -296,6 +327,7 @@ final class BatchWriter {
     }
     putRecordHeader(record, 0, type, bodyBytes, group);
     put(record, 0, bytes, recordsBytes);
+    directory.has(false);
     recordsBytes += bytes;
     recordCount++;
     openEntries = -1;

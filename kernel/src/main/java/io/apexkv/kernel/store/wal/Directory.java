@@ -20,6 +20,7 @@ final class Directory {
   private final long[] counts;
   private final long[] terms;
   private int rows;
+  private boolean isPlain = true;
 
   Directory() {
     groups = new long[MAX_ROWS];
@@ -30,6 +31,21 @@ final class Directory {
 
   void clear() {
     rows = 0;
+    isPlain = true;
+  }
+
+  /**
+   * Whether the rows tell all that a boot must know of the batch. Then it has only {@linkplain
+   * BatchFormat#isPlain plain} entries, and records whose loss does no harm: heads repeat what the
+   * log before them says, and without a fill its holes are open again.
+   */
+  boolean isPlain() {
+    return isPlain;
+  }
+
+  /** The batch has something more, which is plain or not. */
+  void has(boolean plain) {
+    isPlain &= plain;
   }
 
   int rows() {

@@ -35,6 +35,11 @@ final class GroupLog {
   /** Whether that batch begins with entries which the index has at their old place. */
   boolean isRelocating;
 
+  /** The holes that this batch fills: so many from an index on. */
+  long fillIndex;
+
+  int fillCount;
+
   /** A durable snapshot holds the effect of all entries up to this one. */
   private long coveredIndex;
 
@@ -149,8 +154,20 @@ final class GroupLog {
     return otherTerm < term || otherVote == 0 || otherVote == votedFor;
   }
 
-  /** The staged batch is durable and its entries are in the index. */
-  void becameDurable() {
+  /** A FILL record at a position has these entries. The log may have forgotten some of them. */
+  void filled(long firstIndex, int count, long position) {
+    long first = Math.max(firstIndex, index.firstIndex());
+    if (first < firstIndex + count) {
+      index.holes().filled(first, firstIndex + count - 1, position);
+    }
+  }
+
+  /** The staged batch is durable at a position, and its entries are in the index. */
+  void becameDurable(long position) {
+    if (fillCount > 0) {
+      filled(fillIndex, fillCount, position);
+      fillCount = 0;
+    }
     term = stagedTerm;
     votedFor = stagedVotedFor;
     life = stagedLife;

@@ -11,6 +11,7 @@ import io.apexkv.kernel.Limits;
 final class LogFront {
 
   private final GroupLog[] groups;
+  private final LostBatches lost;
   private final Segments segments;
   private final int segmentBytes;
   private final Limits limits;
@@ -19,8 +20,14 @@ final class LogFront {
   private long dataBytes;
 
   LogFront(
-      GroupLog[] groups, Segments segments, int segmentBytes, Limits limits, WalListener listener) {
+      GroupLog[] groups,
+      LostBatches lost,
+      Segments segments,
+      int segmentBytes,
+      Limits limits,
+      WalListener listener) {
     this.groups = groups;
+    this.lost = lost;
     this.segments = segments;
     this.segmentBytes = segmentBytes;
     this.limits = limits;
@@ -77,6 +84,9 @@ final class LogFront {
       begin = Math.min(begin, log.oldestNeededSegment());
       long lacked = log.segmentBehind(listener.replicatedIndex(log.group));
       begin = Math.min(begin, Math.max(lacked, oldestKept));
+    }
+    while (begin > segments.begin() && lost.lacksHeads(begin)) {
+      begin--;
     }
     if (begin > segments.begin()) {
       forgetBefore(begin);

@@ -34,6 +34,8 @@ final class LogIndex {
   private long[] runTerms = new long[SMALLEST_CAPACITY];
   private int runs;
 
+  private final LogHoles holes = new LogHoles();
+
   /** Set by a truncation: what comes next stands behind void entries of the same indexes. */
   private boolean markNext = true;
 
@@ -62,6 +64,11 @@ final class LogIndex {
 
   long lastIndex() {
     return lastIndex;
+  }
+
+  /** The entries that the marks do not lead to. */
+  LogHoles holes() {
+    return holes;
   }
 
   boolean holds(long index) {
@@ -112,6 +119,7 @@ final class LogIndex {
     while (runs > 0 && runIndexes[runs - 1] >= fromIndex) {
       runs--;
     }
+    holes.remove(fromIndex, lastIndex);
     lastIndex = fromIndex - 1;
     markNext = true;
   }
@@ -131,6 +139,7 @@ final class LogIndex {
     }
     long newFirst = gone == marks ? lastIndex + 1 : markIndexes[gone];
     termBeforeFirst = termBefore(newFirst);
+    holes.remove(firstIndex, newFirst - 1);
     firstIndex = newFirst;
     marks -= gone;
     System.arraycopy(markIndexes, gone, markIndexes, 0, marks);

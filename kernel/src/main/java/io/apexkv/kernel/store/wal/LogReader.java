@@ -32,6 +32,7 @@ final class LogReader {
   private final BatchReader reader;
   private final ByteBuffer window;
   private final Segments segments;
+  private final LostBatches lost;
   private final int segmentBytes;
   private final Halt halt;
   private final Disk.Handler windowRead = this::windowRead;
@@ -57,6 +58,9 @@ final class LogReader {
    */
   private long lastWhenAsked;
 
+  /** Of the records that have the wanted entries. */
+  private int recordType;
+
   /** Entries gathered at the front of the window. */
   private int gathered;
 
@@ -73,10 +77,12 @@ final class LogReader {
       Sectors sectors,
       ByteBuffer window,
       Segments segments,
+      LostBatches lost,
       int segmentBytes,
       Halt halt) {
     this.disk = disk;
     this.segments = segments;
+    this.lost = lost;
     this.reader = new BatchReader(sectors);
     this.window = window;
     this.segmentBytes = segmentBytes;
@@ -120,19 +126,41 @@ final class LogReader {
       finish(request); // truncated or forgotten while it waited
       return;
     }
-    markPosition = log.positionOf(log.markOf(request.index));
+    markPosition = searchFrom(log, request.index);
+    if (markPosition == LogHoles.OPEN) {
+      givePlaceholders(request);
+      return;
+    }
     file = segments.file(LogIndex.segmentOf(markPosition));
     readWindow(LogIndex.offsetOf(markPosition), WINDOW_BYTES);
   }
 
+  /** The batch from which to look for an entry, or {@link LogHoles#OPEN}. */
+  private static long searchFrom(LogIndex log, long index) {
+    long position = log.holes().positionOf(index);
+    return position == LogHoles.USUAL ? log.positionOf(log.markOf(index)) : position;
+  }
+
+  private void givePlaceholders(Request request) {
+    LogIndex log = group(request).index;
+    int most = Math.min(request.maxBytes, window.capacity()) / BatchFormat.ENTRY_HEADER_BYTES;
+    long holes = log.holes().lastLike(request.index) - request.index + 1;
+    gathered = (int) Math.min(holes, Math.max(1, most));
+    gatheredBytes = gathered * BatchFormat.ENTRY_HEADER_BYTES;
+    LogHoles.putPlaceholders(log, request.index, gathered, window);
+    finish(request);
+  }
+
   private void readWindow(int fileOffset, int wantedBytes) {
-    offset = fileOffset;
-    bytes = Math.min(Math.min(wantedBytes, window.capacity()), segmentBytes - fileOffset);
+    long segment = LogIndex.segmentOf(markPosition);
+    offset = lost.skip(segment, fileOffset);
+    int end = lost.next(segment, offset, segmentBytes);
+    bytes = Math.min(Math.min(wantedBytes, window.capacity()), end - offset);
     gathered = 0;
     gatheredBytes = 0;
     full = false;
     lastWhenAsked = group(waiting.element()).index.lastIndex();
-    disk.read(file, fileOffset, window, 0, bytes, windowRead);
+    disk.read(file, offset, window, 0, bytes, windowRead);
   }
 
   private void windowRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
@@ -148,13 +176,15 @@ final class LogReader {
       finish(request);
       return;
     }
-    int mark = log.markOf(request.index);
-    if (log.positionOf(mark) != markPosition) {
+    if (searchFrom(log, request.index) != markPosition) {
       active = false; // truncated and written anew meanwhile: it is elsewhere now
       startNext();
       return;
     }
-    gather(request, Math.min(log.lastOf(mark), lastWhenAsked));
+    boolean isFill = log.holes().positionOf(request.index) != LogHoles.USUAL;
+    recordType = isFill ? BatchFormat.FILL : BatchFormat.ENTRIES;
+    long lastIndex = Math.min(log.lastOf(log.markOf(request.index)), lastWhenAsked);
+    gather(request, Math.min(lastIndex, log.holes().lastLike(request.index)));
   }
 
   /** Goes through the batches of the window until the entries are together. */
@@ -203,7 +233,7 @@ final class LogReader {
 
   private void gatherBatch(Request request, long lastIndex) {
     while (reader.next()) {
-      if (reader.type() == BatchFormat.ENTRIES && reader.group() == group(request).group) {
+      if (reader.type() == recordType && reader.group() == group(request).group) {
         gatherRecord(request, lastIndex);
       }
     }

@@ -18,6 +18,7 @@ final class LogReplay {
   private final RecoverySink sink;
   private final BatchRef last = new BatchRef();
   private final Directory directory;
+  private final LostBatches lost = new LostBatches();
   private final boolean[] headSeen;
 
   /** By group: the {@link Life} to which the entries so far belong. */
@@ -61,6 +62,16 @@ final class LogReplay {
   /** The runs of entries in it. */
   Directory directory() {
     return directory;
+  }
+
+  LostBatches lost() {
+    return lost;
+  }
+
+  /** A damaged batch follows the last one, and its entries were applied as holes. */
+  void lost(BatchRef batch) {
+    lost.add(batch);
+    last.set(batch.sequence, batch.segment, batch.offset, batch.bytes);
   }
 
   /** Shows the heads of a log without a batch, then the hard states, and ends the replay. */
@@ -119,12 +130,14 @@ final class LogReplay {
         headSeen[place] = true; // it began within this segment
         begin(group, 1, 0);
       }
+      directory.has(isHead || batch.type() == ENTRIES || batch.type() == FILL);
       String problem =
           switch (batch.type()) {
             case GROUP_HEAD -> head(group, batch);
             case HARD_STATE -> hardState(group, batch);
             case TRUNCATE -> truncate(group, batch);
             case LOG_START -> start(group, batch);
+            case FILL -> fill(group, batch, position);
             default -> entries(group, batch, position);
           };
       if (problem != null) {
@@ -196,6 +209,26 @@ final class LogReplay {
     return null;
   }
 
+  private @Nullable String fill(GroupLog group, BatchReader batch, long position) {
+    long first = batch.firstIndex();
+    int at = batch.entriesOffset();
+    for (long index = first; index < first + batch.count(); index++) {
+      long term = entryTerm(batch.buffer(), at);
+      if (index > group.index.lastIndex()
+          || (group.index.holds(index) && term != group.index.termBefore(index + 1))) {
+        return "a fill of term "
+            + term
+            + " at index "
+            + index
+            + ", where the log has no such entry";
+      }
+      at += (int) entryBytes(batch.buffer(), at);
+    }
+    group.filled(first, batch.count(), position);
+    sink.filled(group.group, first, batch.count(), batch.buffer(), batch.entriesOffset());
+    return null;
+  }
+
   private int place(GroupLog group) {
     return GroupLog.place(groups, group.group);
   }
@@ -221,6 +254,7 @@ final class LogReplay {
           || !directory.add(group.group, group.index.lastIndex() + 1, term)) {
         return "an entry of term " + term + " after one of term " + group.index.lastTerm();
       }
+      directory.has(isPlain(group.group, batch.buffer(), at));
       group.index.append(group.index.lastIndex() + 1, 1, term, position);
       at += (int) entryBytes(batch.buffer(), at);
     }

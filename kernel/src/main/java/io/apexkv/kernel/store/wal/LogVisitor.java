@@ -38,4 +38,7 @@ public interface LogVisitor {
    */
   default void entries(
       long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length) {}
+
+  /** Entries that a damaged batch had are here again, from a peer. */
+  default void fill(long group, long firstIndex, int count) {}
 }

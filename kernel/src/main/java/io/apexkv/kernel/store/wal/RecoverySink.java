@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.FileId;
 import java.nio.ByteBuffer;
 
 /**
@@ -45,6 +46,15 @@ public interface RecoverySink {
    * @param length bytes of all of them
    */
   void entries(long group, long firstIndex, int count, ByteBuffer buffer, int offset, int length);
+
+  /**
+   * The batch here is damaged, and had only plain entries. They follow as {@link #entries}: a
+   * {@linkplain io.apexkv.kernel.wire.EntryCodec#PLACEHOLDER placeholder} for each.
+   */
+  default void batchLost(FileId file, long offset) {}
+
+  /** Entries that were shown as placeholders, if at all; valid during the call. */
+  default void filled(long group, long firstIndex, int count, ByteBuffer buffer, int offset) {}
 
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */
   void hardState(long group, long term, long votedFor);

@@ -281,6 +281,20 @@ public final class Wal implements LogGauge {
     return log.isRelocating;
   }
 
+  /**
+   * Stages entries for holes, which begin the buffer; copies them. A batch has one such call for a
+   * group, behind all its others.
+   *
+   * @return how many were staged, from the front
+   */
+  public int fill(long group, long firstIndex, int count, ByteBuffer entries) {
+    GroupLog log = staging(group);
+    Check.that(log.index.holds(firstIndex + count - 1), "holes are in the log", firstIndex);
+    log.fillIndex = firstIndex;
+    log.fillCount = writer.fill(group, firstIndex, count, entries);
+    return log.fillCount;
+  }
+
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */
   public void submit() {
     if (writer.isEmpty()) {
@@ -291,6 +305,9 @@ public final class Wal implements LogGauge {
     if (offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
       segment++;
       offset = 0;
+    }
+    if (notes().isDurablyAtLevel2()) {
+      writer.tellPlain();
     }
     FileId file = segments().file(segment);
     int bytes = writer.build(sectors, segment, file, offset, nextSequence, last, groups());
@@ -312,7 +329,8 @@ public final class Wal implements LogGauge {
   }
 
   /**
-   * Reads durable entries back; several reads may wait, and are done one after the other.
+   * Reads durable entries back; several reads may wait, and are done one after the other. An open
+   * hole is read as a {@linkplain io.apexkv.kernel.wire.EntryCodec#PLACEHOLDER placeholder}.
    *
    * @param index of the first one wanted, which must be durable and not truncated
    * @param maxBytes wanted at most; at least one entry comes all the same
@@ -375,8 +393,10 @@ public final class Wal implements LogGauge {
     }
     nextSequence = BatchRef.firstOf(bootCounter);
     segments = new Segments(disk, store, segmentBytes, maxBatchBytes, halt);
-    front = new LogFront(replay.groups(), segments, segmentBytes, config.limits(), listener);
-    logReader = new LogReader(disk, sectors, window, segments, segmentBytes, halt);
+    front =
+        new LogFront(
+            replay.groups(), replay.lost(), segments, segmentBytes, config.limits(), listener);
+    logReader = new LogReader(disk, sectors, window, segments, replay.lost(), segmentBytes, halt);
     notes = new SuperblockNotes(store);
     notes.logReached(writtenBytes());
     if (torn) {
@@ -444,9 +464,10 @@ public final class Wal implements LogGauge {
     if (!underWay || !batchWritten || superblocks().durableVersion() < superblockVersion) {
       return;
     }
-    GroupLog.index(groups(), writer.directory(), LogIndex.position(next.segment, next.offset));
+    long position = LogIndex.position(next.segment, next.offset);
+    GroupLog.index(groups(), writer.directory(), position);
     for (GroupLog log : groups()) {
-      log.becameDurable();
+      log.becameDurable(position);
     }
     boolean isFartherOn = next.segment > last.segment;
     last.set(next.sequence, next.segment, next.offset, next.bytes);

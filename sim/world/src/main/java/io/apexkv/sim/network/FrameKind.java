@@ -29,6 +29,8 @@ public enum FrameKind {
   COMPARE_ANSWER(PeerFrame.COMPARE_ANSWER),
   LIST(PeerFrame.LIST),
   LIST_ANSWER(PeerFrame.LIST_ANSWER),
+  WANT_ENTRIES(PeerFrame.WANT_ENTRIES),
+  WANTED_ENTRIES(PeerFrame.WANTED_ENTRIES),
 
   /** A message of a guest. No kernel sends it. Its body begins with its number on its link. */
   MESSAGE(100);

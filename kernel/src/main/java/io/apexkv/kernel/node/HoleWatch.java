@@ -1,0 +1,122 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupSet;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.transfer.Transfers;
+import io.apexkv.kernel.wire.StateWanted;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Follows the replicas that a boot has left with holes, and reports them. Raft asks the peers for
+ * the entries. If none come, the peers may have forgotten them, so this asks for a snapshot too.
+ *
+ * <p>It needs no timer, because Raft's questions cause a flush each half election timeout.
+ */
+final class HoleWatch {
+
+  /** A snapshot is much larger than the entries, so they get so many election timeouts first. */
+  private static final int ENTRIES_TIMEOUTS = 2;
+
+  private record Place(@Nullable FileId file, long offset) {}
+
+  private static final class Watched {
+    final Group group;
+    long hole;
+    long askAtNanos;
+    long hopedNanos;
+
+    Watched(Group group) {
+      this.group = group;
+    }
+  }
+
+  private final long timeoutNanos;
+  private final Groups groups;
+  private final Transfers transfers;
+  private final LostStates states;
+  private final Repairs repairs;
+
+  /** By group: the first damaged batch with entries of it. */
+  private final LongMap<Place> places = new LongMap<>();
+
+  private Place lastLost = new Place(null, 0);
+  private final List<Watched> watched = new ArrayList<>();
+
+  HoleWatch(Timing timing, Groups groups, Transfers transfers, LostStates states, Repairs repairs) {
+    timeoutNanos = timing.electionTimeoutNanos();
+    this.groups = groups;
+    this.transfers = transfers;
+    this.states = states;
+    this.repairs = repairs;
+  }
+
+  /** Recovery steps over a damaged batch. */
+  void batchLost(FileId file, long offset) {
+    lastLost = new Place(file, offset);
+  }
+
+  /** That batch had entries of a group. */
+  void hadEntriesOf(long group) {
+    if (places.get(group) == null) {
+      places.put(group, lastLost);
+    }
+  }
+
+  /** The groups have their logs and snapshots. Returns whether the local group has holes. */
+  boolean recovered() {
+    boolean isLocalHit = false;
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      GroupView view = groups.at(place).view();
+      if (view.firstHole() != 0) {
+        Place known = places.get(view.group());
+        Place damage = known == null ? new Place(null, 0) : known;
+        repairs.found(DamagedPart.LOG, view.group(), damage.file, damage.offset);
+        watched.add(new Watched(groups.at(place)));
+        isLocalHit |= view.group() == Config.LOCAL_GROUP;
+      }
+    }
+    return isLocalHit;
+  }
+
+  void flush(long nowNanos) {
+    for (int i = watched.size() - 1; i >= 0; i--) {
+      Watched each = watched.get(i);
+      GroupView view = each.group.view();
+      if (view.firstHole() == 0 || groups.isDropped(each.group)) {
+        watched.remove(i);
+        repairs.repaired(DamagedPart.LOG, view.group());
+      } else if (view.group() != Config.LOCAL_GROUP) {
+        follow(nowNanos, each, view);
+      }
+    }
+  }
+
+  private void follow(long nowNanos, Watched each, GroupView view) {
+    if (view.firstHole() != each.hole) {
+      each.hole = view.firstHole();
+      each.askAtNanos = nowNanos + ENTRIES_TIMEOUTS * timeoutNanos;
+      each.hopedNanos = nowNanos;
+    }
+    if (nowNanos < each.askAtNanos) {
+      return;
+    }
+    each.askAtNanos = nowNanos + timeoutNanos / 2;
+    states.ask(view, new StateWanted(view.group(), each.hole, view.termAt(each.hole), false));
+    if (transfers.isFetching(nowNanos)) {
+      each.hopedNanos = nowNanos;
+    } else if (nowNanos - each.hopedNanos >= LostStates.STUCK_TIMEOUTS * timeoutNanos) {
+      repairs.stuck(DamagedPart.LOG, view.group());
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.apexkv.kernel.raft;
+
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/**
+ * How a replica in any role helps another one that has {@link Holes}: it sends the wanted entries
+ * from its disk. If it lacks them too, it is silent. Nothing is owed here, because the other one
+ * asks again.
+ */
+final class HoleAnswers {
+
+  private final long group;
+  private final Replicas replicas;
+  private final RaftLog log;
+  private final GroupWriter writer;
+  private final LogReads reads;
+  private final int appendBytes;
+
+  HoleAnswers(long group, RaftNode node, Replicas replicas, RaftLog log, GroupWriter writer) {
+    this.group = group;
+    this.replicas = replicas;
+    this.log = log;
+    this.writer = writer;
+    reads = node.reads();
+    appendBytes = node.config().limits().appendBytes();
+  }
+
+  /** A replica wants the entry of this index and term, and those behind it. */
+  void onWant(Replica from, long index, long term) {
+    if (index >= log.firstIndex()
+        && log.termAt(index) == term
+        && index <= log.durableIndex()
+        && !log.holes().has(index)
+        && !from.isReadingWanted) {
+      from.isReadingWanted = true;
+      reads.readWanted(group, index, appendBytes, from.node());
+    }
+  }
+
+  /**
+   * The disk's entries from an index on. A leader may have replaced them since, but each names its
+   * term.
+   */
+  void onRead(int peer, long firstIndex, int count, ByteBuffer buffer, int offset) {
+    Replica to = replicas.newestOn(peer);
+    if (to == null) {
+      return;
+    }
+    to.isReadingWanted = false;
+    int taken = 0;
+    int bytes = 0;
+    while (taken < count
+        && EntryCodec.kind(buffer, offset + bytes) != EntryCodec.PLACEHOLDER
+        && bytes + EntryCodec.bytes(buffer, offset + bytes) <= writer.appendRoom(to)) {
+      bytes += EntryCodec.bytes(buffer, offset + bytes);
+      taken++;
+    }
+    if (taken > 0) {
+      writer.wantedEntries(to, firstIndex, taken, buffer, offset, bytes);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.apexkv.kernel.store.wal;
+
+import static io.apexkv.kernel.store.wal.BatchFormat.ENTRY_HEADER_BYTES;
+
+import io.apexkv.kernel.IndexRanges;
+import io.apexkv.kernel.IndexRanges.Range;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/**
+ * The entries of one group that are not where its {@link LogIndex} says, because their batch is
+ * lost. Each is an <em>open</em> hole, or stands in a FILL record of a later batch.
+ */
+final class LogHoles {
+
+  /** What {@link #positionOf} answers for an entry that is in its usual place. */
+  static final long USUAL = -1;
+
+  /** What it answers for an open hole. */
+  static final long OPEN = -2;
+
+  private final IndexRanges ranges = new IndexRanges();
+
+  void open(long firstIndex, long lastIndex) {
+    ranges.put(firstIndex, lastIndex, OPEN);
+  }
+
+  /** The batch at a position has these entries in its FILL record. */
+  void filled(long firstIndex, long lastIndex, long position) {
+    ranges.put(firstIndex, lastIndex, position);
+  }
+
+  /** The log has these entries no more. */
+  void remove(long firstIndex, long lastIndex) {
+    ranges.remove(firstIndex, lastIndex);
+  }
+
+  /** The position of the batch that fills an entry, or {@link #OPEN} or {@link #USUAL}. */
+  long positionOf(long index) {
+    Range range = ranges.at(index);
+    return range == null ? USUAL : range.value();
+  }
+
+  /** The last index up to which {@link #positionOf} is the same as for this one. */
+  long lastLike(long index) {
+    Range range = ranges.from(index);
+    if (range == null) {
+      return Long.MAX_VALUE;
+    }
+    return range.first() <= index ? range.last() : range.first() - 1;
+  }
+
+  /** Writes a placeholder for each of some entries of a log, from the buffer's start on. */
+  static void putPlaceholders(LogIndex log, long firstIndex, int count, ByteBuffer buffer) {
+    for (int i = 0; i < count; i++) {
+      long term = log.termBefore(firstIndex + i + 1);
+      EntryCodec.putHeader(buffer, i * ENTRY_HEADER_BYTES, 0, EntryCodec.PLACEHOLDER, term, 0);
+    }
+  }
+}
