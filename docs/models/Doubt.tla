@@ -1,14 +1,14 @@
 ------------------------------- MODULE Doubt -------------------------------
 (***************************************************************************)
-(* Raft with replicas that may lose a part of their log when they crash.   *)
-(* The model answers: when may such a replica vote again, and what must    *)
-(* its leader forget?                                                      *)
+(* Raft with replicas that may lose a part of their log, by a crash or by  *)
+(* damage. The model answers: when may such a replica vote again, and what *)
+(* must its leader forget?                                                 *)
 (*                                                                         *)
-(* Three rules make it safe:                                               *)
+(* Five rules make it safe:                                                *)
 (*                                                                         *)
 (*  InDoubt   A replica that lost a part of its log is in doubt. It        *)
-(*            follows and acknowledges, but it neither votes nor           *)
-(*            campaigns. Doubt ends when the replica durably has all       *)
+(*            follows and acknowledges, but its vote does not count toward *)
+(*            a majority. Doubt ends when the replica durably has all      *)
 (*            entries up to the commit index of an append that it          *)
 (*            received after the crash, and also an entry of the           *)
 (*            leader's own term.                                           *)
@@ -20,6 +20,13 @@
 (*            memory, and every crash leaves a replica in doubt. If no     *)
 (*            majority is left without doubt, all voters together may      *)
 (*            elect a leader, including those in doubt.                    *)
+(*                                                                         *)
+(*  Abstain   A replica in doubt from damage neither votes nor campaigns.  *)
+(*            Else all voters together could elect a leader after two of   *)
+(*            them have lost an entry that was durable.                    *)
+(*                                                                         *)
+(*  NoteFirst The damage itself tells each boot of the loss, until the log *)
+(*            is cut. So the doubt must be durable before the cut.         *)
 (*                                                                         *)
 (* Set one of the constants to FALSE, and TLC finds a leader that lacks a  *)
 (* committed entry.                                                        *)
@@ -38,11 +45,14 @@ CONSTANTS
   MaxTerm,     \* bounds of the model
   MaxLog,
   MaxCrashes,
+  MaxDamages,
   InDoubt,     \* the rules, see above
   Forget,
+  Abstain,
+  NoteFirst,
   Unsafe
 
-ASSUME InDoubt \in BOOLEAN /\ Forget \in BOOLEAN /\ Unsafe \in BOOLEAN
+ASSUME {InDoubt, Forget, Abstain, NoteFirst, Unsafe} \subseteq BOOLEAN
 
 VARIABLES
   term,        \* term and vote are always durable
@@ -57,10 +67,17 @@ VARIABLES
   checked,     \* of a follower: the last index that equals the leader's
   connected,   \* pairs that know of each other's last boot
   doubt,       \* the servers in doubt
+  uncut,       \* the servers whose log still shows its damage
+  noted,       \* the servers whose superblock says that they are in doubt from damage
   committed,   \* history: all entries that ever were committed, as <<index, term>>
-  crashes
+  crashes,
+  damages
 
-vars == <<term, votedFor, log, durable, role, votes, match, commit, sentFrom, checked, connected, doubt, committed, crashes>>
+losses == <<uncut, noted, crashes, damages>>
+
+raft == <<term, votedFor, log, durable, role, votes, match, commit, sentFrom, checked, connected, doubt, committed>>
+
+vars == <<raft, losses>>
 
 None == "none"
 
@@ -69,7 +86,7 @@ Symmetry == Permutations(Server)
 (* What TLC tells states apart by. Some variables are read in one role only, and set anew when a server *)
 (* takes that role. And no action asks for whom a server has voted, only whether it has.                *)
 View ==
-  <<term, log, durable, role, checked, connected, doubt, committed, crashes,
+  <<term, log, durable, role, checked, connected, doubt, committed, losses,
     [s \in Server |-> votedFor[s] = None],
     [s \in Server |-> CASE role[s] = "leader" -> <<match[s], commit[s], sentFrom[s]>>
                         [] role[s] = "candidate" -> <<votes[s]>>
@@ -104,20 +121,27 @@ Init ==
     /\ connected = {{s, p} : s, p \in Server}
     /\ doubt = {}
     /\ committed = {<<1, 1>>}
+    /\ uncut = {}
+    /\ noted = {}
     /\ crashes = 0
+    /\ damages = 0
 
 (* ------------------------------ elections ------------------------------ *)
+
+InRepair(s) == s \in uncut \union noted
+
+TakesPart(s) == ~(InDoubt /\ Abstain /\ InRepair(s))
 
 Campaign(s) ==
   /\ role[s] # "leader"
   /\ term[s] < MaxTerm
-  /\ s \notin doubt \/ ~InDoubt \/ Unsafe
+  /\ TakesPart(s)
   /\ term' = [term EXCEPT ![s] = @ + 1]
   /\ votedFor' = [votedFor EXCEPT ![s] = s]
   /\ role' = [role EXCEPT ![s] = "candidate"]
   /\ votes' = [votes EXCEPT ![s] = {s}]
   /\ checked' = [checked EXCEPT ![s] = 0]
-  /\ UNCHANGED <<log, durable, match, commit, sentFrom, connected, doubt, committed, crashes>>
+  /\ UNCHANGED <<log, durable, match, commit, sentFrom, connected, doubt, committed, losses>>
 
 IsUpToDate(candidate, voter) ==
   \/ LastTerm(log[candidate]) > LastTerm(log[voter])
@@ -130,18 +154,18 @@ Vote(s, candidate) ==
   /\ {s, candidate} \in connected
   /\ term[s] < term[candidate] \/ (term[s] = term[candidate] /\ votedFor[s] = None)
   /\ IsUpToDate(candidate, s)
-  /\ s \notin doubt \/ ~InDoubt \/ Unsafe
+  /\ TakesPart(s)
   /\ term' = [term EXCEPT ![s] = term[candidate]]
   /\ votedFor' = [votedFor EXCEPT ![s] = candidate]
   /\ role' = [role EXCEPT ![s] = "follower"]
   /\ checked' = [checked EXCEPT ![s] = 0]
   /\ votes' = [votes EXCEPT ![candidate] = @ \union {s}]
-  /\ UNCHANGED <<log, durable, match, commit, sentFrom, connected, doubt, committed, crashes>>
+  /\ UNCHANGED <<log, durable, match, commit, sentFrom, connected, doubt, committed, losses>>
 
-(* A majority without doubt elects, or, with Unsafe, all voters together. *)
+(* A majority without doubt elects, or all voters together. *)
 Elects(voters) ==
   \/ IsMajority(IF InDoubt THEN voters \ doubt ELSE voters)
-  \/ Unsafe /\ voters = Server
+  \/ voters = Server
 
 Win(s) ==
   /\ role[s] = "candidate"
@@ -152,7 +176,7 @@ Win(s) ==
   /\ sentFrom' = [sentFrom EXCEPT ![s] = [p \in Server |-> 0]]
   /\ votes' = [votes EXCEPT ![s] = {}]
   /\ doubt' = doubt \ {s}
-  /\ UNCHANGED <<term, votedFor, log, durable, checked, connected, committed, crashes>>
+  /\ UNCHANGED <<term, votedFor, log, durable, checked, connected, committed, losses>>
 
 (* ----------------------------- replication ----------------------------- *)
 
@@ -160,12 +184,12 @@ Propose(s) ==
   /\ role[s] = "leader"
   /\ Len(log[s]) < MaxLog
   /\ log' = [log EXCEPT ![s] = Append(@, term[s])]
-  /\ UNCHANGED <<term, votedFor, durable, role, votes, match, commit, sentFrom, checked, connected, doubt, committed, crashes>>
+  /\ UNCHANGED <<term, votedFor, durable, role, votes, match, commit, sentFrom, checked, connected, doubt, committed, losses>>
 
 Sync(s) ==
   /\ durable[s] < Len(log[s])
   /\ durable' = [durable EXCEPT ![s] = Len(log[s])]
-  /\ UNCHANGED <<term, votedFor, log, role, votes, match, commit, sentFrom, checked, connected, doubt, committed, crashes>>
+  /\ UNCHANGED <<term, votedFor, log, role, votes, match, commit, sentFrom, checked, connected, doubt, committed, losses>>
 
 (* The follower's log after an append that ends at an index: only a conflict drops entries. *)
 Merged(follower, leader, last) ==
@@ -187,16 +211,18 @@ Replicate(s, p) ==
            isNewTerm == term[p] < term[s]
            equal == IF isNewTerm \/ last > checked[p] THEN last ELSE checked[p]
            held == HeldOf(merged, synced)
-           isWhole == known <= held /\ TermAt(merged, held) = term[s]
+           sure == IF p \in noted THEN synced ELSE held
+           isWhole == known <= sure /\ TermAt(merged, sure) = term[s]
        IN /\ log' = [log EXCEPT ![p] = merged]
           /\ durable' = [durable EXCEPT ![p] = synced]
           /\ checked' = [checked EXCEPT ![p] = equal]
           /\ doubt' = IF isWhole THEN doubt \ {p} ELSE doubt
+          /\ noted' = IF isWhole THEN noted \ {p} ELSE noted
           /\ votedFor' = [votedFor EXCEPT ![p] = IF isNewTerm THEN None ELSE @]
   /\ term' = [term EXCEPT ![p] = term[s]]
   /\ role' = [role EXCEPT ![p] = "follower"]
   /\ votes' = [votes EXCEPT ![p] = {}]
-  /\ UNCHANGED <<match, commit, sentFrom, connected, committed, crashes>>
+  /\ UNCHANGED <<match, commit, sentFrom, connected, uncut, committed, crashes, damages>>
 
 Acknowledge(p, s) ==
   /\ role[s] = "leader"
@@ -205,7 +231,7 @@ Acknowledge(p, s) ==
   /\ term[p] = term[s]
   /\ Min(checked[p], Held(p)) > match[s][p]
   /\ match' = [match EXCEPT ![s][p] = Min(checked[p], Held(p))]
-  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, commit, sentFrom, checked, connected, doubt, committed, crashes>>
+  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, commit, sentFrom, checked, connected, doubt, committed, losses>>
 
 Commit(s) ==
   /\ role[s] = "leader"
@@ -214,18 +240,14 @@ Commit(s) ==
        /\ IsMajority({p \in Server \ {s} : match[s][p] >= i} \union (IF Held(s) >= i THEN {s} ELSE {}))
        /\ commit' = [commit EXCEPT ![s] = i]
        /\ committed' = committed \union {<<j, log[s][j]>> : j \in 1..i}
-  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, match, sentFrom, checked, connected, doubt, crashes>>
+  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, match, sentFrom, checked, connected, doubt, losses>>
 
 (* ------------------------------- crashes ------------------------------- *)
 
-(* A crash keeps a prefix of the log. What was not durable is lost. A damaged or restored disk loses more. *)
-Crash(s) ==
-  /\ crashes < MaxCrashes
-  /\ crashes' = crashes + 1
-  /\ \E kept \in 0..durable[s] :
-       /\ log' = [log EXCEPT ![s] = SubSeq(@, 1, kept)]
-       /\ durable' = [durable EXCEPT ![s] = kept]
-       /\ doubt' = IF kept < durable[s] \/ Unsafe THEN doubt \union {s} ELSE doubt
+(* A server boots with the first entries of its log. Term and vote are also in its superblock. *)
+Boot(s, kept) ==
+  /\ log' = [log EXCEPT ![s] = SubSeq(@, 1, kept)]
+  /\ durable' = [durable EXCEPT ![s] = kept]
   /\ role' = [role EXCEPT ![s] = "follower"]
   /\ votes' = [p \in Server |-> IF p = s THEN {} ELSE votes[p]]
   /\ match' = [match EXCEPT ![s] = [p \in Server |-> 0]]
@@ -233,18 +255,51 @@ Crash(s) ==
   /\ sentFrom' = [sentFrom EXCEPT ![s] = [p \in Server |-> 0]]
   /\ checked' = [checked EXCEPT ![s] = 0]
   /\ connected' = {pair \in connected : s \notin pair \/ pair = {s}}
-  /\ UNCHANGED <<term, votedFor, committed>>
+  /\ UNCHANGED <<term, votedFor, noted, committed>>
 
+(* What was not durable is lost. Doubt remains only if the disk shows a reason for it. *)
+Crash(s) ==
+  /\ crashes < MaxCrashes
+  /\ crashes' = crashes + 1
+  /\ Boot(s, durable[s])
+  /\ doubt' = IF Unsafe \/ InRepair(s) THEN doubt \union {s} ELSE doubt \ {s}
+  /\ UNCHANGED <<uncut, damages>>
+
+(* The log can be read only up to a damaged batch. *)
+Damage(s) ==
+  /\ damages < MaxDamages
+  /\ damages' = damages + 1
+  /\ \E kept \in 0..(durable[s] - 1) : Boot(s, kept)
+  /\ doubt' = doubt \union {s}
+  /\ uncut' = uncut \union {s}
+  /\ UNCHANGED crashes
+
+(* The two steps of a repair. Without NoteFirst, a crash may come between them in the wrong order. *)
+Note(s) ==
+  /\ s \in uncut \ noted
+  /\ noted' = noted \union {s}
+  /\ UNCHANGED <<raft, uncut, crashes, damages>>
+
+Cut(s) ==
+  /\ s \in uncut
+  /\ uncut' = uncut \ {s}
+  /\ \/ s \in noted /\ UNCHANGED <<raft, noted>>
+     \/ ~NoteFirst /\ s \notin noted /\ Boot(s, durable[s]) /\ doubt' = doubt \ {s}
+  /\ UNCHANGED <<crashes, damages>>
+
+(* A server takes no entry before its cut, so the model lets it connect only afterwards. *)
 Connect(s, p) ==
   /\ {s, p} \notin connected
+  /\ {s, p} \intersect uncut = {}
   /\ connected' = connected \union {{s, p}}
   /\ match' = IF Forget THEN [match EXCEPT ![s][p] = 0, ![p][s] = 0] ELSE match
   /\ sentFrom' = [sentFrom EXCEPT ![s][p] = commit[s], ![p][s] = commit[p]]
-  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, commit, checked, doubt, committed, crashes>>
+  /\ UNCHANGED <<term, votedFor, log, durable, role, votes, commit, checked, doubt, committed, losses>>
 
 Next ==
   \E s \in Server :
-    \/ Campaign(s) \/ Win(s) \/ Propose(s) \/ Sync(s) \/ Commit(s) \/ Crash(s)
+    \/ Campaign(s) \/ Win(s) \/ Propose(s) \/ Sync(s) \/ Commit(s)
+    \/ Crash(s) \/ Damage(s) \/ Note(s) \/ Cut(s)
     \/ \E p \in Server \ {s} : Vote(s, p) \/ Replicate(s, p) \/ Acknowledge(s, p) \/ Connect(s, p)
 
 Spec == Init /\ [][Next]_vars

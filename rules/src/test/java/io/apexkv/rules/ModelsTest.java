@@ -37,23 +37,35 @@ class ModelsTest {
 
   @Test
   void aReplicaThatLostEntriesDoesNoHarm() throws Exception {
-    check(DOUBT, 0, "No error has been found", "Unsafe = FALSE", "Unsafe = FALSE");
+    check(DOUBT, 0, "No error has been found", "Unsafe = FALSE");
   }
 
   @Test
   void whereMemoryCountsAllVotersTogetherMayElect() throws Exception {
-    check(DOUBT, 0, "No error has been found", "Unsafe = FALSE", "Unsafe = TRUE");
+    check(DOUBT, 0, "No error has been found", "Unsafe = TRUE", "MaxCrashes = 1", "MaxDamages = 0");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"InDoubt", "Forget"})
   void withoutOneOfTheRulesALeaderLacksACommittedEntry(String rule) throws Exception {
-    check(DOUBT, VIOLATED, "LeaderCompleteness is violated", rule + " = TRUE", rule + " = FALSE");
+    check(DOUBT, VIOLATED, "LeaderCompleteness is violated", rule + " = FALSE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Abstain", "NoteFirst"})
+  void withoutOneOfTheRulesOfDamageALeaderLacksTheOnlyEntry(String rule) throws Exception {
+    String says = "LeaderCompleteness is violated";
+    check(DOUBT, VIOLATED, says, rule + " = FALSE", "MaxLog = 1", "MaxDamages = 3");
+  }
+
+  @Test
+  void damageOfAllReplicasStopsTheGroup() throws Exception {
+    check(DOUBT, 0, "No error has been found", "MaxLog = 1", "MaxDamages = 3");
   }
 
   @Test
   void jointChangesKeepCommittedEntriesAndNeverLeaveAGroupStuck() throws Exception {
-    check(MEMBERSHIP, 0, "No error has been found", bug("none"), bug("none"));
+    check(MEMBERSHIP, 0, "No error has been found", bug("none"));
   }
 
   @ParameterizedTest
@@ -67,21 +79,25 @@ class ModelsTest {
     "LearnerRefusesToVote, SomebodyCanBeElected"
   })
   void eachBugOfMembershipIsFound(String name, String invariant) throws Exception {
-    check(MEMBERSHIP, VIOLATED, invariant + " is violated", bug("none"), bug(name));
+    check(MEMBERSHIP, VIOLATED, invariant + " is violated", bug(name));
   }
 
   private static String bug(String name) {
     return "Bug = \"" + name + "\"";
   }
 
-  /** Runs TLC on a model with another line in its configuration. */
-  private void check(Model model, int exitCode, String says, String line, String otherLine)
+  /** Runs TLC on a model with other values of some constants. */
+  private void check(Model model, int exitCode, String says, String... lines)
       throws IOException, InterruptedException {
     String settings = Files.readString(MODELS.resolve(model.name() + ".cfg"));
-    assertTrue(settings.contains(line), line);
+    for (String line : lines) {
+      String constant = line.substring(0, line.indexOf('='));
+      assertTrue(settings.contains(constant), line);
+      settings = settings.replaceFirst(constant + ".*", line);
+    }
     String specification = model.name() + ".tla";
     Files.copy(MODELS.resolve(specification), folder.resolve(specification));
-    Files.writeString(folder.resolve(model.name() + ".cfg"), settings.replace(line, otherLine));
+    Files.writeString(folder.resolve(model.name() + ".cfg"), settings);
     Path output = folder.resolve("output");
     Process tlc =
         new ProcessBuilder(
