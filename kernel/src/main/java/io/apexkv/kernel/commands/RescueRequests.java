@@ -88,10 +88,12 @@ public final class RescueRequests implements CommandHandler {
       report(request, id);
     } else {
       List<Integer> lost = new ArrayList<>();
+      List<Integer> damaged = new ArrayList<>();
       for (int at = REFOUND_BYTES; at < bytes; at += Long.BYTES) {
-        lost.add((int) frame.getLong(payload + at));
+        long server = frame.getLong(payload + at);
+        ((server & GroupReport.DAMAGED_SERVER) == 0 ? lost : damaged).add((int) server);
       }
-      refound(request, id, frame.getLong(payload + Long.BYTES), lost);
+      refound(request, id, frame.getLong(payload + Long.BYTES), lost, damaged);
     }
     return true;
   }
@@ -106,8 +108,10 @@ public final class RescueRequests implements CommandHandler {
     }
   }
 
-  private void refound(Request request, long id, long term, List<Integer> lost) {
-    String refusal = id == ClusterMap.GROUP ? problemOfMapGroup(lost) : problemOfPartition(id);
+  private void refound(
+      Request request, long id, long term, List<Integer> lost, List<Integer> damaged) {
+    String refusal =
+        id == ClusterMap.GROUP ? problemOfMapGroup(lost, damaged) : problemOfPartition(id);
     if (refusal == null) {
       beginMapGroup.run();
       boolean jumps = id != ClusterMap.GROUP && maps.map().level() >= ClusterLevel.TWO;
@@ -138,7 +142,7 @@ public final class RescueRequests implements CommandHandler {
   }
 
   /** Nobody can change the map yet, so this node judges by what it sees. */
-  private @Nullable String problemOfMapGroup(List<Integer> lost) {
+  private @Nullable String problemOfMapGroup(List<Integer> lost, List<Integer> damaged) {
     for (int server : lost) {
       if (server == config.node() || maps.isConnected(server)) {
         return "server " + server + " answers, so it is not lost";
@@ -149,7 +153,9 @@ public final class RescueRequests implements CommandHandler {
         group == null
             ? config.firstConfiguration(ClusterMap.GROUP)
             : group.raft().view().configuration();
-    return LostMajority.survives(now.rows(), lost)
+    List<Integer> absent = new ArrayList<>(lost);
+    absent.addAll(damaged);
+    return LostMajority.survives(now.rows(), absent)
         ? "group 0 has a majority without the lost servers"
         : null;
   }

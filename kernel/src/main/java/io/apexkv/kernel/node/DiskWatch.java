@@ -151,7 +151,8 @@ final class DiskWatch implements DiskRoom {
 
   /** For a write, or for the file of its next segment. A full disk has answered. */
   private boolean logWaits() {
-    return wal.isWriting() || (life.isRecovered() && !wal.idle() && !wal.isFull());
+    return wal.isWriting()
+        || (life.isRecovered() && !wal.idle() && !wal.isFull() && !wal.awaitsCut());
   }
 
   private void watchBudget(long nowNanos) {

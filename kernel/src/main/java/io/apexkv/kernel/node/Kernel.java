@@ -66,6 +66,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.Loss;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.store.wal.WalListener;
 import io.apexkv.kernel.swim.Gossip;
@@ -150,6 +151,7 @@ public final class Kernel implements Inputs {
   private final RollbackGuard rollbackGuard;
   private final PeerRefusals refusals;
   private final OrderlyEnd ending;
+  private final LogDoubt logDoubt;
   private final Membership membership;
   private final Healing healing;
   private final PeerRouter router;
@@ -273,6 +275,7 @@ public final class Kernel implements Inputs {
         new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
     HoleWatch holes = new HoleWatch(config.timing(), groups, transfers, lostStates, repairs);
     healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
+    logDoubt = new LogDoubt(config, groups, wal, repairs, healing::refill);
     router =
         new PeerRouter(
             config,
@@ -295,7 +298,8 @@ public final class Kernel implements Inputs {
     time(nowNanos, wallMillis);
     life.booted(nowNanos);
     wal.recover(
-        new LogRecovery(config, seed, clock, groups, maker, snapshots, replayOrder, healing, news));
+        new LogRecovery(
+            config, seed, clock, groups, maker, snapshots, replayOrder, healing, wal, news));
   }
 
   @Override
@@ -444,6 +448,7 @@ public final class Kernel implements Inputs {
       ending.begin();
     }
     if (!ending.hasBegun()) {
+      logDoubt.flush(nowNanos);
       relocation.stage(nowNanos);
       followMap(nowNanos);
       healing.flush(nowNanos);
@@ -590,6 +595,11 @@ public final class Kernel implements Inputs {
     return repairs;
   }
 
+  /** Why the log waits to be cut; null if it does not. */
+  public @Nullable Loss logLoss() {
+    return wal.loss();
+  }
+
   /** What the node is doing. */
   public NodeState state() {
     return life.state();
@@ -640,17 +650,12 @@ public final class Kernel implements Inputs {
 
     @Override
     public void recovered(long bootCounter, long entries) {
-      if (hasMapGroup()) {
-        groups.group(ClusterMap.GROUP).recovery().committed(wal.notes().mapCommitIndex());
-      }
       life.recovered(BootId.of(bootCounter, seed, wal.notes().own().firstBootId()));
       traces.add(Trace.RECOVERED, 0, bootCounter, entries);
       outbox.logReached(wal.notes().logPosition());
       wal.notes().booted(life.bootId());
       rollbackGuard.recovered();
-      if (wal.notes().isInDoubt()) {
-        groups.recoverInDoubt();
-      }
+      logDoubt.recovered(clock.nowNanos());
       snapshots.recovered(bootCounter);
       groups.recovered(clock.nowNanos(), clock.wallMillis());
       clocks.recovered(clock.nowNanos());

@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.RecoverySink;
+import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
@@ -37,6 +38,7 @@ final class LogRecovery implements RecoverySink {
   private final Snapshots snapshots;
   private final ReplayOrder replayOrder;
   private final Healing healing;
+  private final Wal wal;
   private final Owner owner;
   private final Groups groups;
   private final long seed;
@@ -50,6 +52,7 @@ final class LogRecovery implements RecoverySink {
       Snapshots snapshots,
       ReplayOrder replayOrder,
       Healing healing,
+      Wal wal,
       Owner owner) {
     this.config = config;
     this.seed = seed;
@@ -59,6 +62,7 @@ final class LogRecovery implements RecoverySink {
     this.snapshots = snapshots;
     this.replayOrder = replayOrder;
     this.healing = healing;
+    this.wal = wal;
     this.owner = owner;
   }
 
@@ -91,6 +95,12 @@ final class LogRecovery implements RecoverySink {
   public long coveredIndex(long group) {
     SnapshotHeader newest = snapshots.newest(group);
     return newest == null ? 0 : newest.index();
+  }
+
+  @Override
+  public long savedIndex(long group) {
+    SnapshotHeader newest = snapshots.newest(group);
+    return newest == null || newest.isFetched() ? 0 : newest.index();
   }
 
   @Override
@@ -181,7 +191,7 @@ final class LogRecovery implements RecoverySink {
     }
     LogStart start =
         groups.recoverSnapshot(group, index, term, newest.logTimeMillis(), newest.configuration());
-    if (start == LogStart.VOID && newest.isFetched()) {
+    if (start == LogStart.VOID && (newest.isFetched() || wal.isDamaged())) {
       groups.snapshotArrived(
           clock.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
       replayOrder.begins(place(group), index + 1);

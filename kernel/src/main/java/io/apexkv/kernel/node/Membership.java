@@ -144,7 +144,8 @@ final class Membership {
 
   private void tick(long nowNanos) {
     GroupView ofMap = groups.group(ClusterMap.GROUP).view();
-    wal.notes().mapCommitted(Math.min(version, ofMap.durableIndex()));
+    long committed = Math.min(version, ofMap.durableIndex());
+    wal.notes().mapCommitted(committed, ofMap.termAt(committed));
     if (isAsFounded) {
       return;
     }

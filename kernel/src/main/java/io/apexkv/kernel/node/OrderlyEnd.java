@@ -64,7 +64,7 @@ final class OrderlyEnd {
 
   /** Goes on, after the log was staged. */
   void flush() {
-    if (hasBegun && !groups.wantsStage() && wal.idle()) {
+    if (hasBegun && (wal.awaitsCut() || (!groups.wantsStage() && wal.idle()))) {
       wal.notes().close();
     }
     if (wal.notes().isClosed() && !isAnnounced) {

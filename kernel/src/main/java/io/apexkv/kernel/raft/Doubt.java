@@ -1,14 +1,17 @@
 package io.apexkv.kernel.raft;
 
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.wire.Ballot;
 
 /**
  * Whether a replica may have lost entries that it had acknowledged. That is so after a crash with
- * unsafe durability.
+ * unsafe durability, and after damage of the log.
  *
  * <p>A replica in doubt follows and acknowledges like any other. But its vote does not count toward
  * a majority ({@link VoteCount#isWon}), because it could elect a leader that lacks a committed
- * entry.
+ * entry. In doubt <em>from damage</em> it <em>abstains</em>: it neither votes nor campaigns. Else
+ * all voters together could elect a leader that lacks an entry which was durable on a majority. It
+ * still confirms reads, because that rests on its term alone.
  *
  * <p>The doubt ends when the replica holds everything that was committed with its help:
  *
@@ -29,6 +32,8 @@ final class Doubt {
   private final RaftListener listener;
 
   private boolean isInDoubt;
+  private boolean isFromDamage;
+  private boolean abstains;
 
   /** The term of the last leader that was heard; 0 if none was. */
   private long term;
@@ -47,10 +52,34 @@ final class Doubt {
     return isInDoubt;
   }
 
+  /** Whether it neither votes nor campaigns. */
+  boolean abstains() {
+    return abstains;
+  }
+
+  /** What this replica answers to a candidate, or to itself. */
+  Ballot ballot(boolean wouldGrant) {
+    return Ballot.of(wouldGrant && !abstains, isInDoubt);
+  }
+
   /** Recovery has found that the log may lack its end. */
   void begin() {
-    isInDoubt = true;
-    listener.trace(Trace.IN_DOUBT, group, hardState.term(), log.lastIndex());
+    if (!isInDoubt) {
+      isInDoubt = true;
+      listener.trace(Trace.IN_DOUBT, group, hardState.term(), log.lastIndex());
+    }
+  }
+
+  /** The same, although that end was durable. */
+  void beginFromDamage() {
+    begin();
+    isFromDamage = true;
+    abstains = true;
+  }
+
+  /** An operator has decided to go on with this log. */
+  void acceptLoss() {
+    abstains = false;
   }
 
   /**
@@ -66,10 +95,18 @@ final class Doubt {
 
   /** Ends the doubt if the log holds enough by now. */
   void reconsider() {
-    if (isInDoubt && term != 0 && isWhole(log.heldIndex())) {
+    if (isInDoubt && term != 0 && hasEnough()) {
       isInDoubt = false;
+      abstains = false;
       listener.trace(Trace.DOUBT_ENDED, group, term, log.heldIndex());
     }
+  }
+
+  /** After damage only the disk counts: a crash would leave a doubt that does not abstain. */
+  private boolean hasEnough() {
+    return isFromDamage
+        ? isWhole(log.durableIndex()) && !log.owesStart()
+        : isWhole(log.heldIndex());
   }
 
   private boolean isWhole(long heldIndex) {

@@ -44,8 +44,9 @@ final class Elections {
         askedTerm > hardState.term()
             && !standing.attendsLeader(nowNanos)
             && LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex());
-    VoteAnswers.owePreVote(candidate, Ballot.of(granted, standing.doubt().isInDoubt()), askedTerm);
-    if (granted) {
+    Ballot ballot = standing.doubt().ballot(granted);
+    VoteAnswers.owePreVote(candidate, ballot, askedTerm);
+    if (ballot.isGranted()) {
       standing.grantedPreVote(nowNanos, candidate);
     }
   }
@@ -61,6 +62,7 @@ final class Elections {
     boolean free = hardState.votedFor() == HardState.NOBODY && standing.leader() == null;
     if (term == hardState.term()
         && free
+        && !standing.doubt().abstains()
         && LogOrder.upToDate(lastTerm, lastIndex, log.lastTerm(), log.lastIndex())) {
       hardState.vote(candidate.id());
       standing.becomeFollower(nowNanos, null); // it may have been about to campaign itself
@@ -127,7 +129,7 @@ final class Elections {
 
   /** Writes what is owed to candidates, and questions while this replica is one. */
   void send(long nowNanos, GroupWriter writer) {
-    VoteAnswers.send(nowNanos, replicas, writer, hardState, standing.doubt().isInDoubt());
+    VoteAnswers.send(nowNanos, replicas, writer, hardState, standing.doubt());
     // To ask for votes is to tell that it has voted for itself, so this waits for the disk too.
     boolean votes = standing.role() == Role.CANDIDATE && hardState.isDurable();
     if (votes || standing.role() == Role.PRE_CANDIDATE || takeover.asksForPreVotes(nowNanos)) {
@@ -138,7 +140,7 @@ final class Elections {
   }
 
   private void grantItself() {
-    count.granted(replicas.self(), Ballot.of(true, standing.doubt().isInDoubt()));
+    count.granted(replicas.self(), standing.doubt().ballot(true));
   }
 
   private void voteIfWouldWin(long nowNanos) {

@@ -27,6 +27,13 @@ public final class GroupRecovery {
     standing.doubt().begin();
   }
 
+  /** The same, because the log is damaged. Before its first term it has acknowledged nothing. */
+  void damaged() {
+    if (hardState.term() > 0) {
+      standing.doubt().beginFromDamage();
+    }
+  }
+
   /** There is a snapshot of the state after an entry. This comes before the log. */
   public void expectSnapshot(long index) {
     log.expectSnapshot(index);

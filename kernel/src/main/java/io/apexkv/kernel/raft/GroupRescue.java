@@ -25,6 +25,7 @@ public final class GroupRescue {
         (view.isStalled() ? GroupReport.STALLED : 0)
             | (view.isLoading() ? GroupReport.LOADING : 0)
             | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
+            | (standing.doubt().abstains() ? GroupReport.DAMAGED : 0)
             | (disk.level() != RoomLevel.ENOUGH ? GroupReport.DISK_FULL : 0)
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
     LastCampaign last = standing.lastCampaign();
@@ -80,6 +81,9 @@ public final class GroupRescue {
     boolean fits =
         (!(jumps || log.owesJump()) || log.append(term, log.lastLogTimeMillis(), jump))
             && log.append(term, log.lastLogTimeMillis(), alone);
+    if (fits) {
+      standing.doubt().acceptLoss();
+    }
     return fits ? null : "this server has no memory for a log entry now";
   }
 }

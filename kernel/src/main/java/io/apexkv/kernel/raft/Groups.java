@@ -186,6 +186,19 @@ public final class Groups implements PeerReceiver {
     }
   }
 
+  /**
+   * Damage may have taken durable entries of all groups. The local one has no leader to wait for.
+   */
+  public void recoverDamaged() {
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      Group group = groups.at(place);
+      if (!group.replicas().isVacant() && group.view().group() != Config.LOCAL_GROUP) {
+        group.recovery().damaged();
+      }
+    }
+  }
+
   /** Recovery is over: all groups take part from now on. */
   public void recovered(long nowNanos, long nowWallMillis) {
     wallMillis = nowWallMillis;

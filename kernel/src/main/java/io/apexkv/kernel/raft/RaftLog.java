@@ -327,6 +327,11 @@ final class RaftLog {
 
   // The disk.
 
+  /** Whether the disk is still to be told that the log begins behind a snapshot. */
+  boolean owesStart() {
+    return startOwed;
+  }
+
   boolean hasUnstaged() {
     return stagedIndex < lastIndex || voidFrom != NOTHING || startOwed;
   }

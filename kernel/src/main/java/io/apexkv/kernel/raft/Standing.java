@@ -119,6 +119,9 @@ final class Standing {
    * replica with {@link Holes} may not, because a leader must have every entry.
    */
   boolean mayCampaign() {
+    if (doubt.abstains()) {
+      return false;
+    }
     Configurations configurations = log.configurations();
     long newest = configurations.newest().index();
     long self = replicas.self().id();

@@ -138,7 +138,7 @@ final class Takeover {
       return;
     }
     if (asker != null) {
-      VoteAnswers.owePreVote(asker, Ballot.of(true, standing.doubt().isInDoubt()), askedTerm);
+      VoteAnswers.owePreVote(asker, standing.doubt().ballot(true), askedTerm);
       asker = null;
     }
     onPreVoteAnswer(nowNanos, replicas.self(), Ballot.GRANTED, wantedTerm);

@@ -26,11 +26,7 @@ final class VoteAnswers {
   }
 
   static void send(
-      long nowNanos,
-      Replicas replicas,
-      GroupWriter writer,
-      HardState hardState,
-      boolean isInDoubt) {
+      long nowNanos, Replicas replicas, GroupWriter writer, HardState hardState, Doubt doubt) {
     boolean voteIsDurable = hardState.isDurable();
     for (Replica candidate : replicas.others()) {
       if (candidate.preVoteOwed
@@ -43,7 +39,7 @@ final class VoteAnswers {
           && writer.voteAnswer(
               nowNanos,
               candidate,
-              Ballot.of(hasVote(hardState, candidate), isInDoubt),
+              doubt.ballot(hasVote(hardState, candidate)),
               candidate.voteAsked)) {
         candidate.voteOwed = false;
       }

@@ -59,6 +59,11 @@ public final class MapService {
 
   private long committedAtBoot;
 
+  /**
+   * Whether group 0 was in doubt at the last look. Then only its leader knows what is committed.
+   */
+  private boolean wasInDoubt;
+
   /** The version of a map that this node has also after a crash, without any other server. */
   private long keptVersion;
 
@@ -154,11 +159,12 @@ public final class MapService {
   public void recovered() {
     GroupService group = group();
     committedAtBoot = group == null ? 0 : group.raft().view().commitIndex();
+    wasInDoubt = group != null && group.raft().view().isInDoubt();
   }
 
-  /** Whether {@link #map} is older than the one that this node had before its restart. */
+  /** Whether {@link #map} may be older than the one that this node had before its restart. */
   public boolean isReplaying() {
-    return seenIndex < committedAtBoot;
+    return seenIndex < committedAtBoot || wasInDoubt;
   }
 
   /** Whether this node's log has entries that may be a newer map. */
@@ -169,6 +175,9 @@ public final class MapService {
 
   /** Reads the map again, if entries were applied or a snapshot was loaded. */
   public void refresh() {
+    if (wasInDoubt) {
+      recovered();
+    }
     GroupService source = group();
     if (source == null || source.applied() == seenIndex || source.raft().view().isLoading()) {
       return;

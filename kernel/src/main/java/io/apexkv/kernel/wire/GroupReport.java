@@ -37,6 +37,12 @@ public record GroupReport(
   public static final int DISK_FULL = 8;
   public static final int DISK_HANGS = 16;
 
+  /** The doubt comes from a damaged log, so the replica neither votes nor campaigns. */
+  public static final int DAMAGED = 32;
+
+  /** Added to a server's id in REFOUND: it is not lost, but has reported {@link #DAMAGED}. */
+  public static final long DAMAGED_SERVER = 1L << 32;
+
   private static final int FIXED_BYTES = 80;
 
   public boolean has(int trouble) {

@@ -38,8 +38,15 @@ final class ChainScan {
     this.ended = ended;
   }
 
+  /** Reads on from where the last batch ends; also again, after {@code ended}. */
   void begin() {
-    window.read(files.file(segment), offset, this::follow);
+    if (window.isLost(files.file(segment))) {
+      ended.run();
+    } else if (offset < window.segmentBytes()) {
+      window.read(files.file(segment), offset, this::follow);
+    } else {
+      probeNextSegment();
+    }
   }
 
   /** The segment in which the log ends. */
@@ -81,16 +88,12 @@ final class ChainScan {
         }
       }
     }
-    if (offset < window.segmentBytes()) {
-      begin();
-    } else {
-      probeNextSegment();
-    }
+    begin();
   }
 
   /** No batch where the last one ends: the next one starts the next segment, or there is none. */
   private void probeNextSegment() {
-    if (segment == files.last()) {
+    if (segment == files.last() || window.isLost(files.file(segment + 1))) {
       ended.run();
     } else {
       window.read(files.file(segment + 1), 0, this::nextSegmentRead);

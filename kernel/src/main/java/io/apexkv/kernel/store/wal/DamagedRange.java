@@ -24,6 +24,13 @@ public record DamagedRange(FileId file, long offset, long bytes, String what) {
     }
   }
 
+  /** The same for the whole block of a sector, unless the list ends with that block. */
+  static void addBlock(List<DamagedRange> ranges, FileId file, long sectorOffset) {
+    if (ranges.isEmpty() || !ranges.getLast().overlaps(file, sectorOffset, sectorOffset + 1)) {
+      add(ranges, file, sectorOffset & -Sectors.BLOCK_BYTES, Sectors.BLOCK_BYTES);
+    }
+  }
+
   /** Where in the file it ends. */
   public long end() {
     return offset + bytes;

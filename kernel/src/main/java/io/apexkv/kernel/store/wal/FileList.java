@@ -57,34 +57,23 @@ final class FileList {
     return -1;
   }
 
-  /**
-   * The size of the recorded segments, or of the first one that has another; -1 if none is there.
-   */
-  long sizeOfSegments(LogFiles log, int expectedBytes) {
+  /** The size of the largest recorded file, since damage only shortens one; -1 if none is there. */
+  long sizeOfSegments(LogFiles log) {
     long size = -1;
     for (FileId file : log.files()) {
-      long bytes = segmentBytes(file);
-      if (bytes >= 0 && bytes != expectedBytes) {
-        return bytes;
-      }
-      size = Math.max(size, bytes);
+      size = Math.max(size, segmentBytes(file));
     }
     return size;
   }
 
   /**
-   * Compares the files of the log with those recorded. One more than recorded may exist, since a
-   * crash may come between its creation and the record of it.
+   * Looks for files of the log that prove a later superblock. One more than recorded may exist,
+   * since a crash may come between its creation and the record of it.
    *
    * @return what is wrong, or null
    */
   @Nullable
   String problem(LogFiles log) {
-    for (FileId file : log.files()) {
-      if (segmentBytes(file) < 0) {
-        return "log file " + file.id() + " is missing";
-      }
-    }
     int recorded = log.files().size();
     for (long id : segments) {
       if (id > recorded + 1) {

@@ -24,6 +24,11 @@ public final class Life {
     return replica << 1 | 1;
   }
 
+  /** Whether the server has dropped a replica, and has made no other. */
+  public static boolean isDropped(long life) {
+    return (life & 1) != 0;
+  }
+
   /**
    * The replica that the server has in a life; 0 if it has none.
    *

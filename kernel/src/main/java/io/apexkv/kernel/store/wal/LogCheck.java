@@ -73,6 +73,9 @@ public final class LogCheck {
 
   private void batch(LogFileScan scan) {
     BatchReader batch = scan.reader();
+    if (batch.sequence() < last.sequence) {
+      return; // it was cut
+    }
     if (!batch.follows(last)) {
       lost(batch);
     }

@@ -9,8 +9,13 @@ import java.nio.ByteBuffer;
 /**
  * The part of the log that recovery looks at: at most a chunk at a time, of one segment. One read
  * is under way at a time, so the work between two flushes is bounded by a chunk.
+ *
+ * <p>If a read fails, it reads block by block. A block that fails again shows invalid sectors.
  */
 final class LogWindow {
+
+  /** What stands for bytes that can't be read: no zeros, and no stamp. */
+  private static final long UNREADABLE = -1;
 
   private final Disk disk;
   private final ByteBuffer buffer;
@@ -18,6 +23,7 @@ final class LogWindow {
   private final Halt halt;
   private final Disk.Handler done = this::done;
 
+  private FileList files = FileList.read(ByteBuffer.allocate(0), 0, 0);
   private FileId file = new FileId(FileId.Kind.WAL, 1);
   private int offset;
   private int bytes;
@@ -28,6 +34,26 @@ final class LogWindow {
     this.buffer = buffer;
     this.segmentBytes = segmentBytes;
     this.halt = halt;
+  }
+
+  /** The data directory has these files. */
+  void listed(FileList list) {
+    files = list;
+  }
+
+  /** Whether a file is missing or has the wrong size. Nothing of it is read then. */
+  boolean isLost(FileId logFile) {
+    return files.segmentBytes(logFile) != segmentBytes;
+  }
+
+  /** What is wrong with a file that is lost or has an invalid sector, in words. */
+  String describeDamage(FileId logFile) {
+    long size = files.segmentBytes(logFile);
+    if (size == segmentBytes) {
+      return "a sector that can't be read, or whose checksum does not match";
+    }
+    String state = size < 0 ? " is missing" : " has " + size + " bytes, not " + segmentBytes;
+    return "that log file " + logFile.id() + state;
   }
 
   /** Reads as much of a log file from the offset on as a chunk holds, then goes on. */
@@ -72,12 +98,34 @@ final class LogWindow {
 
   private void done(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
     if (status == DiskStatus.OK && length == bytes) {
-      Known.value(next, "somebody waits for the window").run();
+      goOn();
     } else {
-      refuse(
-          HaltReason.DISK_FAILURE,
-          offset,
-          "reading " + bytes + " bytes gave " + length + " and " + status);
+      readBlock(0);
     }
+  }
+
+  private void readBlock(int at) {
+    if (at == bytes) {
+      goOn();
+      return;
+    }
+    disk.read(
+        file,
+        offset + at,
+        buffer,
+        at,
+        Sectors.BLOCK_BYTES,
+        (status, ignored, length) -> {
+          if (status != DiskStatus.OK || length != Sectors.BLOCK_BYTES) {
+            for (int i = 0; i < Sectors.BLOCK_BYTES; i += Long.BYTES) {
+              buffer.putLong(at + i, UNREADABLE);
+            }
+          }
+          readBlock(at + Sectors.BLOCK_BYTES);
+        });
+  }
+
+  private void goOn() {
+    Known.value(next, "somebody waits for the window").run();
   }
 }

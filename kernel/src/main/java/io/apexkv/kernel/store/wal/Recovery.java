@@ -5,6 +5,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Reads a data directory, in the steps of {@code docs/reference/disk-format.md}: list, superblock,
- * chain of batches, tail, and the segment that a crash may have left unrecorded. One disk operation
- * at a time, at most a chunk of work a completion.
+ * the log ({@link LogScan}), and the segment that a crash may have left unrecorded. One disk
+ * operation at a time, at most a chunk of work a completion.
  *
  * <p>Nothing changes on disk before everything was read and judged ({@link Settling} comes after
  * that): a node that halts here has destroyed no evidence.
@@ -28,6 +29,7 @@ final class Recovery {
   private final SuperblockPair superblocks;
   private final LogReplay replay;
   private final Settling settling;
+  private final Repairs repairs;
   private final Halt halt;
   private final int segmentBytes;
 
@@ -42,6 +44,7 @@ final class Recovery {
       SuperblockPair superblocks,
       LogReplay replay,
       Settling settling,
+      Repairs repairs,
       Halt halt) {
     this.config = config;
     this.disk = disk;
@@ -51,6 +54,7 @@ final class Recovery {
     this.superblocks = superblocks;
     this.replay = replay;
     this.settling = settling;
+    this.repairs = repairs;
     this.halt = halt;
   }
 
@@ -64,6 +68,7 @@ final class Recovery {
       return;
     }
     files = FileList.read(window.buffer(), 0, length);
+    window.listed(files);
     if (files.superblockBytes(Superblock.FILE) < 0
         && files.superblockBytes(Superblock.SECOND_FILE) < 0) {
       halt.halt(
@@ -111,7 +116,8 @@ final class Recovery {
 
   private void readLog(Superblock found) {
     LogFiles log = found.log();
-    long bytes = files.sizeOfSegments(log, segmentBytes);
+    int notedBytes = found.logNotes().segmentBytes();
+    long bytes = notedBytes == 0 ? files.sizeOfSegments(log) : notedBytes;
     if (bytes >= 0 && !matches("log segments (--segment-bytes) of", bytes, (long) segmentBytes)) {
       return;
     }
@@ -131,7 +137,7 @@ final class Recovery {
       group.life = row.life();
     }
     if (log.isEmpty()) {
-      readNextFile(found, 0, false);
+      readNextFile(found, LogEnd.EMPTY);
       return;
     }
     LongConsumer start = segment -> readBatches(found.withLog(log.from(segment)));
@@ -139,37 +145,18 @@ final class Recovery {
   }
 
   private void readBatches(Superblock found) {
-    ChainScan[] scan = new ChainScan[1];
-    Runnable ended = () -> chainEnded(found, scan[0]);
-    scan[0] = new ChainScan(window, sectors, found.log(), replay, ended);
-    scan[0].begin();
+    new LogScan(window, sectors, found, replay, repairs, end -> logRead(found, end)).begin();
   }
 
-  private void chainEnded(Superblock found, ChainScan chain) {
-    TailScan[] scan = new TailScan[1];
-    Runnable ended =
-        () -> {
-          long highestBoot = Math.max(chain.highestBoot(), scan[0].highestBoot());
-          logRead(found, highestBoot, scan[0].isTorn());
-        };
-    long segment = chain.segment();
-    scan[0] =
-        new TailScan(window, sectors, replay.last(), segment, chain.offset(), found.log(), ended);
-    scan[0].begin();
-  }
-
-  /** A sector that verifies tells more about a loss than its absence, so this comes after them. */
-  private void logRead(Superblock found, long highestBoot, boolean torn) {
-    if (replay.last().sequence < found.durableSequence()) {
-      damage(
-          "the log ends with batch "
-              + BatchRef.show(replay.last().sequence)
-              + ", but batch "
-              + BatchRef.show(found.durableSequence())
-              + " was durable");
-      return;
+  /** Only level 2 can note a loss. And a cut relies on the superblock's terms and votes. */
+  private void logRead(Superblock found, LogEnd end) {
+    Loss loss = end.loss();
+    if (loss == null
+        || (found.has(Superblock.AT_LEVEL_2) && end.highestBoot() <= found.bootCounter())) {
+      readNextFile(found, end);
+    } else {
+      damage(loss.sentence());
     }
-    readNextFile(found, highestBoot, torn);
   }
 
   /**
@@ -177,21 +164,24 @@ final class Recovery {
    * not been recorded. No superblock says that the log uses it. So a sector that is newer than the
    * log proves that a superblock was lost.
    */
-  private void readNextFile(Superblock found, long highestBoot, boolean torn) {
+  private void readNextFile(Superblock found, LogEnd end) {
     FileId next = found.log().next();
     if (files.segmentBytes(next) == segmentBytes) {
-      window.read(next, 0, () -> judgeNextFile(found, highestBoot, torn));
+      window.read(next, 0, () -> judgeNextFile(found, end));
     } else {
-      settle(found, highestBoot, torn);
+      settle(found, end);
     }
   }
 
-  private void judgeNextFile(Superblock found, long highestBoot, boolean torn) {
+  private void judgeNextFile(Superblock found, LogEnd end) {
+    long newest = Math.max(replay.last().sequence, found.durableSequence());
     for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
       int offset = window.offset() + at;
       Sectors.Kind kind = sectors.classify(window.file(), offset, window.buffer(), at);
       long sequence = Sectors.sequence(window.buffer(), at);
-      if (kind == Sectors.Kind.VALID && sequence > replay.last().sequence) {
+      if (kind == Sectors.Kind.INVALID && found.log().hasSpare()) {
+        DamagedRange.addBlock(end.blocks(), window.file(), offset);
+      } else if (kind == Sectors.Kind.VALID && sequence > newest) {
         damage(
             "log file "
                 + window.file().id()
@@ -205,19 +195,23 @@ final class Recovery {
     }
     int next = window.offset() + window.bytes();
     if (next < segmentBytes) {
-      window.read(window.file(), next, () -> judgeNextFile(found, highestBoot, torn));
+      window.read(window.file(), next, () -> judgeNextFile(found, end));
     } else {
-      settle(found, highestBoot, torn);
+      settle(found, end);
     }
   }
 
-  private void settle(Superblock found, long highestBoot, boolean torn) {
+  private void settle(Superblock found, LogEnd end) {
     boolean isUnrecorded = files.segmentBytes(found.log().unrecorded()) >= 0;
-    long bootCounter = Math.max(found.bootCounter(), highestBoot) + 1;
+    long bootCounter = Math.max(found.bootCounter(), end.highestBoot()) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
     Superblock booted = known.booted(bootCounter, config.durability());
     booted = OwnRow.of(known).goOn(known, booted, replay.sink().firstBootId(bootCounter));
-    settling.begin(booted, nextSuperblock, isUnrecorded, torn);
+    booted = booted.with(booted.logNotes().withSegmentBytes(segmentBytes));
+    if (end.loss() != null) {
+      booted = LogCut.held(booted, replay.last(), segmentBytes);
+    }
+    settling.begin(booted, nextSuperblock, isUnrecorded, end);
   }
 
   private boolean isOurs(Superblock found) {

@@ -26,6 +26,11 @@ public interface RecoverySink {
    */
   long coveredIndex(long group);
 
+  /** The same if this node made the snapshot itself, so that its log was durable so far; else 0. */
+  default long savedIndex(long group) {
+    return 0;
+  }
+
   /**
    * The log of a group begins here and is empty. What was shown of the group before is void.
    *

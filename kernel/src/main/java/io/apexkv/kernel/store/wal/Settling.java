@@ -1,8 +1,10 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
@@ -16,12 +18,14 @@ final class Settling {
   private final LogReplay replay;
   private final int segmentBytes;
   private final SuperblockPair superblockFiles;
+  private final Wipe wipe;
+  private final Repairs repairs;
   private final Wal wal;
   private final Halt halt;
 
   private @Nullable Superblock content;
   private long sequence;
-  private boolean torn;
+  private LogEnd end = LogEnd.EMPTY;
   private boolean unrecorded;
   private @Nullable SuperblockStore superblocks;
 
@@ -30,12 +34,16 @@ final class Settling {
       LogReplay replay,
       int segmentBytes,
       SuperblockPair superblockFiles,
+      Wipe wipe,
+      Repairs repairs,
       Wal wal,
       Halt halt) {
     this.disk = disk;
     this.replay = replay;
     this.segmentBytes = segmentBytes;
     this.superblockFiles = superblockFiles;
+    this.wipe = wipe;
+    this.repairs = repairs;
     this.wal = wal;
     this.halt = halt;
   }
@@ -46,12 +54,11 @@ final class Settling {
    * @param content the superblock to end with, but for a first segment and hard states
    * @param sequence of its copy
    * @param unrecorded whether a segment exists that was created but never recorded
-   * @param torn whether what is left of an unacknowledged batch is being cut
    */
-  void begin(Superblock content, long sequence, boolean unrecorded, boolean torn) {
+  void begin(Superblock content, long sequence, boolean unrecorded, LogEnd end) {
     this.content = content;
     this.sequence = sequence;
-    this.torn = torn;
+    this.end = end;
     this.unrecorded = unrecorded;
     superblockFiles.open(this::superblockSynced);
   }
@@ -76,9 +83,27 @@ final class Settling {
       FileId first = log.next();
       content = content().withLog(log.extended());
       disk.create(first, segmentBytes, this::firstCreated);
+    } else if (end.loss() == null) {
+      wipeUnused();
     } else {
-      syncLast();
+      syncLast(); // the log stays as it is until it is cut
     }
+  }
+
+  /** Without a loss, all damage is in space that holds nothing. */
+  private void wipeUnused() {
+    for (FileId file : end.lostFiles()) {
+      repairs.found(DamagedPart.LOG, 0, file, 0);
+    }
+    for (DamagedRange range : end.blocks()) {
+      repairs.found(DamagedPart.LOG, 0, range.file(), range.offset());
+    }
+    wipe.begin(end.lostFiles(), end.blocks(), this::wiped);
+  }
+
+  private void wiped() {
+    repairs.repaired(DamagedPart.LOG, 0);
+    syncLast();
   }
 
   private void firstCreated(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
@@ -114,7 +139,7 @@ final class Settling {
     SuperblockStore store =
         new SuperblockStore(superblockFiles, content(), sequence, this::superblockDurable);
     superblocks = store;
-    store.logDurable(replay.last().sequence);
+    store.logDurable(Math.max(replay.last().sequence, content().durableSequence()));
     store.write(GroupLog.withHardStates(content(), replay.groups()));
   }
 
@@ -122,7 +147,7 @@ final class Settling {
   private void superblockDurable() {
     SuperblockStore store = Known.value(superblocks, "the superblock was written by its store");
     if (store.durableVersion() == 1) {
-      wal.recovered(replay, store, torn);
+      wal.recovered(replay, store, end);
     } else {
       wal.superblockDurable();
     }

@@ -7,7 +7,8 @@ import java.util.function.LongConsumer;
  * before it, since snapshots cover them. The heads at the beginning of a segment tell.
  *
  * <p>Nearly always a later segment needs more of the snapshots than an earlier one, so this halves
- * the segments that are in question. Where that is wrong it finds an earlier one than it could.
+ * the segments that are in question. Where that is wrong it finds an earlier one than it could. A
+ * segment without intact heads tells nothing, so the next one answers in its place.
  */
 final class StartScan {
 
@@ -44,7 +45,7 @@ final class StartScan {
     if (low == high) {
       found.accept(low);
     } else {
-      window.read(files.file(middle()), 0, this::judge);
+      probe(middle());
     }
   }
 
@@ -52,21 +53,36 @@ final class StartScan {
     return (low + high + 1) >>> 1;
   }
 
-  private void judge() {
+  private void probe(long first) {
+    long segment = first;
+    while (segment <= high && window.isLost(files.file(segment))) {
+      segment++;
+    }
+    if (segment > high) {
+      high = middle() - 1;
+      goOn();
+    } else {
+      long probed = segment;
+      window.read(files.file(probed), 0, () -> judge(probed));
+    }
+  }
+
+  private void judge(long segment) {
+    BatchReader.Outcome outcome = reader.open(window.file(), 0, window.buffer(), 0, window.bytes());
+    if (outcome != BatchReader.Outcome.INTACT || reader.segment() != segment) {
+      probe(segment + 1);
+      return;
+    }
     if (isCovered()) {
-      low = middle();
+      low = segment;
     } else {
       high = middle() - 1;
     }
     goOn();
   }
 
-  /** Whether a segment begins here, and snapshots cover all that came before it. */
+  /** Whether snapshots cover all that came before the segment whose first batch is open. */
   private boolean isCovered() {
-    BatchReader.Outcome outcome = reader.open(window.file(), 0, window.buffer(), 0, window.bytes());
-    if (outcome != BatchReader.Outcome.INTACT || reader.segment() != middle()) {
-      return false;
-    }
     reader.rewind();
     while (reader.next() && reader.type() == BatchFormat.GROUP_HEAD) {
       int place = GroupLog.place(groups, reader.group());

@@ -42,6 +42,7 @@ public record Superblock(
     long mapCommitIndex,
     List<Voter> voters,
     List<HardState> hardStates,
+    LogNotes logNotes,
     Descent descent) {
 
   /**
@@ -126,6 +127,9 @@ public record Superblock(
   /** A flag: the second file was there when this copy was written. */
   static final int IN_TWO_FILES = 128;
 
+  /** A flag: damage has cost the log its end, and not all replicas have their entries back. */
+  public static final int DAMAGED = 64;
+
   static final int MAGIC = 0x41505853; // "APXS"
 
   /** The version of the disk format in a cluster that was never changed. */
@@ -149,6 +153,7 @@ public record Superblock(
   private static final int GROUP_BITS = 16;
   private static final int FILE_ID_BYTES = 4;
   private static final int HAS_DESCENT = 1;
+  private static final int HAS_LOG_NOTES = 2;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
 
@@ -175,6 +180,7 @@ public record Superblock(
         0,
         List.of(),
         List.of(),
+        LogNotes.NONE,
         Descent.NONE);
   }
 
@@ -226,6 +232,11 @@ public record Superblock(
     return but(copy -> copy.mapCommitIndex = index);
   }
 
+  /** The same with other notes of the log. */
+  Superblock with(LogNotes otherNotes) {
+    return but(copy -> copy.logNotes = otherNotes);
+  }
+
   /** The same, with what is known of the members. */
   Superblock withVoters(List<Voter> otherVoters) {
     return but(copy -> copy.voters = otherVoters);
@@ -250,7 +261,8 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    return with(newBootCounter, doubt | unsafe | (flags & (LOST_COPIES | JOINED | AT_LEVEL_2)));
+    return with(
+        newBootCounter, doubt | unsafe | (flags & (LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2)));
   }
 
   /** Whether a flag is set. */
@@ -282,6 +294,7 @@ public record Superblock(
     long mapCommitIndex = mapCommitIndex();
     List<Voter> voters = voters();
     List<HardState> hardStates = hardStates();
+    LogNotes logNotes = logNotes();
     Descent descent = descent();
   }
 
@@ -301,6 +314,7 @@ public record Superblock(
         copy.mapCommitIndex,
         copy.voters,
         copy.hardStates,
+        copy.logNotes,
         copy.descent);
   }
 
@@ -315,7 +329,10 @@ public record Superblock(
    * @return how many bytes to write at {@link #slotOffset}, a multiple of 4,096
    */
   public int encode(ByteBuffer buffer, int offset) {
-    int rowsEnd = rowsEnd(voters.size(), hardStates.size(), log.files().size());
+    boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogNotes.NONE);
+    int rowsEnd =
+        rowsEnd(voters.size(), hardStates.size(), log.files().size())
+            + (hasNotes ? LogNotes.BYTES : 0);
     // Only very many groups and files leave no room for the versions, and no boot needs them.
     boolean fits = Sectors.sectoredBytes(rowsEnd + descent.bytes()) <= SLOT_BYTES;
     Descent stored = fits ? descent : descent.withCommittedVersions(List.of());
@@ -331,7 +348,8 @@ public record Superblock(
     payload.putInt(partitions).putInt(groups);
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
     payload.putLong(durableSequence).putInt(voters.size());
-    payload.putInt(stored.isKnown() ? HAS_DESCENT : 0).putLong(mapCommitIndex);
+    payload.putInt((stored.isKnown() ? HAS_DESCENT : 0) | (hasNotes ? HAS_LOG_NOTES : 0));
+    payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
           voter.node() | (voter.cameLater() ? CAME_LATER : 0) | (voter.isGone() ? GONE : 0));
@@ -343,6 +361,9 @@ public record Superblock(
     }
     for (FileId file : log.files()) {
       payload.putInt((int) file.id());
+    }
+    if (hasNotes) {
+      logNotes.encode(payload);
     }
     stored.encode(payload);
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
@@ -360,12 +381,13 @@ public record Superblock(
     int fileCount = buffer.getInt(offset + 76);
     int voterCount = buffer.getInt(offset + 88);
     boolean hasDescent = (buffer.getInt(offset + 92) & HAS_DESCENT) != 0;
+    int notesBytes = (buffer.getInt(offset + 92) & HAS_LOG_NOTES) == 0 ? 0 : LogNotes.BYTES;
     ClusterId cluster = cluster(buffer.getLong(offset + 24), buffer.getLong(offset + 32));
     boolean adds =
         Math.min(Math.min(rows, segments), Math.min(fileCount, voterCount)) >= 0
             && Math.max(rows, Math.max(fileCount, voterCount)) <= SLOT_BYTES
             && segments <= fileCount
-            && contentBytes >= rowsEnd(voterCount, rows, fileCount);
+            && contentBytes >= rowsEnd(voterCount, rows, fileCount) + notesBytes;
     if (!adds || cluster == null) {
       return null;
     }
@@ -402,6 +424,7 @@ public record Superblock(
       at += FILE_ID_BYTES;
     }
     ByteBuffer rest = buffer.slice(at, offset + contentBytes - at);
+    LogNotes logNotes = notesBytes == 0 ? LogNotes.NONE : LogNotes.decode(rest);
     Descent descent = hasDescent ? Descent.decode(rest) : Descent.NONE;
     if (descent == null || rest.hasRemaining()) {
       return null;
@@ -419,6 +442,7 @@ public record Superblock(
         buffer.getLong(offset + 96),
         voters,
         hardStates,
+        logNotes,
         descent);
   }
 

@@ -34,15 +34,15 @@ public final class SuperblockNotes {
 
   /**
    * How far the log is durable, in blocks of 4,096 bytes since the directory was formatted. It
-   * never goes back on a sound disk. The batch that a boot writes does not move it, because that
-   * could hide the loss of another one.
+   * never goes back on a sound disk, and skips ahead when a boot finds a {@link Loss}. The batch
+   * that a boot writes does not move it, because that could hide the loss of another one.
    */
   public long logPosition() {
     return logPosition;
   }
 
   void logReached(long writtenBytes) {
-    logPosition = writtenBytes / Sectors.BLOCK_BYTES;
+    logPosition = writtenBytes / Sectors.BLOCK_BYTES + store.current().logNotes().skippedBlocks();
   }
 
   /** What this node has heard of each voter. */
@@ -108,10 +108,16 @@ public final class SuperblockNotes {
     return store.current().mapCommitIndex();
   }
 
-  /** Saves that, so that this node has the map after a boot, even if group 0 has no leader. */
-  public void mapCommitted(long index) {
+  /** The term of that entry; 0 if it is not known. */
+  public long mapCommitTerm() {
+    return store.current().logNotes().mapCommitTerm();
+  }
+
+  /** Saves both, so that this node has the map after a boot, even if group 0 has no leader. */
+  public void mapCommitted(long index, long term) {
     if (index > mapCommitIndex()) {
-      mapCommitVersion = store.write(store.current().withMapCommitIndex(index));
+      LogNotes notes = store.current().logNotes().withMapCommitTerm(Math.max(0, term));
+      mapCommitVersion = store.write(store.current().withMapCommitIndex(index).with(notes));
     }
   }
 
@@ -195,6 +201,16 @@ public final class SuperblockNotes {
       copiesVersion = store.write(areLost ? now.with(flag) : now.without(flag));
     }
     return store.durableVersion() >= copiesVersion;
+  }
+
+  /** Whether the log was cut after damage, and some group may still lack entries. */
+  boolean wasCut() {
+    return store.current().has(Superblock.DAMAGED);
+  }
+
+  /** All groups have those entries again, on disk. */
+  public void endDamage() {
+    store.write(store.current().without(Superblock.DAMAGED));
   }
 
   /**

@@ -31,15 +31,10 @@ final class TailRule {
     OLDER,
     /** Cut: part of a batch that was never acknowledged. */
     TORN,
-    /** Halt: no crash leaves this. */
+    /** No crash leaves this. {@link NextPlace} tells whether a batch may be lost. */
     DAMAGED,
-    /** Halt: proves that a batch is missing that was durable. */
-    LATER_BATCH;
-
-    /** Whether the sector may be overwritten. */
-    boolean isCut() {
-      return this == NEVER_WRITTEN || this == OLDER || this == TORN;
-    }
+    /** Proves that a batch is missing that was durable. */
+    LATER_BATCH
   }
 
   private TailRule() {}

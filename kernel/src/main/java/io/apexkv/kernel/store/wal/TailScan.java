@@ -1,11 +1,14 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Judges every sector behind the last intact batch, to the end of the last segment, by {@link
- * TailRule}: all of them may be overwritten, or the node halts.
+ * TailRule} and {@link NextPlace}: either no durable batch was there, or it finds a {@link Loss}.
  */
 final class TailScan {
 
@@ -16,11 +19,20 @@ final class TailScan {
   private final int end;
   private final LogFiles files;
 
-  /** The segment that the window shows. */
+  /** Where the log ends, and the start of the next segment. */
+  private final NextPlace[] places;
+
+  /** What is read next. */
   private long segment;
 
-  private final Runnable ended;
+  private int offset;
 
+  private Runnable ended = () -> {};
+  private boolean stopsAtLoss;
+
+  private final List<DamagedRange> damaged = new ArrayList<>();
+  private @Nullable Loss laterBatch;
+  private @Nullable Loss loss;
   private long highestBoot;
   private boolean torn;
 
@@ -30,16 +42,9 @@ final class TailScan {
    * @param last the last intact batch, all zero if there is none
    * @param lastSegment the segment in which the log ends
    * @param end where in it
-   * @param ended runs unless the node halts
    */
   TailScan(
-      LogWindow window,
-      Sectors sectors,
-      BatchRef last,
-      long lastSegment,
-      int end,
-      LogFiles files,
-      Runnable ended) {
+      LogWindow window, Sectors sectors, BatchRef last, long lastSegment, int end, LogFiles files) {
     this.window = window;
     this.sectors = sectors;
     this.last = last;
@@ -47,15 +52,37 @@ final class TailScan {
     this.end = end;
     this.files = files;
     this.segment = lastSegment;
-    this.ended = ended;
+    this.offset = end;
+    int longest = Math.min(window.capacity(), window.segmentBytes());
+    places =
+        new NextPlace[] {
+          new NextPlace(end, longest, true),
+          new NextPlace(0, longest, window.segmentBytes() - end < longest)
+        };
   }
 
-  void begin() {
-    if (end < window.segmentBytes()) {
-      window.read(files.file(lastSegment), end, this::judgeWindow);
-    } else {
-      judgeSegment(lastSegment + 1);
-    }
+  /** Reads up to the first loss, or to the end. */
+  void findLoss(Runnable then) {
+    stopsAtLoss = true;
+    ended = then;
+    readOn();
+  }
+
+  /** Reads the rest. */
+  void finish(Runnable then) {
+    stopsAtLoss = false;
+    ended = then;
+    readOn();
+  }
+
+  @Nullable
+  Loss loss() {
+    return loss;
+  }
+
+  /** The blocks with invalid sectors, but for those of lost files. */
+  List<DamagedRange> damaged() {
+    return damaged;
   }
 
   /** Whether parts of batches that were never acknowledged stand behind the end. */
@@ -68,50 +95,94 @@ final class TailScan {
     return highestBoot;
   }
 
-  private void judgeSegment(long next) {
-    if (next > files.last()) {
-      ended.run();
-    } else {
-      segment = next;
-      window.read(files.file(segment), 0, this::judgeWindow);
+  private void readOn() {
+    while (segment <= files.last() && !(stopsAtLoss && loss != null)) {
+      FileId file = files.file(segment);
+      if (offset < window.segmentBytes() && !window.isLost(file)) {
+        window.read(file, offset, this::judgeWindow);
+        return;
+      }
+      NextPlace place = place();
+      if (place != null && offset < window.segmentBytes()) {
+        place.damaged(offset);
+        findFirstLoss();
+      }
+      segment++;
+      offset = 0;
     }
+    ended.run();
+  }
+
+  private @Nullable NextPlace place() {
+    return segment - lastSegment < places.length ? places[(int) (segment - lastSegment)] : null;
   }
 
   private void judgeWindow() {
-    ByteBuffer buffer = window.buffer();
     for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
-      int fileOffset = window.offset() + at;
-      Sectors.Kind kind = sectors.classify(window.file(), fileOffset, buffer, at);
-      TailRule.Verdict verdict = judge(kind, at, fileOffset);
-      if (!verdict.isCut()) {
-        window.refuse(HaltReason.DAMAGE, fileOffset, describe(verdict, at));
-        return;
-      }
-      torn |= verdict == TailRule.Verdict.TORN;
-      if (kind == Sectors.Kind.VALID) {
-        highestBoot = Math.max(highestBoot, BatchRef.bootOf(Sectors.sequence(buffer, at)));
-      }
+      judgeSector(at, window.offset() + at);
     }
-    int next = window.offset() + window.bytes();
-    if (next < window.segmentBytes()) {
-      window.read(window.file(), next, this::judgeWindow);
-    } else {
-      judgeSegment(segment + 1);
-    }
+    findFirstLoss();
+    offset += window.bytes();
+    readOn();
   }
 
-  private TailRule.Verdict judge(Sectors.Kind kind, int at, int fileOffset) {
+  private void judgeSector(int at, int fileOffset) {
     ByteBuffer buffer = window.buffer();
-    long number = Sectors.number(buffer, at) & 0xFFFF_FFFFL;
-    long begins = fileOffset - number * Sectors.SECTOR_BYTES;
-    boolean beginsAtEnd =
-        (segment == lastSegment && begins == end) || (segment == lastSegment + 1 && begins == 0);
-    boolean namesLast = number != 0 || BatchFormat.namesPrevious(buffer, at, last);
+    Sectors.Kind kind = sectors.classify(window.file(), fileOffset, buffer, at);
     long sequence = Sectors.sequence(buffer, at);
-    return TailRule.judge(kind, last.sequence, sequence, beginsAtEnd, namesLast);
+    long number = Sectors.number(buffer, at) & 0xFFFF_FFFFL;
+    NextPlace place = place();
+    boolean beginsAtEnd =
+        place != null && fileOffset - number * Sectors.SECTOR_BYTES == place.offset();
+    boolean namesLast = number != 0 || BatchFormat.namesPrevious(buffer, at, last);
+    TailRule.Verdict verdict =
+        TailRule.judge(kind, last.sequence, sequence, beginsAtEnd, namesLast);
+    if (kind == Sectors.Kind.VALID) {
+      highestBoot = Math.max(highestBoot, BatchRef.bootOf(sequence));
+    } else if (kind == Sectors.Kind.INVALID) {
+      DamagedRange.addBlock(damaged, window.file(), fileOffset);
+    }
+    if (verdict == TailRule.Verdict.LATER_BATCH && laterBatch == null) {
+      String found = "a sector of batch " + BatchRef.show(sequence);
+      laterBatch = loss(fileOffset, found + ", which proves that one before it was durable");
+    }
+    if (place != null) {
+      tell(place, verdict, at, fileOffset);
+    }
   }
 
-  private String describe(TailRule.Verdict verdict, int at) {
+  private void tell(NextPlace place, TailRule.Verdict verdict, int at, int fileOffset) {
+    switch (verdict) {
+      case DAMAGED -> place.damaged(fileOffset);
+      case OLDER -> place.older(fileOffset);
+      case TORN -> {
+        long sequence = Sectors.sequence(window.buffer(), at);
+        if (fileOffset == place.offset()) {
+          int contentBytes = window.buffer().getInt(at + BatchFormat.CONTENT_BYTES_AT);
+          place.begins(sequence, Sectors.sectoredBytes(contentBytes));
+        }
+        place.torn(sequence);
+        torn = true;
+      }
+      case NEVER_WRITTEN, LATER_BATCH -> {}
+    }
+  }
+
+  private void findFirstLoss() {
+    NextPlace place = place();
+    if (loss != null) {
+      return;
+    }
+    if (place != null && place.mayHideBatch()) {
+      loss = loss(place.damagedAt(), window.describeDamage(files.file(segment)));
+    } else if (place != null && place.hasWholeBatch()) {
+      loss = loss(place.offset(), "a batch that reads differently each time");
+    } else {
+      loss = laterBatch;
+    }
+  }
+
+  private Loss loss(int fileOffset, String found) {
     String expected =
         last.sequence == 0
             ? "expected an empty log"
@@ -121,12 +192,6 @@ final class TailScan {
                 + end
                 + " of file "
                 + files.file(lastSegment).id();
-    String found =
-        verdict == TailRule.Verdict.DAMAGED
-            ? "found a sector whose checksum does not match"
-            : "found a sector of batch "
-                + BatchRef.show(Sectors.sequence(window.buffer(), at))
-                + ", which proves that one before it was durable and is lost";
-    return expected + "; " + found + "; " + Damage.WHAT_TO_DO;
+    return new Loss(files.file(segment), fileOffset, expected + "; found " + found);
   }
 }

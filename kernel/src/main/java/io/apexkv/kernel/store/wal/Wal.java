@@ -29,6 +29,7 @@ public final class Wal implements LogGauge {
   private final Config config;
   private final Disk disk;
   private final WalListener listener;
+  private final Repairs repairs;
   private final Halt halt;
   private final Disk.Handler written = this::written;
   private final int segmentBytes;
@@ -71,11 +72,18 @@ public final class Wal implements LogGauge {
   /** Set when recovery has ended. */
   private boolean serving;
 
+  /** Whether the first batch of this boot, with all hard states, is still to be written. */
+  private boolean owesHardStates = true;
+
+  /** From a boot that has found a {@link Loss} until the first batch behind it is durable. */
+  private @Nullable LogCut cut;
+
   /** A log that knows nothing yet. Takes three chunks of memory for good. */
   public Wal(Config config, Disk disk, WalListener listener, Repairs repairs, Halt halt) {
     this.config = config;
     this.disk = disk;
     this.listener = listener;
+    this.repairs = repairs;
     this.halt = halt;
     Memory memory = config.memory();
     this.segmentBytes = config.limits().walSegmentBytes();
@@ -92,13 +100,44 @@ public final class Wal implements LogGauge {
     Check.that(this.sink == null, "a log recovers once");
     this.sink = sink;
     LogReplay replay = new LogReplay(config.groups(), sink);
-    Settling settling = new Settling(disk, replay, segmentBytes, superblockFiles, this, halt);
-    new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, halt).begin();
+    Settling settling =
+        new Settling(disk, replay, segmentBytes, superblockFiles, newWipe(), repairs, this, halt);
+    new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, repairs, halt)
+        .begin();
   }
 
   /** True if a batch may be staged and submitted now. */
   public boolean idle() {
-    return serving && !notes().isClosing() && isIdle();
+    return serving && !owesHardStates && !notes().isClosing() && isIdle();
+  }
+
+  private Wipe newWipe() {
+    return new Wipe(disk, batch, segmentBytes, halt);
+  }
+
+  /** Whether the log has a {@link #loss}, and is not cut yet. Nobody else may change its files. */
+  public boolean isHeld() {
+    return cut != null;
+  }
+
+  /** Why the log is held; null if it is not. */
+  public @Nullable Loss loss() {
+    return cut == null ? null : cut.loss();
+  }
+
+  /** Whether the log is held, or was cut and may still lack entries that were durable. */
+  public boolean isDamaged() {
+    return isHeld() || notes().wasCut();
+  }
+
+  /** Whether the log does nothing until it is {@link #cut}, or closed. */
+  public boolean awaitsCut() {
+    return cut != null && cut.waits() && !notes().isClosing();
+  }
+
+  /** See {@link LogCut#begin}. */
+  public void cut(long mapCommitIndex) {
+    Known.value(cut, "only a log with a loss is cut").begin(mapCommitIndex);
   }
 
   private boolean isIdle() {
@@ -381,16 +420,14 @@ public final class Wal implements LogGauge {
   }
 
   /** Recovery ended: the superblock with the new boot counter is durable. */
-  void recovered(LogReplay replay, SuperblockStore store, boolean torn) {
+  void recovered(LogReplay replay, SuperblockStore store, LogEnd end) {
     RecoverySink recoverySink = Known.value(sink, "somebody waits for recovery");
     long bootCounter = store.current().bootCounter();
     groups = replay.groups();
     superblocks = store;
     last = replay.last();
     writer.follow(replay.directory());
-    if (last.sequence != 0) {
-      segment = last.segment;
-    }
+    segment = last.sequence == 0 ? store.current().log().first() : last.segment;
     nextSequence = BatchRef.firstOf(bootCounter);
     segments = new Segments(disk, store, segmentBytes, maxBatchBytes, halt);
     front =
@@ -399,9 +436,18 @@ public final class Wal implements LogGauge {
     logReader = new LogReader(disk, sectors, window, segments, replay.lost(), segmentBytes, halt);
     notes = new SuperblockNotes(store);
     notes.logReached(writtenBytes());
-    if (torn) {
+    if (end.isTorn()) {
       recoverySink.tornTailCut(segments.file(segment).id(), last.end());
     }
+    if (end.loss() == null) {
+      goOn();
+    } else {
+      cut = new LogCut(end, store, newWipe(), this::goOn);
+      serve();
+    }
+  }
+
+  private void goOn() {
     segments().logReached(segment, last.end());
     boundNextBatch();
     restoreHardStates();
@@ -413,16 +459,18 @@ public final class Wal implements LogGauge {
    * one has no room for that.
    */
   private void restoreHardStates() {
-    if (serving || !isIdle() || !writer.holdsHardStates(GroupLog.heads(groups()))) {
+    boolean isDue = owesHardStates && (cut == null || cut.takesBatch());
+    if (!isDue || !isIdle() || !writer.holdsHardStates(GroupLog.heads(groups()))) {
       return;
     }
+    owesHardStates = false;
     for (GroupLog log : groups()) {
       if (log.term > 0 || log.life != Life.FIRST) {
         boolean fits = writer.hardState(log.group, log.term, log.votedFor, log.life);
         Check.that(fits, "a batch holds the hard states of all groups", log.group);
       }
     }
-    if (writer.isEmpty()) {
+    if (writer.isEmpty() && !serving) {
       serve();
     } else {
       submit();
@@ -437,6 +485,9 @@ public final class Wal implements LogGauge {
 
   /** A superblock became durable after recovery. */
   void superblockDurable() {
+    if (cut != null) {
+      cut.superblockDurable();
+    }
     segments().superblockDurable();
     boundNextBatch();
     completeBatch();
@@ -474,6 +525,7 @@ public final class Wal implements LogGauge {
     writer.next();
     boundNextBatch();
     underWay = false;
+    cut = null;
     superblocks().logDurable(last.sequence);
     if (serving) {
       notes().logReached(writtenBytes());

@@ -19,10 +19,11 @@
  *       {@code SuperblockPair} writes them to two files, and {@code SuperblockFiles} judges these.
  *       {@code SuperblockNotes} has what tells a later boot of a loss.
  *   <li><em>torn</em>: left by a crash, never acknowledged, cut. <em>damaged</em>: left by no
- *       crash, never cut. {@code TailRule} is the table that tells them apart.
+ *       crash. {@code TailRule} is the table that tells them apart. Damage of unused space gets a
+ *       {@code Wipe}. After a {@code Loss} the log is <em>held</em> until its {@code LogCut}.
  *   <li>recovery: {@code Recovery} reads the directory, {@code StartScan} finds where to begin,
- *       {@code ChainScan} reads the log, {@code LogReplay} applies its records, {@code Settling}
- *       makes the disk ready to go on.
+ *       {@code LogScan} reads the log with {@code ChainScan} and {@code TailScan}, {@code
+ *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on.
  *   <li><em>mark</em>: where in the log to look for an index: {@code LogIndex}; {@code LogReader}
  *       brings entries that left memory back.
  *   <li>For tools, on the files of a stopped node ({@link io.apexkv.kernel.store.wal.FileImage}):

@@ -35,7 +35,7 @@ class SuperblockPairTest {
   }
 
   private void promise() {
-    node.wal.notes().mapCommitted(++promised);
+    node.wal.notes().mapCommitted(++promised, 1);
     node.settle();
   }
 
@@ -73,7 +73,7 @@ class SuperblockPairTest {
   @Test
   void bothWritesAreUnderWayAtOnceAndBothCount() {
     riseAndPromise();
-    node.wal.notes().mapCommitted(++promised);
+    node.wal.notes().mapCommitted(++promised, 1);
     node.queue.emit(disk);
     assertEquals(Superblock.FILES, disk.pending.stream().map(ModelDisk.Pending::file).toList());
     disk.complete(0, node.queue);
@@ -159,7 +159,7 @@ class SuperblockPairTest {
     node.wal.notes().check(() -> {});
     promise(); // it waits for the check
     assertWhole(2);
-    node.wal.notes().mapCommitted(++promised);
+    node.wal.notes().mapCommitted(++promised, 1);
     node.wal.notes().check(() -> {}); // it waits for the write
     node.settle();
     assertWhole(2);
@@ -195,7 +195,7 @@ class SuperblockPairTest {
       if (node.isServing() && node.wal.notes().isMapCommitDurable()) {
         assertTrue(node.wal.notes().mapCommitIndex() >= promised);
         promised = node.wal.notes().mapCommitIndex();
-        node.wal.notes().mapCommitted(promised + 1);
+        node.wal.notes().mapCommitted(promised + 1, 1);
       }
       node.queue.emit(disk);
       int next = random.nextInt(disk.pending.size());

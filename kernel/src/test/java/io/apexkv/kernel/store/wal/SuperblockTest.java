@@ -35,6 +35,7 @@ class SuperblockTest {
           0,
           List.of(new Voter(1, 6L << 40 | 5, 900), new Voter(2, 0, 0), new Voter(3, 1L << 40, 7)),
           List.of(new HardState(1, 7, 2), new HardState(3, 9, 0)),
+          LogNotes.NONE,
           Descent.NONE);
 
   @Test
@@ -233,6 +234,7 @@ class SuperblockTest {
         0,
         List.of(),
         states,
+        LogNotes.NONE,
         Descent.NONE);
   }
 

@@ -1,8 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.store.wal.Sectors.Kind;
 import io.apexkv.kernel.store.wal.TailRule.Verdict;
@@ -67,15 +65,6 @@ class TailRuleTest {
     assertEquals(Verdict.LATER_BATCH, judge(sequence(5, 14), true, true));
     assertEquals(Verdict.LATER_BATCH, judge(sequence(6, 2), true, true));
     assertEquals(Verdict.LATER_BATCH, judge(sequence(6, 13), true, true));
-  }
-
-  @Test
-  void onlyWhatWasNeverAcknowledgedIsCut() {
-    assertTrue(Verdict.NEVER_WRITTEN.isCut());
-    assertTrue(Verdict.OLDER.isCut());
-    assertTrue(Verdict.TORN.isCut());
-    assertFalse(Verdict.DAMAGED.isCut());
-    assertFalse(Verdict.LATER_BATCH.isCut());
   }
 
   private static Verdict judge(long sequence, boolean beginsAtEnd, boolean namesLast) {

@@ -60,13 +60,13 @@ class WalDamageTest {
   }
 
   @Test
-  void aFlippedBitAnywhereInTheLogHaltsAtItsSector() {
+  void belowLevel2AFlippedBitHaltsAtItsSectorUnlessNoBatchCanHaveBeenThere() {
     Random random = new Random(7);
     for (long segment = 1; segment <= 2; segment++) {
       for (int sector = 0; sector < WalNode.SEGMENT_BYTES / 512; sector++) {
         int at = 512 * sector;
         WalNode damaged = bootWith(WalNode.segment(segment), at + random.nextInt(512), random);
-        if (segment == 1 && at >= gap) {
+        if (at >= (segment == 1 ? gap : end + Sectors.BLOCK_BYTES)) {
           assertNull(damaged.haltReason, damaged.haltMessage);
           assertTrue(damaged.recovered.hasEntriesOf(node.durable));
         } else {

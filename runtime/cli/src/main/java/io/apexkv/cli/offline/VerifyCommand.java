@@ -66,7 +66,7 @@ public final class VerifyCommand extends ApexCommand {
     } else {
       print(check, screen);
     }
-    boolean isFine = check.damages().isEmpty() && refusal(check) == null;
+    boolean isFine = check.damages().isEmpty() && refusal(check) == null && check.loss() == null;
     return isFine ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -115,6 +115,12 @@ public final class VerifyCommand extends ApexCommand {
     if (refusal(check) != null) {
       return screen.paint(Style.BAD, node + " would not start: ") + refusal(check);
     }
+    if (check.loss() != null) {
+      return screen.paint(Style.BAD, node + " would start in doubt: ")
+          + check.loss()
+          + ". It would not vote until leaders have sent it what is missing. Without a healthy"
+          + " majority, only 'apex refound' goes on, and may lose writes.";
+    }
     if (!check.damages().isEmpty()) {
       return node
           + " would start, because it does not need these bytes. But the device that lost them may"
@@ -159,6 +165,9 @@ public final class VerifyCommand extends ApexCommand {
     facts.add("damages", check.damages().stream().map(VerifyCommand::facts).toList());
     String refusal = refusal(check);
     facts.add("wouldStart", refusal == null);
+    if (refusal == null && check.loss() != null) {
+      facts.add("doubt", check.loss());
+    }
     return refusal == null ? facts : facts.add("refusal", refusal);
   }
 

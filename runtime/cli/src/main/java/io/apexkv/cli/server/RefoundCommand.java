@@ -13,6 +13,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.kernel.wire.GroupReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -55,7 +57,9 @@ public final class RefoundCommand extends MapCommand {
       description = "The servers that will never come back: all that do not answer.")
   private List<Integer> named = List.of();
 
-  @Option(names = "--accept-loss", description = "Does it. Needs --lost.")
+  @Option(
+      names = "--accept-loss",
+      description = "Does it. Needs --lost if a server does not answer.")
   private boolean acceptsLoss;
 
   private List<Integer> lost = List.of();
@@ -111,8 +115,10 @@ public final class RefoundCommand extends MapCommand {
     say(
         facts(stuck, map),
         List.of(
-            "Every group has a leader again. The cluster has fewer copies than before. "
-                + howToAddServer()));
+            lost.isEmpty() && stuck.stream().anyMatch(said -> !said.damaged().isEmpty())
+                ? "Every group has a leader again."
+                : "Every group has a leader again. The cluster has fewer copies than before. "
+                    + howToAddServer()));
   }
 
   /** A survivor that was down for long has an old map. A later server may have better logs. */
@@ -167,7 +173,16 @@ public final class RefoundCommand extends MapCommand {
               + " survivor has are lost: usually the last ones, or all since a survivor fell"
               + " behind.");
     }
-    if (partitions.stream().anyMatch(said -> !said.inDoubt().isEmpty())) {
+    List<Integer> damaged =
+        stuck.stream().flatMap(said -> said.damaged().stream()).sorted().distinct().toList();
+    if (!damaged.isEmpty()) {
+      sentences.add(
+          "The log is damaged on "
+              + Amounts.numbered("server", damaged)
+              + ", and counts only up to the damage. If the files can be read whole again, restart"
+              + " with them instead: it loses nothing.");
+    }
+    if (partitions.stream().anyMatch(said -> !said.damaged().containsAll(said.inDoubt()))) {
       sentences.add(
           "Servers that crashed with unsafe durability do not count toward a majority, because"
               + " they may have lost their last writes.");
@@ -197,9 +212,11 @@ public final class RefoundCommand extends MapCommand {
           "The versions and fencing tokens of lost writes will be given again, to other writes."
               + " To avoid that, first upgrade all survivors, without --hold-level.");
     }
-    sentences.add(
-        "Never start the lost servers again. The survivors refuse them, but among themselves they"
-            + " could serve clients with other data.");
+    if (!lost.isEmpty() || damaged.isEmpty()) {
+      sentences.add(
+          "Never start the lost servers again. The survivors refuse them, but among themselves they"
+              + " could serve clients with other data.");
+    }
     return sentences;
   }
 
@@ -227,7 +244,8 @@ public final class RefoundCommand extends MapCommand {
 
   private boolean mapGroupLeads(Census census) {
     Testimony said = Testimony.take(census, ClusterMap.GROUP);
-    if (LostMajority.survives(said.rows(census.map()), lost)) {
+    List<Integer> absent = Stream.concat(lost.stream(), said.damaged().stream()).toList();
+    if (LostMajority.survives(said.rows(census.map()), absent)) {
       return true;
     }
     // If group 0 has not begun, no server has anything of it.
@@ -272,7 +290,9 @@ public final class RefoundCommand extends MapCommand {
     long[] fields =
         LongStream.concat(
                 LongStream.of(said.group(), said.highestTerm() + 1),
-                lost.stream().mapToLong(id -> id))
+                LongStream.concat(
+                    lost.stream().mapToLong(id -> id),
+                    said.damaged().stream().mapToLong(id -> id | GroupReport.DAMAGED_SERVER)))
             .toArray();
     try (NodeConnection node = new NodeConnection(voice.address(), ANSWER_TIME)) {
       NodeConnection.AnswerFrame answer = node.ask(ClientCommand.REFOUND, fields);

@@ -79,10 +79,16 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
     return servers(report -> report.has(GroupReport.IN_DOUBT));
   }
 
+  /** The servers that do not vote at all, because their log is damaged. */
+  List<Integer> damaged() {
+    return servers(report -> report.has(GroupReport.DAMAGED));
+  }
+
   /** Whether the others can elect a leader: as a majority without doubt, or as all voters. */
   boolean canElectWithout(List<Integer> absent, ClusterMap map) {
     List<Row> rows = rows(map);
-    return rows.stream().noneMatch(row -> !row.isLearner() && absent.contains(row.server()))
+    List<Integer> silent = Stream.concat(absent.stream(), damaged().stream()).toList();
+    return rows.stream().noneMatch(row -> !row.isLearner() && silent.contains(row.server()))
         || LostMajority.survives(rows, Stream.concat(absent.stream(), inDoubt().stream()).toList());
   }
 

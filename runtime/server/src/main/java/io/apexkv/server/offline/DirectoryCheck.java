@@ -39,6 +39,7 @@ public final class DirectoryCheck {
   private long batches;
   private long entries;
   private @Nullable String refusal;
+  private @Nullable String loss;
 
   private DirectoryCheck(StoppedFiles files) {
     this.files = files;
@@ -81,6 +82,11 @@ public final class DirectoryCheck {
     return refusal;
   }
 
+  /** Why the node would start in doubt from damage; null if it would not. */
+  public @Nullable String loss() {
+    return loss;
+  }
+
   private void run() {
     SuperblockFiles found = files.superblock();
     damages.addAll(found.damages());
@@ -96,8 +102,9 @@ public final class DirectoryCheck {
     newest.hardStates().forEach(row -> lives.put(row.group(), row.life()));
     checkLog(newest);
     checkSnapshots(newest);
-    String atBoot = DryBoot.refusal(files, newest);
-    refusal = atBoot == null ? refusal : atBoot;
+    DryBoot.Outcome atBoot = DryBoot.of(files, newest);
+    refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
+    loss = atBoot.loss();
   }
 
   private void checkLog(Superblock newest) {
@@ -140,8 +147,7 @@ public final class DirectoryCheck {
 
   /** The node deletes what a dropped replica has left, and never reads it. */
   private boolean isDropped(long group) {
-    long life = lives.getOrDefault(group, Life.FIRST);
-    return life != Life.FIRST && Life.replica(life, 0) == 0;
+    return Life.isDropped(lives.getOrDefault(group, Life.FIRST));
   }
 
   private void checkSectors(Superblock newest, FileId file) {

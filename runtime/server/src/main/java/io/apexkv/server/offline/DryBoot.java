@@ -12,6 +12,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.wal.Loss;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.node.Node;
@@ -26,15 +27,22 @@ final class DryBoot {
 
   private static final int MOST_SEGMENT_BYTES = 1 << 30;
 
+  /**
+   * What a start would do.
+   *
+   * @param refusal why the node would halt, or null if it would serve
+   * @param loss why its replicas would be in doubt from damage, or null if they would not
+   */
+  record Outcome(@Nullable String refusal, @Nullable String loss) {}
+
   private DryBoot() {}
 
   /**
    * Tries it.
    *
    * @param superblock the newest copy
-   * @return why the node would halt, or null if it would serve
    */
-  static @Nullable String refusal(StoppedFiles files, Superblock superblock) {
+  static Outcome of(StoppedFiles files, Superblock superblock) {
     ReadOnlyHost host = new ReadOnlyHost(files);
     Kernel kernel = new Kernel(config(files, superblock), 0, host, EngineFactory.MEMORY);
     kernel.booted(0, 0);
@@ -45,7 +53,9 @@ final class DryBoot {
                 kernel.diskDone(0, ticket, status, buffer, length))) {
       kernel.flush(0);
     }
-    return host.halted();
+    Loss loss = kernel.logLoss();
+    String earlier = superblock.has(Superblock.DAMAGED) ? "its log was cut after damage" : null;
+    return new Outcome(host.halted(), loss == null ? earlier : loss.sentence());
   }
 
   /** What a node needs at least to recover from these files. */
@@ -58,7 +68,8 @@ final class DryBoot {
                 .filter(voter -> !voter.cameLater())
                 .map(voter -> member((int) voter.node()))
                 .toList();
-    int segmentBytes = segmentBytes(files, superblock.groups());
+    int notedBytes = superblock.logNotes().segmentBytes();
+    int segmentBytes = notedBytes == 0 ? segmentBytes(files, superblock.groups()) : notedBytes;
     Limits limits =
         Limits.forMemory(0)
             .but()

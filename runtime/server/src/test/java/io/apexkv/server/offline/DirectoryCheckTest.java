@@ -155,7 +155,7 @@ class DirectoryCheckTest {
     DirectoryCheck check = check();
     assertEquals("The file is missing", check.damages().getFirst().what());
     assertTrue(
-        String.valueOf(check.refusal()).startsWith("log file " + end.id() + " is missing"),
+        String.valueOf(check.refusal()).contains("log file " + end.id() + " is missing"),
         check::refusal);
   }
 
@@ -173,7 +173,7 @@ class DirectoryCheckTest {
       DirectoryCheck check = DirectoryCheck.of(files);
       DamagedRange range = only(check, end, 0);
       assertEquals(files.bytes(end), range.bytes());
-      assertTrue(String.valueOf(check.refusal()).contains("IO_ERROR"), check::refusal);
+      assertTrue(String.valueOf(check.refusal()).contains("can't be read"), check::refusal);
     }
   }
 

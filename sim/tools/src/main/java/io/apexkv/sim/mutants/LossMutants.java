@@ -119,6 +119,37 @@ final class LossMutants {
               Checker.KERNEL_HALT)
           .alsoIn("stranger-halts-nobody");
 
+  private static final Mutant DAMAGED_REPLICA_VOTES =
+      new Mutant(
+              230,
+              "damaged-replica-votes",
+              "A replica with a damaged log votes like one that has crashed with unsafe"
+                  + " durability.",
+              "In doubt from damage, a replica neither votes nor campaigns (healing.md).",
+              List.of(new Edit("io.apexkv.kernel.raft.Doubt", "abstains = true;", "")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.LEADER_COMPLETENESS)
+          .alsoIn("damaged-replicas-do-not-vote")
+          .rareSince("All replicas that have a committed entry must lose it together.");
+
+  private static final Mutant CUT_WITHOUT_DOUBT =
+      new Mutant(
+              231,
+              "cut-without-doubt",
+              "A node cuts its damaged log, and has its doubt only in memory.",
+              "The doubt is durable before the cut (healing.md).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.store.wal.LogCut",
+                      "current.with(Superblock.DAMAGED)",
+                      "current")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.LEADER_COMPLETENESS)
+          .alsoIn("doubt-outlives-the-cut")
+          .rareSince(
+              "A follower must crash between its cut and the leader's entries, and then elect the"
+                  + " one node that never had them.");
+
   static final List<Mutant> ALL =
       List.of(
           OLD_DISK_WELCOME,
@@ -127,7 +158,9 @@ final class LossMutants {
           DOUBT_ENDED_BY_HEARTBEAT,
           TERM_BEGINS_IN_MEMORY,
           STRICT_IGNORED,
-          STRANGER_BELIEVED);
+          STRANGER_BELIEVED,
+          DAMAGED_REPLICA_VOTES,
+          CUT_WITHOUT_DOUBT);
 
   private LossMutants() {}
 }

@@ -235,6 +235,9 @@ final class PlantedBugs {
           "case INVALID -> Verdict.DAMAGED;",
           "case INVALID -> Verdict.TORN;");
 
+  static final List<Edit> KEEPS_NO_POSITION =
+      edit("store.wal.LogCut", "skipping(skippedBlocks)", "skipping(0)");
+
   static final List<Edit> ASKS_NO_GOSSIP =
       edit("node.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
 

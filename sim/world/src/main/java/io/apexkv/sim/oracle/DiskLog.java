@@ -139,11 +139,11 @@ final class DiskLog {
     }
   }
 
-  /** A write to a log segment became durable. */
-  void becameDurable(FileId file, long offset) {
+  /** A write to a log segment became durable. Returns whether it is the next batch. */
+  boolean becameDurable(FileId file, long offset) {
     if (take(file, offset, false) == 0) {
       early.addLast(new long[] {file.id(), offset});
-      return;
+      return false;
     }
     boolean progress = true;
     while (progress && !early.isEmpty()) {
@@ -157,6 +157,7 @@ final class DiskLog {
         }
       }
     }
+    return true;
   }
 
   /** Follows the chain of intact batches from the first segment to where it ends. */

@@ -74,7 +74,11 @@ public final class Durability extends Oracle {
   /** A write has become durable on a node. */
   public void becameDurable(int node, FileId file, long offset) {
     switch (file.kind()) {
-      case WAL -> disks[node - 1].becameDurable(file, offset);
+      case WAL -> {
+        if (!disks[node - 1].becameDurable(file, offset) && taken[node - 1].hasAny()) {
+          reread(node); // the log is being cut
+        }
+      }
       case SNAPSHOT -> disks[node - 1].covered((int) (file.id() >>> 8));
       case SUPERBLOCK -> {}
     }

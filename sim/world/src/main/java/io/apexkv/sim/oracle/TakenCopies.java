@@ -39,6 +39,11 @@ final class TakenCopies {
     return isAtRisk;
   }
 
+  /** Whether the disk has ever had damage. */
+  boolean hasAny() {
+    return !logs.isEmpty();
+  }
+
   /** Whether a replica had the entries of a history up to an index. */
   boolean had(int group, long replica, LogChain history, long index) {
     return logs.stream()

@@ -1,0 +1,25 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
+import java.util.List;
+
+/**
+ * What a boot has found behind the last intact batch.
+ *
+ * @param highestBoot the highest boot counter in any valid stamp
+ * @param isTorn whether a crash has left a part of a batch there
+ * @param loss null if no durable batch can have been there
+ * @param lostFiles those that are missing, or have the wrong size
+ * @param blocks those that have to be zero before the log goes on; more may be added
+ */
+record LogEnd(
+    long highestBoot,
+    boolean isTorn,
+    @Nullable Loss loss,
+    List<FileId> lostFiles,
+    List<DamagedRange> blocks) {
+
+  /** Of a log without segments. */
+  static final LogEnd EMPTY = new LogEnd(0, false, null, List.of(), List.of());
+}

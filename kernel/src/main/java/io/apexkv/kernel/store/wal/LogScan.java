@@ -1,0 +1,127 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reads the log at a boot, from its first segment to the end of its last one, and finds its {@link
+ * LogEnd}. It believes a {@link Loss} only when a second read ends with the same batch.
+ */
+final class LogScan {
+
+  private final LogWindow window;
+  private final Sectors sectors;
+  private final Superblock superblock;
+  private final LogFiles files;
+  private final LogReplay replay;
+  private final Repairs repairs;
+  private final Consumer<LogEnd> ended;
+  private final ChainScan chain;
+
+  /** What the first read has found, and behind which batch. */
+  private @Nullable Loss suspected;
+
+  private long suspectedBehind;
+
+  /** {@code ended} runs unless the node halts. */
+  LogScan(
+      LogWindow window,
+      Sectors sectors,
+      Superblock superblock,
+      LogReplay replay,
+      Repairs repairs,
+      Consumer<LogEnd> ended) {
+    this.window = window;
+    this.sectors = sectors;
+    this.superblock = superblock;
+    this.files = superblock.log();
+    this.replay = replay;
+    this.repairs = repairs;
+    this.ended = ended;
+    chain = new ChainScan(window, sectors, files, replay, this::chainEnded);
+  }
+
+  void begin() {
+    chain.begin();
+  }
+
+  private void chainEnded() {
+    TailScan tail =
+        new TailScan(window, sectors, replay.last(), chain.segment(), chain.offset(), files);
+    tail.findLoss(() -> judge(tail));
+  }
+
+  private void judge(TailScan tail) {
+    Loss loss = tail.loss() == null ? missingEnd() : tail.loss();
+    if (suspected != null && loss != null && suspectedBehind == replay.last().sequence) {
+      tail.finish(() -> end(tail, loss));
+      return;
+    }
+    if (suspected != null) {
+      repairs.found(DamagedPart.LOG, 0, suspected.file(), suspected.offset()); // it was misread
+    }
+    suspected = loss;
+    suspectedBehind = replay.last().sequence;
+    if (loss == null) {
+      end(tail, null);
+    } else {
+      chain.begin();
+    }
+  }
+
+  /** A sector that verifies tells more about a loss than its absence, so this comes after them. */
+  private @Nullable Loss missingEnd() {
+    long last = replay.last().sequence;
+    if (last < superblock.durableSequence()) {
+      String durable = "batch " + BatchRef.show(superblock.durableSequence()) + " was durable";
+      return lossAtEnd("the log ends with batch " + BatchRef.show(last) + ", but " + durable);
+    }
+    for (GroupLog log : replay.groups()) {
+      boolean isRefilled =
+          log.group == Config.LOCAL_GROUP && superblock.has(Superblock.LOST_COPIES);
+      long saved = isRefilled || Life.isDropped(log.life) ? 0 : replay.sink().savedIndex(log.group);
+      if (saved > log.index.lastIndex()) {
+        return lossAtEnd(
+            "the log of group "
+                + log.group
+                + " ends at index "
+                + log.index.lastIndex()
+                + ", but it was durable up to index "
+                + saved
+                + ", of which there is a snapshot");
+      }
+    }
+    return null;
+  }
+
+  private Loss lossAtEnd(String what) {
+    return new Loss(files.file(chain.segment()), chain.offset(), what);
+  }
+
+  private void end(TailScan tail, @Nullable Loss loss) {
+    List<FileId> lost = new ArrayList<>(files.files());
+    lost.removeIf(file -> !window.isLost(file));
+    List<DamagedRange> blocks = new ArrayList<>(tail.damaged());
+    if (loss != null) {
+      addBeginnings(blocks);
+    }
+    long highestBoot = Math.max(chain.highestBoot(), tail.highestBoot());
+    ended.accept(new LogEnd(highestBoot, loss == null && tail.isTorn(), loss, lost, blocks));
+  }
+
+  /** No later boot may take what is behind a cut for a successor, or for the start of the log. */
+  private void addBeginnings(List<DamagedRange> blocks) {
+    for (long segment = chain.segment(); segment <= files.last(); segment++) {
+      int offset = segment == chain.segment() ? chain.offset() : 0;
+      if (offset < window.segmentBytes() && !window.isLost(files.file(segment))) {
+        DamagedRange.addBlock(blocks, files.file(segment), offset);
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.base.Nullable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
+ * writes zeros over blocks. One operation is under way at a time.
+ */
+final class Wipe {
+
+  private final Disk disk;
+  private final ByteBuffer buffer;
+  private final int segmentBytes;
+  private final Halt halt;
+
+  private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+  private Runnable ended = () -> {};
+
+  /**
+   * @param buffer is its own until it has ended
+   */
+  Wipe(Disk disk, ByteBuffer buffer, int segmentBytes, Halt halt) {
+    this.disk = disk;
+    this.buffer = buffer;
+    this.segmentBytes = segmentBytes;
+    this.halt = halt;
+  }
+
+  /**
+   * Begins; {@code then} runs when all is durable, unless the node halts.
+   *
+   * @param lostFiles are missing, or have another size than a segment
+   * @param blocks ranges of whole blocks
+   */
+  void begin(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
+    ended = then;
+    for (FileId file : lostFiles) {
+      steps.add(() -> disk.delete(file, (status, none, length) -> deleted(file, status)));
+      steps.add(() -> disk.create(file, segmentBytes, handler("creating", file)));
+    }
+    for (DamagedRange range : blocks) {
+      for (long at = range.offset(); at < range.end(); at += buffer.capacity()) {
+        long offset = at;
+        int bytes = (int) Math.min(buffer.capacity(), range.end() - at);
+        steps.add(() -> writeZeros(range.file(), offset, bytes));
+      }
+    }
+    next();
+  }
+
+  private void writeZeros(FileId file, long offset, int bytes) {
+    for (int at = 0; at < bytes; at += Long.BYTES) {
+      buffer.putLong(at, 0);
+    }
+    disk.write(file, offset, buffer, 0, bytes, true, handler("overwriting a part of", file));
+  }
+
+  private void deleted(FileId file, DiskStatus status) {
+    done("deleting", file, status == DiskStatus.NO_SUCH_FILE ? DiskStatus.OK : status);
+  }
+
+  private Disk.Handler handler(String doing, FileId file) {
+    return (DiskStatus status, @Nullable ByteBuffer _, int _) -> done(doing, file, status);
+  }
+
+  private void done(String doing, FileId file, DiskStatus status) {
+    if (status == DiskStatus.OK) {
+      next();
+    } else {
+      String what = doing + " the damaged log file " + file.id() + " failed with " + status;
+      halt.halt(HaltReason.DISK_FAILURE, what + "; see the device and its free space");
+    }
+  }
+
+  private void next() {
+    (steps.isEmpty() ? ended : steps.remove()).run();
+  }
+}
