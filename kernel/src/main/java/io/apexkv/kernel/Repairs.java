@@ -5,6 +5,7 @@ import io.apexkv.kernel.RepairReport.Scrubs;
 import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The ledger of a node's damage, repairs and scrubs since its process began. The parts that find
@@ -71,13 +72,25 @@ public final class Repairs {
 
   /** Closes the damages of this part and group, if there are any. */
   public void repaired(DamagedPart part, long group) {
+    close(damage -> damage.isOf(part, group));
+  }
+
+  /** The same for one file alone. */
+  public void repaired(DamagedPart part, long group, FileId file) {
+    close(damage -> damage.isOf(part, group) && file.equals(damage.place().file()));
+  }
+
+  private void close(Predicate<Open> isRepaired) {
     for (int i = 0; i < open.size(); ) {
       Open damage = open.get(i);
-      if (damage.isOf(part, group)) {
+      if (isRepaired.test(damage)) {
         open.remove(i);
         repairedCount++;
         traces.add(
-            Trace.DAMAGE_REPAIRED, group, damage.place().code(), millisSince(damage.sinceNanos()));
+            Trace.DAMAGE_REPAIRED,
+            damage.group(),
+            damage.place().code(),
+            millisSince(damage.sinceNanos()));
       } else {
         i++;
       }

@@ -6,8 +6,11 @@ package io.apexkv.kernel;
  * @param electionTimeoutNanos a follower campaigns after a silence drawn from [this, 2 x this)
  *     (Raft, section 5.2; 150 to 300 ms there); a leader without a quorum steps down after this
  * @param heartbeatNanos the longest silence of a leader; at most a third of the election timeout
+ * @param scrubNanos how often a node reads all its files, and compares all keys of the groups that
+ *     it leads; 0 if only on demand
  */
-public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip) {
+public record Timing(
+    long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip, long scrubNanos) {
 
   private static final long MILLI = 1_000_000L;
 
@@ -29,6 +32,10 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
   public static final Timing DEFAULT = new Timing(150 * MILLI, 30 * MILLI);
 
   public Timing {
+    if (scrubNanos < 0) {
+      throw new IllegalArgumentException(
+          "the period of scrubs is 0 or more, but got " + scrubNanos);
+    }
     if (heartbeatNanos <= 0 || electionTimeoutNanos / 3 < heartbeatNanos) {
       throw new IllegalArgumentException(
           "heartbeats come at least three times an election timeout, but got "
@@ -37,6 +44,11 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
               + electionTimeoutNanos
               + " ns");
     }
+  }
+
+  /** Without scrubs. */
+  public Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTiming gossip) {
+    this(electionTimeoutNanos, heartbeatNanos, gossip, 0);
   }
 
   /** Raft's clocks, without gossip. */
@@ -59,6 +71,21 @@ public record Timing(long electionTimeoutNanos, long heartbeatNanos, GossipTimin
 
   /** The same with other clocks of gossip. */
   public Timing with(GossipTiming other) {
-    return new Timing(electionTimeoutNanos, heartbeatNanos, other);
+    return new Timing(electionTimeoutNanos, heartbeatNanos, other, scrubNanos);
+  }
+
+  /** The same with another period of scrubs. */
+  public Timing withScrubs(long periodNanos) {
+    return new Timing(electionTimeoutNanos, heartbeatNanos, gossip, periodNanos);
+  }
+
+  /**
+   * When the first scrub begins: 1 to 2 % of the period after a boot, so that a node that restarts
+   * often is scrubbed too.
+   *
+   * @param turn spreads the scrubs of different nodes
+   */
+  public long firstScrubNanos(long bootNanos, int turn) {
+    return scrubNanos == 0 ? Long.MAX_VALUE : bootNanos + scrubNanos / 800 * (8 + turn % 8);
   }
 }

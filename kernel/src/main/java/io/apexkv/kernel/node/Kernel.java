@@ -63,6 +63,7 @@ import io.apexkv.kernel.route.ReplicaReads;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.scrub.Scrub;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
@@ -154,6 +155,7 @@ public final class Kernel implements Inputs {
   private final LogDoubt logDoubt;
   private final Membership membership;
   private final Healing healing;
+  private final Scrubs scrubs;
   private final PeerRouter router;
 
   private boolean hasMore;
@@ -223,6 +225,24 @@ public final class Kernel implements Inputs {
     ServerLiveness liveness =
         new ServerLiveness(config.node(), clock, groups, maps, keyspaces, gossip, slabs, diskWatch);
 
+    // Damage.
+    LostStates lostStates =
+        new LostStates(config, clock, groups, snapshots, transfers, outbox, repairs);
+    NewEpochs epochs = new NewEpochs(config, groups, maps, outbox);
+    Refill refill =
+        new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
+    HoleWatch holes = new HoleWatch(config.timing(), groups, transfers, lostStates, repairs);
+    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
+    CheckPasses passes = new CheckPasses(config, clock, services, maps);
+    scrubs =
+        new Scrubs(
+            clock,
+            new Scrub(config, disk, wal, snapshots.files(), repairs),
+            new LogMending(config.timing(), groups, wal, snapshots, healing, repairs, news),
+            passes,
+            new Digests(config, groups, outbox, healing, repairs, passes));
+    services.onCheck(scrubs.digests());
+
     // Routes.
     held = new HeldRequests(clock, traces, services, pace, kept, scratch, admission, answers);
     replicaReads = new ReplicaReads(config.timing(), clock, life, services, link, admission);
@@ -268,13 +288,6 @@ public final class Kernel implements Inputs {
         new MapKeeper(config, clock, groups, maker, outbox, maps, keyspaces, liveness);
     membership =
         new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
-    LostStates lostStates =
-        new LostStates(config, clock, groups, snapshots, transfers, outbox, repairs);
-    NewEpochs epochs = new NewEpochs(config, groups, maps, outbox);
-    Refill refill =
-        new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
-    HoleWatch holes = new HoleWatch(config.timing(), groups, transfers, lostStates, repairs);
-    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
     logDoubt = new LogDoubt(config, groups, wal, repairs, healing::refill);
     router =
         new PeerRouter(
@@ -284,6 +297,7 @@ public final class Kernel implements Inputs {
             keyspaces,
             transfers,
             healing,
+            scrubs.digests(),
             refusals,
             keeper,
             levels,
@@ -451,6 +465,7 @@ public final class Kernel implements Inputs {
       logDoubt.flush(nowNanos);
       relocation.stage(nowNanos);
       followMap(nowNanos);
+      scrubs.flush(nowNanos);
       healing.flush(nowNanos);
     }
     if (wal.idle()) {
@@ -524,6 +539,7 @@ public final class Kernel implements Inputs {
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
     deadline = Math.min(deadline, healing.nextDeadlineNanos());
+    deadline = Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : scrubs.nextDeadlineNanos());
     deadline = Math.min(deadline, Math.min(gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
     deadline =
         Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : membership.nextDeadlineNanos());
@@ -615,6 +631,14 @@ public final class Kernel implements Inputs {
     return groups;
   }
 
+  GroupServices services() {
+    return services;
+  }
+
+  Scrubs scrubs() {
+    return scrubs;
+  }
+
   Healing healing() {
     return healing;
   }
@@ -665,6 +689,7 @@ public final class Kernel implements Inputs {
       maps.recovered();
       keyspaces.recovered();
       membership.recovered(clock.nowNanos(), bootCounter);
+      scrubs.recovered(config.node());
     }
 
     @Override

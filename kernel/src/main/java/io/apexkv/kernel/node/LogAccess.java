@@ -95,6 +95,9 @@ final class LogAccess implements LogSink, LogReads, LogView {
 
   @Override
   public boolean read(long group, long index, int maxBytes, int peer) {
+    if (index <= wal.salvage().unreadableIndex(group)) {
+      return false; // the peer will get a snapshot
+    }
     Group reader = groups.get().group(group);
     ReadHandler handler =
         (first, count, buffer, offset, length) -> {

@@ -18,6 +18,7 @@ public final class PeerRouter {
   private final PeerReceiver quorum;
   private final PeerReceiver transfers;
   private final PeerReceiver healing;
+  private final PeerReceiver digests;
   private final PeerReceiver refusals;
   private final PeerReceiver reports;
   private final PeerReceiver levels;
@@ -30,6 +31,7 @@ public final class PeerRouter {
    * @param quorum takes the frames of quorum keyspaces
    * @param transfers takes pieces of snapshots, and requests for them
    * @param healing takes what servers ask that have lost a state, and the answers
+   * @param digests takes what replicas have hashed
    * @param refusals takes what a peer says that refuses this node
    * @param reports takes what leaders report to the map
    * @param levels takes POSITION, for the level of the peer's program
@@ -42,6 +44,7 @@ public final class PeerRouter {
       PeerReceiver quorum,
       PeerReceiver transfers,
       PeerReceiver healing,
+      PeerReceiver digests,
       PeerReceiver refusals,
       PeerReceiver reports,
       PeerReceiver levels,
@@ -53,6 +56,7 @@ public final class PeerRouter {
     this.quorum = quorum;
     this.transfers = transfers;
     this.healing = healing;
+    this.digests = digests;
     this.refusals = refusals;
     this.reports = reports;
     this.levels = levels;
@@ -100,6 +104,7 @@ public final class PeerRouter {
           PeerFrame.EPOCH_WANTED,
           PeerFrame.EPOCH_BEGUN ->
           acceptForNode(healing, nowNanos, peer, buffer, offset, length);
+      case PeerFrame.DIGEST -> acceptForNode(digests, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REFUSED -> acceptForNode(refusals, nowNanos, peer, buffer, offset, length);
       case PeerFrame.REPORT -> acceptForNode(reports, nowNanos, peer, buffer, offset, length);
       case PeerFrame.POSITION -> acceptForNode(levels, nowNanos, peer, buffer, offset, length);

@@ -23,6 +23,7 @@ import java.util.List;
  *   cluster u128 · node u32 · members u32: rows of node u32, address string
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
+ *   with the flag SCRUBS: their period u64
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
  *   inputs, as docs/internals/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
@@ -39,6 +40,7 @@ public final class Recording {
   private static final int JOINED = 1;
   private static final int GOSSIP = 2;
   private static final int OLD_CLIENTS = 4;
+  private static final int SCRUBS = 8;
 
   private Recording() {}
 
@@ -48,6 +50,7 @@ public final class Recording {
     head.putInt(MAGIC).putShort((short) VERSION);
     GossipTiming gossip = config.timing().gossip();
     int flags = (config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0);
+    flags |= config.timing().scrubNanos() > 0 ? SCRUBS : 0;
     head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
@@ -63,6 +66,9 @@ public final class Recording {
     if (gossip.isOn()) {
       head.putLong(gossip.intervalNanos()).putLong(gossip.timeoutNanos());
       head.putLong(gossip.minSuspicionNanos()).putLong(gossip.maxSuspicionNanos());
+    }
+    if ((flags & SCRUBS) != 0) {
+      head.putLong(config.timing().scrubNanos());
     }
     Limits limits = config.limits();
     head.putLong(limits.maxValueBytes()).putLong(limits.walSegmentBytes());
@@ -106,7 +112,7 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS);
+    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -123,6 +129,9 @@ public final class Recording {
     if ((flags & GOSSIP) != 0) {
       timing =
           timing.with(new GossipTiming(source.u64(), source.u64(), source.u64(), source.u64()));
+    }
+    if ((flags & SCRUBS) != 0) {
+      timing = timing.withScrubs(source.u64());
     }
     Limits limits =
         Limits.DEFAULT

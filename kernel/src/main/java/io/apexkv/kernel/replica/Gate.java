@@ -143,8 +143,11 @@ public final class Gate {
         && propose(proposal, room, null, false) == Verdict.APPENDED;
   }
 
-  /** Appends a tick. It needs room in the log like a deletion, and must not prolong a hand-over. */
-  boolean appendTick(Proposal tick) {
+  /**
+   * Appends a tick or a CHECK. It needs room in the log like a deletion, and must not prolong a
+   * hand-over.
+   */
+  public boolean appendTick(Proposal tick) {
     return life.isServing()
         && !raft.leadershipTransfer().holdsRequests()
         && logObstacle(false) == null

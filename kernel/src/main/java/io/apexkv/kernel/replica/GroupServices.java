@@ -14,6 +14,7 @@ import io.apexkv.kernel.quorum.QuorumNode;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.Drafts;
+import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.state.StateMachine;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Slabs;
@@ -37,6 +38,7 @@ public final class GroupServices {
   private final PendingReads reads = new PendingReads();
   private final ReadAnswers readAnswers;
   private final Drafts drafts;
+  private PageDigest.Listener checks = (group, page) -> {};
   private final LongMap<GroupService> services = new LongMap<>();
 
   public GroupServices(
@@ -64,6 +66,11 @@ public final class GroupServices {
     drafts = new Drafts(config.placement());
   }
 
+  /** Sets who hears of the CHECK entries of all groups. */
+  public void onCheck(PageDigest.Listener listener) {
+    checks = listener;
+  }
+
   /** The node has a partition or group 0, whose contents are in an empty engine. */
   public void create(Group raft, Engine contents) {
     long number = raft.view().group();
@@ -75,6 +82,7 @@ public final class GroupServices {
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
     StateMachine machine = new StateMachine(number, engine, slabs, sessions, drafts);
+    machine.onCheck(page -> checks.hashed(number, page));
     Applier applier = appliers.create(raft, machine);
     Gate gate = gates.of(raft, machine);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);

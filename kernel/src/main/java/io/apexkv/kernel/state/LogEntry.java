@@ -89,6 +89,7 @@ public final class LogEntry {
     for (int at = offset, left = count; left > 0; at += EntryCodec.bytes(entries, at), left--) {
       int kind = EntryCodec.kind(entries, at);
       if (kind == EntryCodec.JUMP
+          || kind == EntryCodec.CHECK
           || EntryCodec.flags(entries, at) != 0
           || (kind == EntryCodec.COMMAND
               && operation(entries, at + EntryCodec.HEADER_BYTES) == ClientCommand.LONG_TXN)) {

@@ -15,6 +15,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * What a group's log builds: keys, values and sessions. Everything here follows from the entries
@@ -27,6 +28,7 @@ public final class StateMachine implements EntryMachine {
   private final SessionTable sessions;
   private final DueKeys dueKeys;
   private final FreshTime freshTime;
+  private Consumer<PageDigest> checks = page -> {};
   private final Drafts drafts;
   private final Transactions transactions;
   private final LongTransaction.Target target;
@@ -98,6 +100,11 @@ public final class StateMachine implements EntryMachine {
   /** The error for the client of a long transaction. */
   public String refusal() {
     return refusal;
+  }
+
+  /** Sets who hears of each CHECK. */
+  public void onCheck(Consumer<PageDigest> listener) {
+    checks = listener;
   }
 
   public FreshTime freshTime() {
@@ -249,6 +256,7 @@ public final class StateMachine implements EntryMachine {
     return switch (askedKind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.JUMP -> Outcome.JUMPED;
+      case EntryCodec.CHECK -> check(index, buffer, entry);
       case EntryCodec.COMMAND ->
           isTransaction
               ? applyTransaction(buffer, payload)
@@ -265,6 +273,13 @@ public final class StateMachine implements EntryMachine {
           sessions.close(LogEntry.session(buffer, payload)) ? Outcome.OK : Outcome.SESSION_EXPIRED;
       default -> throw new IllegalStateException("entry " + index + " has no kind: " + askedKind);
     };
+  }
+
+  private Outcome check(long index, ByteBuffer buffer, int entry) {
+    PageDigest page = PageDigest.of(engine, index, buffer, entry);
+    workBytes += page.workBytes();
+    checks.accept(page);
+    return Outcome.NONE;
   }
 
   private void jump(long index, ByteBuffer payload, int offset) {

@@ -48,6 +48,9 @@ public final class EntryCodec {
    */
   public static final int PLACEHOLDER = 9;
 
+  /** Each replica hashes a page of its keys. The payload is {@code isDemanded u8}, and a key. */
+  public static final int CHECK = 8;
+
   /** A flag: the group could serve nobody until now, so its leases and locks get fresh time. */
   public static final int ENDS_OUTAGE = 1;
 
@@ -132,7 +135,7 @@ public final class EntryCodec {
           || kindAndZeros < 0
           || (kind(buffer, at) == JUMP
               ? payloadBytes != JUMP_BYTES
-              : kindAndZeros >> 24 > CONFIGURATION)
+              : kind(buffer, at) == CHECK ? payloadBytes == 0 : kindAndZeros >> 24 > CONFIGURATION)
           || (kind(buffer, at) == CONFIGURATION && configuration(0, buffer, at) == null)
           || term(buffer, at) < term) {
         return false;

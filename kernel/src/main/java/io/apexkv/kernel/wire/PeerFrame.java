@@ -44,6 +44,7 @@ public final class PeerFrame {
   public static final int PIECE = 51;
   public static final int STATE_WANTED = 52;
   public static final int STATE_OFFER = 53;
+  public static final int DIGEST = 54;
   public static final int REPORT = 60;
   public static final int HOLDINGS = 70;
   public static final int ASK = 71;

@@ -64,6 +64,20 @@ public final class Configs {
     return of(node, nodes, 1, SMALL, new HeapMemory(64));
   }
 
+  /** The same founder with other clocks. */
+  public static Config with(Config config, Timing timing) {
+    return new Config(
+        config.cluster(),
+        config.node(),
+        config.members(),
+        config.groups(),
+        timing,
+        config.limits(),
+        config.memory(),
+        config.durability(),
+        config.diskMode());
+  }
+
   /** The same server with another durability. */
   public static Config with(Config config, DurabilityMode durability) {
     return new Config(

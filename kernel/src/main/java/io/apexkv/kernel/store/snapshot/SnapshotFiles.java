@@ -80,6 +80,7 @@ public final class SnapshotFiles {
   private final LongMap<Pair> pairs = new LongMap<>();
   private final List<SnapshotHeader> found = new ArrayList<>();
   private final List<FileId> spoiled = new ArrayList<>();
+  private final List<FileId> all = new ArrayList<>();
   private boolean isDeleting;
 
   /**
@@ -114,6 +115,8 @@ public final class SnapshotFiles {
     }
     Pair made = new Pair();
     pairs.put(group, made);
+    all.add(file(group, 0));
+    all.add(file(group, 1));
     return made;
   }
 
@@ -141,6 +144,32 @@ public final class SnapshotFiles {
   public long bytes(long group) {
     long[] bytes = pair(group).bytes;
     return Math.max(0, bytes[0]) + Math.max(0, bytes[1]);
+  }
+
+  // For a scrub.
+
+  /** The files that there may be. */
+  public List<FileId> all() {
+    return List.copyOf(all);
+  }
+
+  /** The size of a file; 0 if nothing in it will be read, or if its damage is known. */
+  public long unspoiledBytes(FileId file) {
+    return spoiled.contains(file) ? 0 : Math.max(0, pair(group(file)).bytes[place(file)]);
+  }
+
+  /** The sequence of the snapshot in a file if that is the newest; else 0. */
+  public long sequenceIn(FileId file) {
+    Pair pair = pair(group(file));
+    return pair.newest != null && pair.newestPlace == place(file) ? pair.newestSequence : 0;
+  }
+
+  /** Where in its file the newest snapshot of the file's group ends. */
+  public long usedBytes(FileId file) {
+    SnapshotHeader newest = newest(group(file));
+    long sectorCount =
+        newest == null ? 0 : Math.ceilDiv(newest.payloadBytes(), Sectors.PAYLOAD_BYTES);
+    return SnapshotWriter.PAYLOAD_AT + sectorCount * Sectors.SECTOR_BYTES;
   }
 
   // Damage.

@@ -9,6 +9,8 @@ import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The kernel's end of the disk: operations wait here until the flush emits them to the host, and
@@ -38,6 +40,14 @@ public final class Disk {
     void done(DiskStatus status, @Nullable ByteBuffer buffer, int length);
   }
 
+  /** What was asked for a watched range, at most. */
+  public enum Change {
+    NONE,
+    WRITTEN,
+    /** Its file is created or deleted. */
+    REPLACED
+  }
+
   private enum Kind {
     CREATE,
     WRITE,
@@ -62,7 +72,13 @@ public final class Disk {
   private final ArrayDeque<Operation> waiting = new ArrayDeque<>();
   private final LongMap<Operation> underWay = new LongMap<>();
   private final ArrayDeque<Operation> unused = new ArrayDeque<>();
+  private final List<Operation> pool = new ArrayList<>();
   private long lastTicket;
+
+  private @Nullable FileId watched;
+  private long watchedFrom;
+  private long watchedTo;
+  private Change change = Change.NONE;
 
   /** A disk with nothing to do. */
   public Disk() {}
@@ -109,6 +125,33 @@ public final class Disk {
     add(Kind.LIST, null, 0, buffer, offset, length, false, handler);
   }
 
+  /** Notes from now on whether a range may change. One range is watched at a time. */
+  public void watch(FileId file, long from, long to) {
+    watched = file;
+    watchedFrom = from;
+    watchedTo = to;
+    change = Change.NONE;
+    pool.forEach(this::note);
+  }
+
+  /** Whether an operation that changes that range was queued or under way at any time since. */
+  public Change endWatch() {
+    watched = null;
+    return change;
+  }
+
+  private void note(Operation op) {
+    if (watched == null || !watched.equals(op.file)) {
+      return;
+    }
+    boolean overlaps = op.fileOffset < watchedTo && op.fileOffset + op.length > watchedFrom;
+    if (op.kind == Kind.CREATE || op.kind == Kind.DELETE) {
+      change = Change.REPLACED;
+    } else if (op.kind == Kind.WRITE && overlaps && change == Change.NONE) {
+      change = Change.WRITTEN;
+    }
+  }
+
   /** Operations queued or under way. */
   public int pending() {
     return waiting.size() + underWay.size();
@@ -153,8 +196,11 @@ public final class Disk {
       boolean aligned = (fileOffset | length) % Sectors.BLOCK_BYTES == 0;
       Check.that(aligned && length > 0, "a transfer is a multiple of 4,096 bytes", fileOffset);
     }
-    Operation pooled = unused.poll();
-    Operation operation = pooled == null ? new Operation() : pooled;
+    Operation operation = unused.poll();
+    if (operation == null) {
+      operation = new Operation();
+      pool.add(operation);
+    }
     operation.ticket = ++lastTicket;
     operation.kind = kind;
     operation.file = file;
@@ -165,6 +211,7 @@ public final class Disk {
     operation.durable = durable;
     operation.handler = handler;
     waiting.add(operation);
+    note(operation);
   }
 
   private static void emit(Host host, Operation op) {

@@ -6,7 +6,7 @@ import io.apexkv.kernel.Limits;
  * Where the log begins. A segment is forgotten if durable snapshots cover all entries in it, and
  * the log behind it has all that is to be <em>kept</em> ({@link Limits#logToKeep}) for replicas
  * that were away for a short time. A follower that is catching up gets more time: what it still
- * lacks stays, up to {@link LogGauge#mostKeptBytes}.
+ * lacks stays, up to {@link LogGauge#mostKeptBytes}. Nothing is kept up to a damaged segment.
  */
 final class LogFront {
 
@@ -79,7 +79,9 @@ final class LogFront {
     while (begin > segments.begin() && bytesFrom(LogIndex.position(begin, 0), last) < keptBytes) {
       begin--;
     }
-    long oldestKept = last.segment + 1 - mostKeptBytes() / segmentBytes;
+    long unspoiled = segments.firstUnspoiled(last.segment);
+    begin = Math.max(begin, unspoiled);
+    long oldestKept = Math.max(unspoiled, last.segment + 1 - mostKeptBytes() / segmentBytes);
     for (GroupLog log : groups) {
       begin = Math.min(begin, log.oldestNeededSegment());
       long lacked = log.segmentBehind(listener.replicatedIndex(log.group));

@@ -167,6 +167,15 @@ final class LogIndex {
     return run + 1 < runs ? runIndexes[run + 1] - 1 : lastIndex;
   }
 
+  /** The last entry that stands before a segment; 0 if none does. */
+  long lastIndexBefore(long segment) {
+    int mark = 0;
+    while (mark < marks && segmentOf(markPositions[mark]) < segment) {
+      mark++;
+    }
+    return mark == 0 ? 0 : lastOf(mark - 1);
+  }
+
   /** The mark from which to look for an entry that is there. */
   int markOf(long index) {
     Check.that(holds(index), "the entry is in the log", index);

@@ -2,7 +2,6 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
@@ -14,7 +13,8 @@ import java.util.ArrayDeque;
  *
  * <p>From the mark before the wanted index (see {@link LogIndex}) it goes from batch to batch,
  * verifies each, and moves the group's entries together at the front of the window. Bytes that are
- * not what was written halt the node: they were durable.
+ * not what was written are read once more. Then they count as damage, and the reader gets no
+ * entries.
  */
 final class LogReader {
 
@@ -26,6 +26,13 @@ final class LogReader {
     long index;
     int maxBytes;
     @Nullable ReadHandler handler;
+    boolean hasFailed;
+  }
+
+  /** Hears of damage that keeps an entry from being read. */
+  @FunctionalInterface
+  interface Unreadable {
+    void unreadable(long group, long index, FileId file, long fileOffset);
   }
 
   private final Disk disk;
@@ -34,11 +41,14 @@ final class LogReader {
   private final Segments segments;
   private final LostBatches lost;
   private final int segmentBytes;
-  private final Halt halt;
+  private final Unreadable unreadable;
   private final Disk.Handler windowRead = this::windowRead;
 
   private final ArrayDeque<Request> waiting = new ArrayDeque<>();
   private final ArrayDeque<Request> unused = new ArrayDeque<>();
+
+  /** What runs as soon as nobody uses the window. */
+  private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
   /** The request being read for, at the head of the queue while this is set. */
   private boolean active;
@@ -79,14 +89,14 @@ final class LogReader {
       Segments segments,
       LostBatches lost,
       int segmentBytes,
-      Halt halt) {
+      Unreadable unreadable) {
     this.disk = disk;
     this.segments = segments;
     this.lost = lost;
     this.reader = new BatchReader(sectors);
     this.window = window;
     this.segmentBytes = segmentBytes;
-    this.halt = halt;
+    this.unreadable = unreadable;
   }
 
   void read(GroupLog group, long index, int maxBytes, ReadHandler handler) {
@@ -98,6 +108,7 @@ final class LogReader {
     request.index = index;
     request.maxBytes = maxBytes;
     request.handler = handler;
+    request.hasFailed = false;
     waiting.add(request);
     startNext();
   }
@@ -113,7 +124,29 @@ final class LogReader {
     startNext();
   }
 
+  /** Runs a job when no read is under way. */
+  void behindReads(Runnable job) {
+    jobs.add(job);
+    startNext();
+  }
+
+  /** The same for a job that has the {@link #window} until it calls {@link #end}. */
+  void borrow(Runnable job) {
+    behindReads(
+        () -> {
+          keep();
+          job.run();
+        });
+  }
+
+  ByteBuffer window() {
+    return window;
+  }
+
   private void startNext() {
+    while (!jobs.isEmpty() && !active && !kept) {
+      jobs.remove().run();
+    }
     Request request = waiting.peek();
     if (request == null || active || kept) {
       return;
@@ -164,12 +197,6 @@ final class LogReader {
   }
 
   private void windowRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (status != DiskStatus.OK || length != bytes) {
-      halt.halt(
-          HaltReason.DISK_FAILURE,
-          "reading log file " + file.id() + " at offset " + offset + " failed with " + status);
-      return;
-    }
     Request request = waiting.element();
     LogIndex log = group(request).index;
     if (!log.holds(request.index)) {
@@ -179,6 +206,10 @@ final class LogReader {
     if (searchFrom(log, request.index) != markPosition) {
       active = false; // truncated and written anew meanwhile: it is elsewhere now
       startNext();
+      return;
+    }
+    if (status != DiskStatus.OK || length != bytes) {
+      failed(request, offset);
       return;
     }
     boolean isFill = log.holes().positionOf(request.index) != LogHoles.USUAL;
@@ -205,29 +236,31 @@ final class LogReader {
         finish(request);
         return;
       }
-      if (outcome == BatchReader.Outcome.SHORT && reader.bytes() <= window.capacity()) {
+      boolean fits = reader.bytes() <= Math.min(window.capacity(), segmentBytes - offset - at);
+      if (outcome == BatchReader.Outcome.SHORT && fits) {
         readWindow(offset + at, Math.max(WINDOW_BYTES, reader.bytes()));
         return;
       }
-      if (outcome != BatchReader.Outcome.INTACT) {
-        halt.halt(
-            HaltReason.DAMAGE,
-            "log file "
-                + file.id()
-                + ", offset "
-                + (offset + at)
-                + ": expected the batch with entry "
-                + (request.index + gathered)
-                + " of group "
-                + group(request).group
-                + ", durable before, found "
-                + outcome
-                + "; "
-                + Damage.WHAT_TO_DO);
+      if (outcome != BatchReader.Outcome.INTACT
+          || reader.segment() != LogIndex.segmentOf(markPosition)) {
+        failed(request, offset + at);
         return;
       }
       gatherBatch(request, lastIndex);
       at += reader.bytes();
+    }
+  }
+
+  private void failed(Request request, int fileOffset) {
+    if (gathered > 0) {
+      finish(request);
+    } else if (!request.hasFailed) {
+      request.hasFailed = true;
+      active = false;
+      startNext();
+    } else {
+      unreadable.unreadable(group(request).group, request.index, file, fileOffset);
+      finish(request);
     }
   }
 
@@ -264,13 +297,13 @@ final class LogReader {
     ReadHandler handler = request.handler;
     long index = request.index;
     waiting.remove();
-    active = false;
     request.group = null;
     request.handler = null;
     unused.push(request);
     if (handler != null) {
       handler.entries(index, gathered, window, 0, gatheredBytes);
     }
+    active = false; // no job gets the window while the handler has it
     startNext();
   }
 

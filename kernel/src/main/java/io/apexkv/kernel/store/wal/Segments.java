@@ -6,6 +6,8 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The segments that exist, and the next one ahead of its use.
@@ -34,6 +36,8 @@ final class Segments {
 
   /** Those that a durable superblock records. */
   private LogFiles files;
+
+  private final List<FileId> spoiled = new ArrayList<>();
 
   /** The first one that the log still needs. */
   private long begin;
@@ -70,7 +74,58 @@ final class Segments {
 
   /** True if the segment after this one may be used. */
   boolean hasNext(long segment) {
-    return files.last() > segment;
+    return files.last() > segment && !isSpoiled(file(segment + 1));
+  }
+
+  /** Those of the segments in their order, then the spare ones. */
+  List<FileId> allFiles() {
+    return files.files();
+  }
+
+  /** Whether the log has this file, and will still have it after the superblock under way. */
+  boolean names(FileId file) {
+    return recorded.files().contains(file);
+  }
+
+  /** The segment that a durable superblock gives to a file; 0 if it gives none. */
+  long recordedSegment(FileId file) {
+    int place = files.files().indexOf(file);
+    return place >= 0 && place < files.segments() ? files.first() + place : 0;
+  }
+
+  /** No batch enters this file until it is {@link #renewed}. See {@link LogSalvage}. */
+  void spoil(FileId file) {
+    if (!isSpoiled(file)) {
+      spoiled.add(file);
+    }
+  }
+
+  boolean isSpoiled(FileId file) {
+    return spoiled.contains(file);
+  }
+
+  void renewed(FileId file) {
+    spoiled.remove(file);
+  }
+
+  /** The segment behind the last spoiled one that the log has left; 0 if there is none. */
+  long firstUnspoiled(long lastSegment) {
+    long first = 0;
+    for (int i = 0; i < spoiled.size(); i++) {
+      long segment = recordedSegment(spoiled.get(i));
+      if (segment >= begin && segment < lastSegment) {
+        first = Math.max(first, segment + 1);
+      }
+    }
+    return first;
+  }
+
+  /** Records where the log begins, without a new segment. */
+  void recordBegin() {
+    if (!extending) {
+      extending = true;
+      record(files.from(begin));
+    }
   }
 
   /** The file of a segment that the log needs. */
@@ -113,7 +168,7 @@ final class Segments {
   /** The log is durable up to this place; adds the next segment in time. */
   void logReached(long segment, int offset) {
     boolean soon = offset > segmentBytes / 8 || segmentBytes - offset < maxBatchBytes;
-    if (soon && !hasNext(segment) && !extending) {
+    if (soon && files.last() <= segment && !extending) {
       extending = true;
       if (cramped) {
         clear();

@@ -166,6 +166,11 @@ public final class SuperblockNotes {
     }
   }
 
+  /** Saves which batch is durable. Later ones count only when that is on disk. */
+  void saveLogEnd() {
+    awaitedVersion = store.write(store.current());
+  }
+
   long awaitedVersion() {
     return awaitedVersion;
   }

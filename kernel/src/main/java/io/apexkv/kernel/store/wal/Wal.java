@@ -52,6 +52,9 @@ public final class Wal implements LogGauge {
   /** A snapshot covers more of the log since the batch is under way. */
   private boolean coversMore;
 
+  /** The batch under way begins a segment before the last one is full. */
+  private boolean leavesEarly;
+
   private boolean batchWritten;
   private long superblockVersion;
 
@@ -66,6 +69,8 @@ public final class Wal implements LogGauge {
   private @Nullable Segments segments;
   private @Nullable LogFront front;
   private @Nullable LogReader logReader;
+  private @Nullable LogSalvage salvage;
+  private @Nullable LogProbe probe;
   private @Nullable RecoverySink sink;
   private long nextSequence;
 
@@ -341,7 +346,7 @@ public final class Wal implements LogGauge {
     }
     Check.that(isIdle(), "one batch is under way");
     int offset = last.end();
-    if (offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
+    if (leavesEarly || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
       segment++;
       offset = 0;
     }
@@ -389,6 +394,61 @@ public final class Wal implements LogGauge {
     Known.value(logReader, "reads come after recovery").end();
   }
 
+  /** The files of the log, for a scrub. */
+  public LogProbe probe() {
+    return Known.value(probe, "a scrub comes after recovery");
+  }
+
+  /** What takes the damage that the running node finds in them. */
+  public LogSalvage salvage() {
+    return Known.value(salvage, "a salvage comes after recovery");
+  }
+
+  private void unreadable(long group, long index, FileId file, long fileOffset) {
+    salvage().damaged(file, fileOffset);
+    salvage().unreadable(group, index);
+  }
+
+  /**
+   * Begins the next segment as soon as it can, if the log ends in a spoiled one; nothing is staged.
+   * A boot expects no batch there. So this one holds nothing new, and later ones count only when a
+   * superblock names it.
+   */
+  public void leaveSpoiledFile() {
+    if (isHeld()) {
+      return;
+    }
+    boolean isSpoiled = segments().isSpoiled(segments().file(segment));
+    if (!underWay) {
+      segments().logReached(segment, isSpoiled ? segmentBytes : last.end());
+    }
+    if (isSpoiled && idle() && segments().hasNext(segment)) {
+      GroupLog log = group(1);
+      leavesEarly = writer.hardState(log.group, log.term, log.votedFor, log.life);
+      submit();
+    }
+  }
+
+  /**
+   * The entry of a group that a snapshot must cover, so that the log can forget its damage; or 0.
+   */
+  public long lastSpoiledIndex(long group) {
+    return salvage().lastSpoiledIndex(group, last.segment);
+  }
+
+  /** Forgets and renews the spoiled files, as far as snapshots allow; nothing is staged. */
+  public void renewSpoiledFiles() {
+    if (isHeld()) {
+      return;
+    }
+    if (underWay) {
+      coversMore = true;
+    } else {
+      front().update(last);
+    }
+    salvage().goOn(segment);
+  }
+
   @Override
   public long usedBytes() {
     return front == null ? 0 : front.usedBytes(last);
@@ -433,7 +493,12 @@ public final class Wal implements LogGauge {
     front =
         new LogFront(
             replay.groups(), replay.lost(), segments, segmentBytes, config.limits(), listener);
-    logReader = new LogReader(disk, sectors, window, segments, replay.lost(), segmentBytes, halt);
+    logReader =
+        new LogReader(
+            disk, sectors, window, segments, replay.lost(), segmentBytes, this::unreadable);
+    LogRenewal renewal = new LogRenewal(disk, logReader, segments, segmentBytes, halt);
+    salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
+    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes);
     notes = new SuperblockNotes(store);
     notes.logReached(writtenBytes());
     if (end.isTorn()) {
@@ -527,6 +592,10 @@ public final class Wal implements LogGauge {
     underWay = false;
     cut = null;
     superblocks().logDurable(last.sequence);
+    if (leavesEarly) {
+      leavesEarly = false;
+      notes().saveLogEnd();
+    }
     if (serving) {
       notes().logReached(writtenBytes());
       listener.batchDurable();

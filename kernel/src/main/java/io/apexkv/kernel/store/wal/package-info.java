@@ -26,6 +26,9 @@
  *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on.
  *   <li><em>mark</em>: where in the log to look for an index: {@code LogIndex}; {@code LogReader}
  *       brings entries that left memory back.
+ *   <li><em>spoiled</em>: a file in which the running node has found damage. {@code LogSalvage}
+ *       gets the log out of it, {@code LogRenewal} wipes it. A scrub reads through {@code
+ *       LogProbe}.
  *   <li>For tools, on the files of a stopped node ({@link io.apexkv.kernel.store.wal.FileImage}):
  *       {@link io.apexkv.kernel.store.wal.LogCheck} finds all damage of a log, {@link
  *       io.apexkv.kernel.store.wal.LogFileScan} reads one file of it.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
-import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -234,7 +233,7 @@ class LogReaderTest {
   }
 
   @Test
-  void damageUnderAReadHaltsAndNamesThePlace() {
+  void damageUnderAReadIsReportedAndGivesNoEntries() {
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     node.append(1, 1, 10);
     node.commit();
@@ -244,20 +243,23 @@ class LogReaderTest {
     List<Integer> counts = new ArrayList<>();
     node.wal.read(1, 2, 10, (first, count, buffer, offset, length) -> counts.add(count));
     node.settle();
-    assertEquals(HaltReason.DAMAGE, node.haltReason);
-    assertTrue(node.haltMessage.contains("file 1, offset 4096"), node.haltMessage);
-    assertEquals(List.of(), counts);
+    assertTrue(node.isServing(), node.haltMessage);
+    assertEquals(4096, node.repairs.open().getFirst().offset());
+    assertEquals(2, node.wal.salvage().unreadableIndex(1));
+    assertEquals(List.of(0), counts);
   }
 
   @Test
-  void aFailedReadHalts() {
+  void aReadThatFailsOnceIsRepeated() {
     WalNode node = WalNode.boot(WalNode.formatted(config), config);
     node.append(1, 1, 10);
     node.commit();
-    node.wal.read(1, 1, 10, (first, count, buffer, offset, length) -> {});
+    List<Integer> counts = new ArrayList<>();
+    node.wal.read(1, 1, 10, (first, count, buffer, offset, length) -> counts.add(count));
     node.disk.failKind = "read";
     node.disk.failNext = DiskStatus.IO_ERROR;
     node.settle();
-    assertEquals(HaltReason.DISK_FAILURE, node.haltReason);
+    assertEquals(List.of(1), counts);
+    assertTrue(node.repairs.isWhole());
   }
 }

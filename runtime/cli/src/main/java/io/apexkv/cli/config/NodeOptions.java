@@ -209,7 +209,8 @@ public final class NodeOptions {
               .build();
       long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
       Timing timing =
-          new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing());
+          new Timing(timeoutNanos, timeoutNanos / HEARTBEATS_PER_TIMEOUT, gossip.timing())
+              .withScrubs(TimeUnit.DAYS.toNanos(1));
       return settings
           .withLimits(limits, timing, memoryBytes)
           .withDurability(durability())

@@ -18,6 +18,7 @@ public enum FrameKind {
   SNAPSHOT(PeerFrame.SNAPSHOT),
   FETCH(PeerFrame.FETCH),
   PIECE(PeerFrame.PIECE),
+  DIGEST(PeerFrame.DIGEST),
   POSITION(PeerFrame.POSITION),
   REFUSED(PeerFrame.REFUSED),
   TRANSFER(PeerFrame.TRANSFER),

@@ -58,6 +58,8 @@ final class Settings {
       duration("heartbeat", 30 * MILLI, plan -> plan.cluster().timing().heartbeatNanos());
   private static final Setting<Long> GOSSIP =
       duration("gossip", 0, plan -> plan.cluster().timing().gossip().intervalNanos());
+  private static final Setting<Long> SCRUB =
+      duration("scrub", 0, plan -> plan.cluster().timing().scrubNanos());
   private static final Setting<Integer> CHUNK =
       bytes("chunk", 64 << 10, plan -> plan.cluster().chunkBytes());
   private static final Setting<Integer> CHUNKS =
@@ -405,7 +407,7 @@ final class Settings {
         new Cluster(
             get(NODES),
             get(GROUPS),
-            new Timing(get(ELECTION), get(HEARTBEAT), GossipTiming.every(get(GOSSIP))),
+            new Timing(get(ELECTION), get(HEARTBEAT), GossipTiming.every(get(GOSSIP)), get(SCRUB)),
             limits,
             get(CHUNK),
             get(CHUNKS),

@@ -1,0 +1,245 @@
+package io.apexkv.kernel.store.scrub;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.store.scrub.ScrubbedFiles.Finding;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.Wal;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Reads all files of a running node, a window at a time, and gives damage to their owners.
+ *
+ * <p>Others write, delete and make these files meanwhile. So damage counts only if two reads in a
+ * row show it, and the {@link Disk} was not asked to change those bytes during either.
+ */
+public final class Scrub {
+
+  /** A read of this size delays a write of the log by a fraction of a millisecond. */
+  private static final int WINDOW_BYTES = 256 << 10;
+
+  private record Target(ScrubbedFiles owner, FileId file) {}
+
+  private final Disk disk;
+  private final Wal wal;
+  private final Sectors sectors;
+  private final Repairs repairs;
+  private final ScrubPace pace;
+  private final List<ScrubbedFiles> owners;
+
+  /** What is left of the scrub under way. */
+  private final ArrayDeque<Target> targets = new ArrayDeque<>();
+
+  private long offset;
+
+  /** Whether the last look at that place has shown damage. */
+  private boolean suspects;
+
+  /** By {@link #key}: the sizes of the files when they were listed last. */
+  private LongLongMap sizes = new LongLongMap(-1);
+
+  private boolean isUnderWay;
+  private boolean isDemanded;
+  private boolean isWaitingForDisk;
+  private long stepAtNanos;
+  private long readBytes;
+  private long totalBytes;
+
+  public Scrub(Config config, Disk disk, Wal wal, SnapshotFiles snapshots, Repairs repairs) {
+    this.disk = disk;
+    this.wal = wal;
+    this.repairs = repairs;
+    sectors = Sectors.ofLog(config.cluster(), config.node());
+    pace = new ScrubPace(config.timing());
+    owners = List.of(new ScrubbedLog(wal), new ScrubbedSnapshots(snapshots));
+  }
+
+  public void recovered(long nowNanos, int node) {
+    pace.recovered(nowNanos, node);
+  }
+
+  /** Begins with the first file at the next flush, and makes no pauses. */
+  public void demand() {
+    isDemanded = true;
+  }
+
+  /**
+   * Takes the next step, if it is due.
+   *
+   * @param mayEnd false while the end of the scrub shall not be reported
+   */
+  public void flush(long nowNanos, boolean mayEnd) {
+    if (isWaitingForDisk) {
+      return;
+    }
+    if (isDemanded || (!isUnderWay && nowNanos >= pace.beginAtNanos())) {
+      begin(nowNanos);
+    } else if (isUnderWay && (targets.isEmpty() || nowNanos >= stepAtNanos)) {
+      step(nowNanos, mayEnd);
+    }
+  }
+
+  public long nextDeadlineNanos(long nowNanos) {
+    if (isWaitingForDisk) {
+      return TimerQueue.NONE;
+    }
+    if (isDemanded) {
+      return nowNanos;
+    }
+    if (isUnderWay) {
+      return targets.isEmpty() ? TimerQueue.NONE : Math.max(nowNanos, stepAtNanos);
+    }
+    return pace.beginAtNanos();
+  }
+
+  private void begin(long nowNanos) {
+    targets.clear();
+    readBytes = (long) Superblock.FILE_BYTES * (wal.notes().isAtLevel2() ? 2 : 1);
+    totalBytes = readBytes;
+    for (ScrubbedFiles owner : owners) {
+      for (FileId file : owner.files()) {
+        targets.add(new Target(owner, file));
+        totalBytes += owner.bytes(file);
+      }
+    }
+    pace.begin(nowNanos, totalBytes, isDemanded);
+    sizes = new LongLongMap(-1);
+    offset = 0;
+    suspects = false;
+    stepAtNanos = nowNanos;
+    isUnderWay = true;
+    isDemanded = false;
+    isWaitingForDisk = true;
+    repairs.scrubbing(0, totalBytes);
+    wal.notes().check(() -> isWaitingForDisk = false);
+  }
+
+  private void step(long nowNanos, boolean mayEnd) {
+    while (!targets.isEmpty() && leftBytes(targets.element()) <= 0) {
+      nextFile();
+    }
+    Target target = targets.peek();
+    if (target == null) {
+      if (mayEnd) {
+        isUnderWay = false;
+        repairs.scrubbed(readBytes);
+      }
+      return;
+    }
+    isWaitingForDisk = true;
+    if (sizes.get(key(target.file())) == bytes(target)) {
+      wal.probe().borrow(() -> read(target, nowNanos));
+    } else {
+      wal.probe().borrow(() -> list(target));
+    }
+  }
+
+  private static long bytes(Target target) {
+    return target.owner().bytes(target.file());
+  }
+
+  /** A file that was cut short before the boot may end within a block. */
+  private long leftBytes(Target target) {
+    return (bytes(target) & -Sectors.BLOCK_BYTES) - offset;
+  }
+
+  private void nextFile() {
+    targets.remove();
+    offset = 0;
+    suspects = false;
+  }
+
+  // Sizes. A node can still read a file that was deleted while it was open.
+
+  private void list(Target target) {
+    ByteBuffer rows = wal.probe().window();
+    disk.watch(target.file(), 0, Long.MAX_VALUE);
+    disk.list(rows, 0, rows.capacity(), (status, _, length) -> listed(target, status, length));
+  }
+
+  private void listed(Target target, DiskStatus status, int length) {
+    boolean wasReplaced = disk.endWatch() == Disk.Change.REPLACED;
+    ByteBuffer rows = wal.probe().window();
+    sizes = new LongLongMap(-1);
+    for (int row = 0; row < length; row += Host.LIST_ROW_BYTES) {
+      sizes.put(rows.getLong(row) | rows.getLong(row + 8), rows.getLong(row + 16));
+    }
+    if (status != DiskStatus.OK) {
+      sizes.put(key(target.file()), bytes(target)); // the reads will tell
+    } else if (wasReplaced) {
+      nextFile();
+    } else if (bytes(target) > 0 && sizes.get(key(target.file())) != bytes(target)) {
+      target.owner().lost(target.file());
+      nextFile();
+    }
+    giveBack();
+  }
+
+  private static long key(FileId file) {
+    return (long) file.kind().code() << 56 | file.id();
+  }
+
+  // Contents.
+
+  private void read(Target target, long nowNanos) {
+    ByteBuffer window = wal.probe().window();
+    int bytes = (int) Math.min(Math.min(WINDOW_BYTES, window.capacity()), leftBytes(target));
+    if (bytes <= 0) {
+      giveBack();
+      return;
+    }
+    stepAtNanos = nowNanos + pace.pauseNanos(bytes);
+    target.owner().asking(target.file());
+    disk.watch(target.file(), offset, offset + bytes);
+    disk.read(
+        target.file(), offset, window, 0, bytes, (status, _, _) -> judge(target, status, bytes));
+  }
+
+  private void judge(Target target, DiskStatus status, int bytes) {
+    Disk.Change change = disk.endWatch();
+    Finding finding =
+        status == DiskStatus.OK ? find(target, bytes) : new Finding(target.file(), offset);
+    if (change == Disk.Change.REPLACED) {
+      nextFile();
+    } else if (finding == null) {
+      target.owner().goOn();
+      offset += bytes;
+      readBytes += bytes;
+      suspects = false;
+      repairs.scrubbing(readBytes, totalBytes);
+    } else if (change == Disk.Change.WRITTEN || !suspects) {
+      suspects = change == Disk.Change.NONE;
+    } else if (bytes(target) > 0) {
+      target.owner().damaged(finding);
+      target.owner().goOn();
+      suspects = false;
+    }
+    giveBack();
+  }
+
+  private @Nullable Finding find(Target target, int bytes) {
+    ByteBuffer window = wal.probe().window();
+    for (int at = 0; at < bytes; at += Sectors.SECTOR_BYTES) {
+      if (sectors.classify(target.file(), offset + at, window, at) == Sectors.Kind.INVALID) {
+        return new Finding(target.file(), offset + at);
+      }
+    }
+    return target.owner().judge(target.file(), offset, window, bytes);
+  }
+
+  private void giveBack() {
+    isWaitingForDisk = false;
+    wal.probe().giveBack();
+  }
+}

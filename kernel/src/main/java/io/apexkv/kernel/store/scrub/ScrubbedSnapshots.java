@@ -1,0 +1,55 @@
+package io.apexkv.kernel.store.scrub;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.wal.Sectors;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Both snapshot files of each group. Only the newest snapshot must be whole. */
+final class ScrubbedSnapshots implements ScrubbedFiles {
+
+  private final SnapshotFiles files;
+
+  /** Of the newest snapshot when the read began, if that was in the file; else 0. */
+  private long askedSequence;
+
+  ScrubbedSnapshots(SnapshotFiles files) {
+    this.files = files;
+  }
+
+  @Override
+  public List<FileId> files() {
+    return files.all();
+  }
+
+  @Override
+  public long bytes(FileId file) {
+    return files.unspoiledBytes(file);
+  }
+
+  @Override
+  public void asking(FileId file) {
+    askedSequence = files.sequenceIn(file);
+  }
+
+  @Override
+  public @Nullable Finding judge(FileId file, long offset, ByteBuffer window, int length) {
+    if (askedSequence == 0 || askedSequence != files.sequenceIn(file)) {
+      return null;
+    }
+    long end = Math.min(offset + length, files.usedBytes(file));
+    for (int at = 0; offset + at < end; at += Sectors.SECTOR_BYTES) {
+      if (Sectors.sequence(window, at) != askedSequence) {
+        return new Finding(file, offset + at);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void damaged(Finding finding) {
+    files.damaged(finding.file(), finding.offset());
+  }
+}

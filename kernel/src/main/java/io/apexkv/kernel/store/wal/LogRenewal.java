@@ -1,0 +1,118 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.base.Bytes;
+import java.nio.ByteBuffer;
+
+/**
+ * Makes a file of the log empty that holds nothing of use, while the node runs. It writes zeros in
+ * slices, and so needs no room on the disk. Only a lost file is made anew.
+ */
+final class LogRenewal {
+
+  private static final int SLICE_BYTES = 256 << 10;
+
+  private final Disk disk;
+  private final LogReader reader;
+  private final Segments segments;
+  private final int segmentBytes;
+  private final Halt halt;
+
+  private boolean isBusy;
+
+  LogRenewal(Disk disk, LogReader reader, Segments segments, int segmentBytes, Halt halt) {
+    this.disk = disk;
+    this.reader = reader;
+    this.segments = segments;
+    this.segmentBytes = segmentBytes;
+    this.halt = halt;
+  }
+
+  /** Does nothing while another file is renewed. On a full disk, {@code renewed} does not run. */
+  void begin(FileId file, boolean isLost, Runnable renewed) {
+    if (isBusy) {
+      return;
+    }
+    isBusy = true;
+    if (isLost) {
+      remake(file, renewed);
+    } else {
+      wipe(file, 0, renewed);
+    }
+  }
+
+  private void wipe(FileId file, int offset, Runnable renewed) {
+    reader.borrow(
+        () -> {
+          ByteBuffer zeros = reader.window();
+          int bytes = Math.min(Math.min(SLICE_BYTES, zeros.capacity()), segmentBytes - offset);
+          Bytes.zero(zeros, 0, bytes);
+          disk.write(
+              file,
+              offset,
+              zeros,
+              0,
+              bytes,
+              true,
+              (status, ignored, length) -> {
+                reader.end();
+                wiped(file, status, offset + bytes, renewed);
+              });
+        });
+  }
+
+  /** Nothing rests on these writes, so a file that does not take them is replaced. */
+  private void wiped(FileId file, DiskStatus status, int end, Runnable renewed) {
+    if (status != DiskStatus.OK) {
+      remake(file, renewed);
+    } else if (end < segmentBytes) {
+      wipe(file, end, renewed);
+    } else {
+      end(renewed);
+    }
+  }
+
+  private void remake(FileId file, Runnable renewed) {
+    if (!segments.names(file)) {
+      end(renewed);
+      return;
+    }
+    disk.delete(
+        file,
+        (deletion, none, zero) -> {
+          if (deletion == DiskStatus.OK || deletion == DiskStatus.NO_SUCH_FILE) {
+            disk.create(file, segmentBytes, (status, _, _) -> created(file, status, renewed));
+          } else {
+            failed("deleting", file, deletion);
+          }
+        });
+  }
+
+  private void created(FileId file, DiskStatus status, Runnable renewed) {
+    if (status == DiskStatus.OK) {
+      end(renewed);
+    } else if (status == DiskStatus.NO_SPACE) {
+      isBusy = false;
+    } else {
+      failed("creating", file, status);
+    }
+  }
+
+  private void end(Runnable renewed) {
+    isBusy = false;
+    renewed.run();
+  }
+
+  private void failed(String doing, FileId file, DiskStatus status) {
+    halt.halt(
+        HaltReason.DISK_FAILURE,
+        doing
+            + " the damaged log file "
+            + file.id()
+            + " failed with "
+            + status
+            + "; see the device");
+  }
+}
