@@ -6,11 +6,11 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongMap;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.StateWanted;
 import java.util.ArrayList;
@@ -20,6 +20,8 @@ import java.util.List;
  * Follows the replicas that a boot has left with holes, and reports them. Raft asks the peers for
  * the entries. If none come, the peers may have forgotten them, so this asks for a snapshot too.
  *
+ * <p>When all holes are closed, the log's salvage gets rid of the damaged batches.
+ *
  * <p>It needs no timer, because Raft's questions cause a flush each half election timeout.
  */
 final class HoleWatch {
@@ -27,7 +29,7 @@ final class HoleWatch {
   /** A snapshot is much larger than the entries, so they get so many election timeouts first. */
   private static final int ENTRIES_TIMEOUTS = 2;
 
-  private record Place(@Nullable FileId file, long offset) {}
+  private record Place(FileId file, long offset) {}
 
   private static final class Watched {
     final Group group;
@@ -42,6 +44,7 @@ final class HoleWatch {
 
   private final long timeoutNanos;
   private final Groups groups;
+  private final Wal wal;
   private final Transfers transfers;
   private final LostStates states;
   private final Repairs repairs;
@@ -49,12 +52,19 @@ final class HoleWatch {
   /** By group: the first damaged batch with entries of it. */
   private final LongMap<Place> places = new LongMap<>();
 
-  private Place lastLost = new Place(null, 0);
+  private final List<Place> lost = new ArrayList<>();
   private final List<Watched> watched = new ArrayList<>();
 
-  HoleWatch(Timing timing, Groups groups, Transfers transfers, LostStates states, Repairs repairs) {
+  HoleWatch(
+      Timing timing,
+      Groups groups,
+      Wal wal,
+      Transfers transfers,
+      LostStates states,
+      Repairs repairs) {
     timeoutNanos = timing.electionTimeoutNanos();
     this.groups = groups;
+    this.wal = wal;
     this.transfers = transfers;
     this.states = states;
     this.repairs = repairs;
@@ -62,13 +72,13 @@ final class HoleWatch {
 
   /** Recovery steps over a damaged batch. */
   void batchLost(FileId file, long offset) {
-    lastLost = new Place(file, offset);
+    lost.add(new Place(file, offset));
   }
 
   /** That batch had entries of a group. */
   void hadEntriesOf(long group) {
     if (places.get(group) == null) {
-      places.put(group, lastLost);
+      places.put(group, lost.getLast());
     }
   }
 
@@ -79,9 +89,9 @@ final class HoleWatch {
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
       if (view.firstHole() != 0) {
-        Place known = places.get(view.group());
-        Place damage = known == null ? new Place(null, 0) : known;
-        repairs.found(DamagedPart.LOG, view.group(), damage.file, damage.offset);
+        Place damage = places.get(view.group()); // none if the hole is parked
+        FileId file = damage == null ? null : damage.file;
+        repairs.found(DamagedPart.LOG, view.group(), file, damage == null ? 0 : damage.offset);
         watched.add(new Watched(groups.at(place)));
         isLocalHit |= view.group() == Config.LOCAL_GROUP;
       }
@@ -99,6 +109,10 @@ final class HoleWatch {
       } else if (view.group() != Config.LOCAL_GROUP) {
         follow(nowNanos, each, view);
       }
+    }
+    while (watched.isEmpty() && !lost.isEmpty() && !wal.isHeld()) {
+      Place damage = lost.removeFirst();
+      wal.salvage().damaged(damage.file, damage.offset);
     }
   }
 

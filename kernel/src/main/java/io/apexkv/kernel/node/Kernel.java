@@ -231,7 +231,7 @@ public final class Kernel implements Inputs {
     NewEpochs epochs = new NewEpochs(config, groups, maps, outbox);
     Refill refill =
         new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
-    HoleWatch holes = new HoleWatch(config.timing(), groups, transfers, lostStates, repairs);
+    HoleWatch holes = new HoleWatch(config.timing(), groups, wal, transfers, lostStates, repairs);
     healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
     CheckPasses passes = new CheckPasses(config, clock, services, maps);
     scrubs =
@@ -609,6 +609,11 @@ public final class Kernel implements Inputs {
   /** The damage that this node has found and repaired, and its scrubs. */
   public Repairs repairs() {
     return repairs;
+  }
+
+  /** Whether damage has taken entries that a replica needs back. */
+  public boolean hasHoles() {
+    return groups.isAny(view -> view.firstHole() != 0);
   }
 
   /** Why the log waits to be cut; null if it does not. */

@@ -25,7 +25,7 @@ public final class GroupRescue {
         (view.isStalled() ? GroupReport.STALLED : 0)
             | (view.isLoading() ? GroupReport.LOADING : 0)
             | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
-            | (standing.doubt().abstains() ? GroupReport.DAMAGED : 0)
+            | (standing.doubt().abstains() || view.firstHole() != 0 ? GroupReport.DAMAGED : 0)
             | (disk.level() != RoomLevel.ENOUGH ? GroupReport.DISK_FULL : 0)
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
     LastCampaign last = standing.lastCampaign();

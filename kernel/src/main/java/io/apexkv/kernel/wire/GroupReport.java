@@ -37,7 +37,10 @@ public record GroupReport(
   public static final int DISK_FULL = 8;
   public static final int DISK_HANGS = 16;
 
-  /** The doubt comes from a damaged log, so the replica neither votes nor campaigns. */
+  /**
+   * The doubt comes from a damaged log, so the replica neither votes nor campaigns. Or the log has
+   * holes, so it does not campaign.
+   */
   public static final int DAMAGED = 32;
 
   /** Added to a server's id in REFOUND: it is not lost, but has reported {@link #DAMAGED}. */

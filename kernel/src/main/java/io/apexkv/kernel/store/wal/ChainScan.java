@@ -49,6 +49,13 @@ final class ChainScan {
     }
   }
 
+  /** Reads on behind a damaged batch that {@link HoleScan} has stepped over. */
+  void resume() {
+    segment = replay.last().segment;
+    offset = replay.last().end();
+    begin();
+  }
+
   /** The segment in which the log ends. */
   long segment() {
     return segment;

@@ -60,7 +60,9 @@ final class HoleScan {
   }
 
   private void search(int offset) {
-    if (offset < window.segmentBytes()) {
+    if (window.isLost(files.file(segment))) {
+      otherwise.run();
+    } else if (offset < window.segmentBytes()) {
       window.read(files.file(segment), offset, this::findLaterSector);
     } else if (segment < files.last()) {
       segment++;

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * Reads the log at a boot, from its first segment to the end of its last one, and finds its {@link
- * LogEnd}. It believes a {@link Loss} only when a second read ends with the same batch.
+ * LogEnd}. It believes a {@link Loss} only when a second read ends with the same batch, and when
+ * {@link HoleScan} cannot step over it.
  */
 final class LogScan {
 
@@ -60,7 +61,8 @@ final class LogScan {
   private void judge(TailScan tail) {
     Loss loss = tail.loss() == null ? missingEnd() : tail.loss();
     if (suspected != null && loss != null && suspectedBehind == replay.last().sequence) {
-      tail.finish(() -> end(tail, loss));
+      Runnable lost = () -> tail.finish(() -> end(tail, loss));
+      new HoleScan(window, sectors, files, replay, this::steppedOver, lost).begin();
       return;
     }
     if (suspected != null) {
@@ -73,6 +75,11 @@ final class LogScan {
     } else {
       chain.begin();
     }
+  }
+
+  private void steppedOver() {
+    suspected = null;
+    chain.resume();
   }
 
   /** A sector that verifies tells more about a loss than its absence, so this comes after them. */

@@ -66,7 +66,11 @@ public final class VerifyCommand extends ApexCommand {
     } else {
       print(check, screen);
     }
-    boolean isFine = check.damages().isEmpty() && refusal(check) == null && check.loss() == null;
+    boolean isFine =
+        check.damages().isEmpty()
+            && refusal(check) == null
+            && check.loss() == null
+            && !check.hasHoles();
     return isFine ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -120,6 +124,11 @@ public final class VerifyCommand extends ApexCommand {
           + check.loss()
           + ". It would not vote until leaders have sent it what is missing. Without a healthy"
           + " majority, only 'apex refound' goes on, and may lose writes.";
+    }
+    if (check.hasHoles()) {
+      return screen.paint(Style.BAD, node + " would start with holes in its log: ")
+          + "it would get the lost entries from its peers. If none has them, their groups stop"
+          + " until 'apex refound', which may lose writes.";
     }
     if (!check.damages().isEmpty()) {
       return node

@@ -40,6 +40,7 @@ public final class DirectoryCheck {
   private long entries;
   private @Nullable String refusal;
   private @Nullable String loss;
+  private boolean hasHoles;
 
   private DirectoryCheck(StoppedFiles files) {
     this.files = files;
@@ -87,6 +88,11 @@ public final class DirectoryCheck {
     return loss;
   }
 
+  /** Whether its log lacks entries that peers would have to send. */
+  public boolean hasHoles() {
+    return hasHoles;
+  }
+
   private void run() {
     SuperblockFiles found = files.superblock();
     damages.addAll(found.damages());
@@ -105,6 +111,7 @@ public final class DirectoryCheck {
     DryBoot.Outcome atBoot = DryBoot.of(files, newest);
     refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
     loss = atBoot.loss();
+    hasHoles = atBoot.hasHoles();
   }
 
   private void checkLog(Superblock newest) {

@@ -32,8 +32,9 @@ final class DryBoot {
    *
    * @param refusal why the node would halt, or null if it would serve
    * @param loss why its replicas would be in doubt from damage, or null if they would not
+   * @param hasHoles whether it would need entries from its peers
    */
-  record Outcome(@Nullable String refusal, @Nullable String loss) {}
+  record Outcome(@Nullable String refusal, @Nullable String loss, boolean hasHoles) {}
 
   private DryBoot() {}
 
@@ -55,7 +56,7 @@ final class DryBoot {
     }
     Loss loss = kernel.logLoss();
     String earlier = superblock.has(Superblock.DAMAGED) ? "its log was cut after damage" : null;
-    return new Outcome(host.halted(), loss == null ? earlier : loss.sentence());
+    return new Outcome(host.halted(), loss == null ? earlier : loss.sentence(), kernel.hasHoles());
   }
 
   /** What a node needs at least to recover from these files. */

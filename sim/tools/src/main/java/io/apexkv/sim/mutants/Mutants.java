@@ -25,6 +25,7 @@ public final class Mutants {
               RingMutants.ALL,
               TransferMutants.ALL,
               LossMutants.ALL,
+              HoleMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,
