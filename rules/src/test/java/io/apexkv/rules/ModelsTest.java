@@ -45,14 +45,13 @@ class ModelsTest {
     check(DOUBT, 0, "No error has been found", "Unsafe = TRUE", "MaxCrashes = 1", "MaxDamages = 0");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"InDoubt", "Forget"})
-  void withoutOneOfTheRulesALeaderLacksACommittedEntry(String rule) throws Exception {
-    check(DOUBT, VIOLATED, "LeaderCompleteness is violated", rule + " = FALSE");
+  @Test
+  void aLeaderThatForgetsNothingCommitsWhatALaterOneLacks() throws Exception {
+    check(DOUBT, VIOLATED, "LeaderCompleteness is violated", "Forget = FALSE");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Abstain", "NoteFirst"})
+  @ValueSource(strings = {"InDoubt", "Abstain", "NoteFirst"})
   void withoutOneOfTheRulesOfDamageALeaderLacksTheOnlyEntry(String rule) throws Exception {
     String says = "LeaderCompleteness is violated";
     check(DOUBT, VIOLATED, says, rule + " = FALSE", "MaxLog = 1", "MaxDamages = 3");

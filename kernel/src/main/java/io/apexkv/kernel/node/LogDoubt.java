@@ -32,6 +32,9 @@ final class LogDoubt {
   /** Up to which the log of group 0 was known to be committed at the boot. */
   private long mapCommitIndex;
 
+  /** Whether a boot may still find the replicas in doubt from damage. */
+  private boolean isDamaged;
+
   /** When each replica in doubt last had a leader. */
   private long ledNanos;
 
@@ -54,7 +57,8 @@ final class LogDoubt {
       mapCommitIndex = mapCommitIndex(ofMap.view());
       ofMap.recovery().committed(mapCommitIndex);
     }
-    if (wal.isDamaged()) {
+    isDamaged = wal.isDamaged();
+    if (isDamaged) {
       Loss loss = wal.loss();
       repairs.found(
           DamagedPart.LOG, 0, loss == null ? null : loss.file(), loss == null ? 0 : loss.offset());
@@ -74,8 +78,11 @@ final class LogDoubt {
 
   /** Part of each flush, before the log is staged. */
   void flush(long nowNanos) {
-    if (!wal.isDamaged()) {
+    if (!isDamaged) {
       return;
+    }
+    if (!repairs.isOpen(DamagedPart.LOG, 0)) {
+      repairs.found(DamagedPart.LOG, 0, null, 0); // a scrub has repaired the same file
     }
     boolean isAnyInDoubt = groups.isAny(GroupView::isInDoubt);
     if (wal.awaitsCut() && (!isAnyInDoubt || groups.isAny(LogDoubt::canBeRefilled))) {
@@ -84,8 +91,10 @@ final class LogDoubt {
     } else if (!isAnyInDoubt
         && !wal.isHeld()
         && wal.idle()) { // so the disk has all that was staged
-      wal.notes().endDamage();
-      repairs.repaired(DamagedPart.LOG, 0);
+      isDamaged = !wal.notes().endDamage();
+      if (!isDamaged) {
+        repairs.repaired(DamagedPart.LOG, 0);
+      }
     } else if (!groups.isAny(view -> view.isInDoubt() && view.leaderReplica() == 0)) {
       ledNanos = nowNanos;
     } else if (nowNanos - ledNanos >= stuckNanos) {

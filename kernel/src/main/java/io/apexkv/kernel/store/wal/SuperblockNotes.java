@@ -28,6 +28,9 @@ public final class SuperblockNotes {
   /** The version of the superblock with the last change of {@link #hasLostCopies}. */
   private long copiesVersion;
 
+  /** The version of the superblock that ends the doubt from damage. */
+  private long healedVersion;
+
   SuperblockNotes(SuperblockStore store) {
     this.store = store;
   }
@@ -213,9 +216,12 @@ public final class SuperblockNotes {
     return store.current().has(Superblock.DAMAGED);
   }
 
-  /** All groups have those entries again, on disk. */
-  public void endDamage() {
-    store.write(store.current().without(Superblock.DAMAGED));
+  /** All groups have those entries again, on disk. Returns whether the superblock says so yet. */
+  public boolean endDamage() {
+    if (wasCut()) {
+      healedVersion = store.write(store.current().without(Superblock.DAMAGED));
+    }
+    return store.durableVersion() >= healedVersion;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.apexkv.cli.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
@@ -53,6 +54,19 @@ final class GroupStoryTest {
             + " writes. Start server 3 again. If that is impossible, 'apex refound' goes on, and"
             + " may lose writes.",
         new GroupStory(said, MAP, Map.of(1, List.of(2), 2, List.of(1)), List.of(1)).whyNoLeader());
+  }
+
+  @Test
+  void allVotersTogetherElectAfterCrashesButNotAfterDamage() {
+    assertTrue(twoOfThreeHave(GroupReport.IN_DOUBT).canElectWithout(List.of(), MAP));
+    int damaged = GroupReport.IN_DOUBT | GroupReport.DAMAGED;
+    assertFalse(twoOfThreeHave(damaged).canElectWithout(List.of(), MAP));
+  }
+
+  private static Testimony twoOfThreeHave(int troubles) {
+    return new Testimony(
+        1,
+        Map.of(1, report(1, 0, 0, troubles), 2, report(2, 0, 0, troubles), 3, report(3, 0, 0, 0)));
   }
 
   @Test
