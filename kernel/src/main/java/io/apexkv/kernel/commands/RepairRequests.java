@@ -1,5 +1,6 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -9,26 +10,38 @@ import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Answers GET_REPAIRS, also while the node recovers: that is when it finds most damage. */
+/**
+ * Answers GET_REPAIRS and SCRUB. The first works while the node recovers, and finds most damage.
+ */
 public final class RepairRequests implements CommandHandler {
 
+  private final Lifecycle life;
   private final Answers answers;
   private final Repairs repairs;
+  private final Runnable beginScrub;
 
-  public RepairRequests(Answers answers, Repairs repairs) {
+  public RepairRequests(Lifecycle life, Answers answers, Repairs repairs, Runnable beginScrub) {
+    this.life = life;
+    this.beginScrub = beginScrub;
     this.answers = answers;
     this.repairs = repairs;
   }
 
   @Override
   public boolean handle(Request request, ByteBuffer frame, int offset, int length) {
-    if (request.command != ClientCommand.GET_REPAIRS) {
+    boolean isScrub = request.command == ClientCommand.SCRUB;
+    if (!isScrub && request.command != ClientCommand.GET_REPAIRS) {
       return false;
     }
     if (length != ClientFrame.HEADER_BYTES) {
       answers.error(request, Descriptions.unwantedPayload(length));
+    } else if (isScrub && !life.isServing()) {
+      answers.error(request, life.refusal());
     } else {
       answers.whole(request, ClientAnswer.REPAIRS, repairs.report(List.of()).encode());
+      if (isScrub) {
+        beginScrub.run();
+      }
     }
     return true;
   }

@@ -11,7 +11,7 @@
  *   BackupRequests     SAVE_SNAPSHOT, FETCH_SNAPSHOT
  *   ClusterRequests    GET_MAP, GET_CLAIM, CHANGE_MAP, TRANSFER_LEADER
  *   RescueRequests     GET_GROUP, REFOUND
- *   RepairRequests     GET_REPAIRS
+ *   RepairRequests     GET_REPAIRS, SCRUB
  * </pre>
  *
  * <p>Words:

@@ -76,5 +76,8 @@ public final class ClientCommand {
   /** Asks a node about its damage, repairs and scrubs. */
   public static final int GET_REPAIRS = 0x47;
 
+  /** Asks a node to read and check all of its files now. */
+  public static final int SCRUB = 0x48;
+
   private ClientCommand() {}
 }

@@ -16,6 +16,7 @@ import io.apexkv.cli.local.DownCommand;
 import io.apexkv.cli.local.KillCommand;
 import io.apexkv.cli.local.LogsCommand;
 import io.apexkv.cli.local.RestartCommand;
+import io.apexkv.cli.local.ScrubCommand;
 import io.apexkv.cli.local.TransferCommand;
 import io.apexkv.cli.local.UpCommand;
 import io.apexkv.cli.node.FormatCommand;
@@ -145,6 +146,7 @@ public final class Main {
           ExportCommand.class,
           ImportCommand.class,
           MigrateCommand.class,
+          ScrubCommand.class,
           VerifyCommand.class,
           ReadmitCommand.class,
           InspectCommand.class,

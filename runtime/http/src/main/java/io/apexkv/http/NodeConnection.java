@@ -135,6 +135,11 @@ public final class NodeConnection implements AutoCloseable {
     return repairsIn(ask(ClientCommand.GET_REPAIRS));
   }
 
+  /** Begins a scrub: the next one that the node ends. Returns the report of this moment. */
+  public RepairReport scrub() throws IOException {
+    return repairsIn(ask(ClientCommand.SCRUB));
+  }
+
   private static RepairReport repairsIn(AnswerFrame answer) throws ProtocolException {
     RepairReport report =
         answer.code() == ClientAnswer.REPAIRS ? RepairReport.decode(answer.payload()) : null;

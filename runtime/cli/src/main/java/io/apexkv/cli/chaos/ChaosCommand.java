@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
           + " in turn. No request may fail, and each server must end with its share of the"
           + " replicas.",
       "",
+      "With --disks it flips, zeroes and swaps sectors, and cuts and deletes files, on running and"
+          + " on killed nodes. Each damage must heal before the next one, without an operator.",
+      "",
       "With --servers it writes to a cluster that runs already, and you break it: kill, pause and"
           + " restart nodes as you like. At the end it verifies every acknowledged write. Ctrl-C"
           + " ends it early, with a verdict."
@@ -52,6 +55,7 @@ import picocli.CommandLine.Option;
       "  ./apex chaos --seconds 600 --history long.jsonl && ./apex check long.jsonl",
       "  ./apex chaos --nodes 5 --seed 7 --json",
       "  ./apex chaos --membership --seconds 300",
+      "  ./apex chaos --disks --seconds 300",
       "  ./apex chaos --servers 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003",
       "  ./apex chaos --seconds 20 --client-bug retry-under-new-session    must fail"
     })
@@ -64,7 +68,7 @@ public final class ChaosCommand extends ApexCommand {
 
   /** Options that are only for a cluster that this command starts. */
   private static final List<String> OF_OWN_CLUSTER =
-      List.of("--nodes", "--keep", "--client-bug", "--membership");
+      List.of("--nodes", "--keep", "--client-bug", "--membership", "--disks");
 
   private static final int MOST_SECONDS = 3600;
   private static final int MOST_RATE = 5_000;
@@ -83,6 +87,9 @@ public final class ChaosCommand extends ApexCommand {
       names = "--membership",
       description = "Changes the servers instead of killing leaders. All clients use sessions.")
   private boolean membership;
+
+  @Option(names = "--disks", description = "Damages the nodes' files instead of killing leaders.")
+  private boolean disks;
 
   @Option(
       names = "--seconds",
@@ -177,6 +184,9 @@ public final class ChaosCommand extends ApexCommand {
       return witness(new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, null), screen);
     }
     ChaosPlan plan = new ChaosPlan(seconds, nodes, keys, clients, rate, drawn, bug);
+    if (disks) {
+      return damageDisks(plan, screen);
+    }
     if (membership) {
       return changeServers(plan, screen);
     }
@@ -206,6 +216,25 @@ public final class ChaosCommand extends ApexCommand {
             .runShown(
                 screen, new MembershipRun(plan, directory)::run, one -> wipes(one.problems()));
     MembershipReport report = new MembershipReport(result, directory);
+    if (json) {
+      screen.say(report.json());
+    } else {
+      report.print(screen);
+    }
+    return result.problems().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private int damageDisks(ChaosPlan plan, Screen screen) throws IOException, InterruptedException {
+    if (bug != null || membership) {
+      throw new UserMistake(
+          "--disks does not go with " + (membership ? "--membership." : "--client-bug."),
+          "Leave out one of the two.");
+    }
+    RunDirectory directory = RunDirectory.make("chaos", dir, history, plan.diskBytes());
+    DiskResult result =
+        new OwnCluster(directory, nodes, DiskRun.GROUPS)
+            .runShown(screen, new DiskRun(plan, directory)::run, one -> wipes(one.problems()));
+    DiskReport report = new DiskReport(result, directory);
     if (json) {
       screen.say(report.json());
     } else {

@@ -41,7 +41,7 @@ record ChaosMinimum(int leaderKills, int pauses, long operations, int keys) {
     return missed;
   }
 
-  private static void miss(List<String> missed, long found, long floor, String what) {
+  static void miss(List<String> missed, long found, long floor, String what) {
     if (found < floor) {
       missed.add(String.format(Locale.ROOT, "%,d %s, the floor is %,d", found, what, floor));
     }

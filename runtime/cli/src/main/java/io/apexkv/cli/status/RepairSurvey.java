@@ -83,7 +83,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
           List<OpenDamage> others =
               report.damages().stream().filter(damage -> !damage.isStuck()).toList();
           if (!others.isEmpty()) {
-            troubles.add(subject + " repairs damage in " + places(others));
+            troubles.add(subject + " is repairing damage in " + places(others));
           }
           if (!stuck.isEmpty()) {
             troubles.add(subject + " can't repair " + places(stuck) + ": " + advice(stuck, noun));

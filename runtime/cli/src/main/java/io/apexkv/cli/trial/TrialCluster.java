@@ -138,6 +138,11 @@ public final class TrialCluster implements AutoCloseable {
     return files.root();
   }
 
+  /** The data directory of a node. */
+  public Path data(int node) {
+    return files.data(node);
+  }
+
   /** Starts a node that never ran or was killed; one that fell stays as it is, for all to see. */
   public synchronized void start(int node) throws IOException {
     Member member = members.get(node - 1);

@@ -35,6 +35,8 @@ class ChaosCommandTest {
   void optionsOfAClusterOfItsOwnDoNotGoWithServers() {
     refused("--nodes is for a cluster that", "--servers", "127.0.0.1:1", "--nodes", "3");
     refused("--keep is for a cluster that", "--servers", "127.0.0.1:1", "--keep");
+    refused("--disks is for a cluster that", "--servers", "127.0.0.1:1", "--disks");
+    refused("--disks does not go with --membership.", "--disks", "--membership");
     refused("'nonsense' is not an address", "--servers", "nonsense");
     refused("--seconds is 0, expected 1 to 3600.", "--servers", "h:1", "--seconds", "0");
   }

@@ -9,9 +9,14 @@ import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.client.ApexClient;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.server.disk.FileNames;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +42,7 @@ class BackupEndToEndTest extends LocalClusterFixture {
     String file = directory.resolve("monday.backup").toString();
     on("old", "up", "--ports", Ports.someFree(3).toString(), "--groups", "3").ended(0);
     leadersMove();
+    aScrubRepairs();
     long version = saveUnderLoad(file);
     refused(64, "never overwrites", on("old", "backup", file));
     refused(64, "has the data of a cluster", on("old", "restore", file));
@@ -81,6 +87,18 @@ class BackupEndToEndTest extends LocalClusterFixture {
     assertEquals(4, json.split("\"leader\":1,\"done\":true", -1).length, json);
   }
 
+  /** So is {@code apex scrub}. */
+  private void aScrubRepairs() throws IOException {
+    refused(64, "there is no node 4", on("old", "scrub", "4"));
+    Path superblock = files("old").data(2).resolve(FileNames.of(Superblock.FILE));
+    try (FileChannel file = FileChannel.open(superblock, StandardOpenOption.WRITE)) {
+      file.truncate(Superblock.FILE_BYTES - Sectors.BLOCK_BYTES);
+    }
+    String said = on("old", "scrub", "--wait").ended(0).out();
+    assertTrue(said.matches("(node .: read .*\\R){3}"), said);
+    on("old", "status").printed("node 2 has repaired 1 damage").printed("last scrub: ");
+  }
+
   /** Returns the version of the first key. */
   private long saveUnderLoad(String file) throws Exception {
     try (ApexClient client = connect("old")) {
@@ -106,6 +124,7 @@ class BackupEndToEndTest extends LocalClusterFixture {
   private void aMinorityGivesNoBackup() throws IOException {
     refused(1, "no new leader within 1 s", on("old", "transfer", "--to", "1", "--timeout", "1"));
     on("old", "kill", "2").ended(0);
+    on("old", "scrub", "2").ended(1).printed("node 2: not scrubbed: it does not answer");
     String file = directory.resolve("tuesday").toString();
     String last = cluster("old").address(3);
     refused(

@@ -66,7 +66,7 @@ class RepairSurveyTest {
     assertEquals(
         List.of(
             "degraded: 3 of 3 nodes serving; every key can still be read and written",
-            "node 2 repairs damage in its log (wal-0000000000000002), found 3s ago"),
+            "node 2 is repairing damage in its log (wal-0000000000000002), found 3s ago"),
         remarks(cluster(1), INTACT, damaged(false)));
   }
 

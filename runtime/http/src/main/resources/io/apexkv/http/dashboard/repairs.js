@@ -21,7 +21,7 @@ export function troubles(state, node) {
   const others = damages.filter((damage) => !damage.stuck);
   const lags = state.repairs.some((repairs) => repairs.laggingPeers.includes(node.node));
   return [
-    others.length > 0 && element("p", "warning", `It repairs damage in ${places(others)}.`),
+    others.length > 0 && element("p", "warning", `It is repairing damage in ${places(others)}.`),
     stuck.length > 0 &&
       element("p", "bad", `It can't repair ${places(stuck)}. Start the nodes that are down, and see "apex explain".`),
     lags && element("p", "warning", "It can't keep up with its leader. Check its disk and link."),

@@ -41,7 +41,8 @@ final class Inspector extends SimClient {
     GET_CLAIM(ClientCommand.GET_CLAIM, ClientAnswer.CLAIM),
     GET_GROUP(ClientCommand.GET_GROUP, ClientAnswer.GROUP),
     GET_KEYSPACES(ClientCommand.GET_KEYSPACES, ClientAnswer.KEYSPACES),
-    GET_REPAIRS(ClientCommand.GET_REPAIRS, ClientAnswer.REPAIRS);
+    GET_REPAIRS(ClientCommand.GET_REPAIRS, ClientAnswer.REPAIRS),
+    SCRUB(ClientCommand.SCRUB, ClientAnswer.REPAIRS);
 
     final int command;
     final int answer;
@@ -148,7 +149,7 @@ final class Inspector extends SimClient {
       case GET_CLAIM -> objection(node, Claim.decode(answer, PAYLOAD, bytes), after);
       case GET_GROUP -> objection(GroupReport.decode(answer, PAYLOAD, bytes), before, after);
       case GET_KEYSPACES -> objection(KeyspaceCodec.decodeReport(answer, PAYLOAD, bytes));
-      case GET_REPAIRS -> objection(RepairReport.decode(answer.slice(PAYLOAD, bytes)));
+      case GET_REPAIRS, SCRUB -> objection(RepairReport.decode(answer.slice(PAYLOAD, bytes)));
     };
   }
 

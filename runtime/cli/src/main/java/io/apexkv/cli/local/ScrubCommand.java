@@ -1,0 +1,195 @@
+package io.apexkv.cli.local;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.process.DirOption;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.NodeScrub;
+import io.apexkv.cli.status.NodeView;
+import io.apexkv.cli.status.Reachable;
+import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.status.ServersOption;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Paragraph;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.kernel.RepairReport;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex scrub}: lets running nodes check their files now. */
+@Command(
+    name = "scrub",
+    description = {
+      "Lets running nodes read and check all their files now, and repair what is damaged.",
+      "Each node also does this by itself, once a day. It serves meanwhile. For a stopped node, see"
+          + " 'apex verify'."
+    },
+    sortOptions = false,
+    exitCodeList = {
+      "0:Every node has begun. With --wait: every node has ended, and no damage is left.",
+      "1:A node did not begin, or stopped answering. Or it can't repair a damage.",
+      "3:No node answers.",
+      ExitCodes.WRONG_USE_TEXT
+    },
+    footer = {"  ./apex scrub --wait", "  ./apex scrub 2 --servers 10.0.0.1:7001 --json"})
+public final class ScrubCommand extends ApexCommand {
+
+  private static final long LOOK_MILLIS = 100;
+
+  @Parameters(paramLabel = "NODE", description = "Numbers of nodes. Default: all.")
+  private List<Integer> chosen = List.of();
+
+  @Option(
+      names = "--wait",
+      description = "Waits for the scrubs, and for the repairs. After Ctrl-C the nodes go on.")
+  private boolean wait;
+
+  @Mixin private ServersOption servers;
+
+  @Option(names = "--json", description = "Writes one JSON object.")
+  private boolean json;
+
+  @Mixin private DirOption dir;
+
+  /** By node. Each node is in one of the two. */
+  private final SortedMap<Integer, NodeScrub> scrubs = new TreeMap<>();
+
+  private final SortedMap<Integer, String> failures = new TreeMap<>();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<NodeView> nodes = nodes();
+    Screen screen = Screen.of(spec);
+    try (ProgressLine progress = new ProgressLine(screen)) {
+      nodes.forEach(this::begin);
+      while (wait && !scrubs.values().stream().allMatch(ScrubCommand::isOver)) {
+        TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        refresh();
+        show(progress);
+      }
+    } finally {
+      for (NodeScrub scrub : scrubs.values()) {
+        scrub.close();
+      }
+    }
+    SortedMap<Integer, RepairReport> reports = new TreeMap<>();
+    scrubs.forEach((node, scrub) -> reports.put(node, scrub.report()));
+    tell(nodes.stream().map(NodeView::node).toList(), new RepairSurvey(reports), screen);
+    boolean isDamaged = wait && reports.values().stream().anyMatch(report -> report.open() > 0);
+    return failures.isEmpty() && !isDamaged ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private List<NodeView> nodes() throws IOException {
+    ClusterView view = servers.reach(dir).view();
+    if (view == null) {
+      throw new UserMistake(Reachable.CANNOT_CONNECT, "the nodes stopped answering.", "Try again.");
+    }
+    List<NodeView> all = view.nodes().stream().filter(node -> view.expects(node.node())).toList();
+    for (int node : chosen) {
+      if (!view.expects(node)) {
+        String known = Amounts.numbered("node", all.stream().map(NodeView::node).toList());
+        throw new UserMistake(
+            "there is no node " + node + "; the cluster has " + known + ".",
+            "Give one of these, or none for all.");
+      }
+    }
+    return all.stream().filter(node -> chosen.isEmpty() || chosen.contains(node.node())).toList();
+  }
+
+  private void begin(NodeView node) {
+    if (node.description() == null) {
+      failures.put(node.node(), "it does not answer; see 'apex status'");
+      return;
+    }
+    try {
+      scrubs.put(node.node(), NodeScrub.begin(node.address()));
+    } catch (IOException refused) {
+      String reason = String.valueOf(refused.getMessage());
+      boolean isOld = reason.startsWith("UNSUPPORTED");
+      failures.put(node.node(), isOld ? "its release has no scrub; upgrade it" : reason);
+    }
+  }
+
+  private static boolean isOver(NodeScrub scrub) {
+    return scrub.hasEnded()
+        && scrub.report().damages().stream().allMatch(RepairReport.OpenDamage::isStuck);
+  }
+
+  private void refresh() throws IOException {
+    for (Map.Entry<Integer, NodeScrub> node : Map.copyOf(scrubs).entrySet()) {
+      try {
+        node.getValue().refresh();
+      } catch (IOException gone) {
+        node.getValue().close();
+        scrubs.remove(node.getKey());
+        failures.put(node.getKey(), "it stopped answering; see 'apex status'");
+      }
+    }
+  }
+
+  private void show(ProgressLine progress) {
+    long readBytes = 0;
+    long totalBytes = 0;
+    long open = 0;
+    for (NodeScrub scrub : scrubs.values()) {
+      readBytes += scrub.report().scrubs().readBytes();
+      totalBytes += scrub.report().scrubs().totalBytes();
+      open += scrub.report().open();
+    }
+    String repairing = open == 0 ? "" : ", repairing " + Amounts.count(open, "damage");
+    String read = Amounts.bytes(readBytes) + " of " + Amounts.bytes(totalBytes);
+    progress.showBar(readBytes, Math.max(1, totalBytes), read + repairing);
+  }
+
+  private void tell(List<Integer> nodes, RepairSurvey survey, Screen screen) {
+    if (json) {
+      List<Facts> facts = nodes.stream().map(node -> survey.addTo(facts(node), node)).toList();
+      screen.say(new Facts().add("nodes", facts).json());
+      return;
+    }
+    List<String> lines = new ArrayList<>();
+    nodes.forEach(node -> lines.add("node " + node + ": " + result(node)));
+    lines.addAll(survey.troubles("node"));
+    if (!wait && !scrubs.isEmpty()) {
+      lines.add("'apex status' shows how far they are, and what they find.");
+    }
+    lines.forEach(line -> Paragraph.lines(line, TerminalWidth.of(screen)).forEach(screen::say));
+  }
+
+  private Facts facts(int node) {
+    NodeScrub scrub = scrubs.get(node);
+    Facts facts = new Facts().add("node", node);
+    return scrub == null
+        ? facts.add("problem", result(node))
+        : facts.add("ended", scrub.hasEnded()).add("foundNow", scrub.found());
+  }
+
+  private String result(int node) {
+    NodeScrub scrub = scrubs.get(node);
+    if (scrub == null) {
+      return "not scrubbed: " + failures.get(node);
+    }
+    if (!wait) {
+      return "scrub begun";
+    }
+    String read = "read " + Amounts.bytes(scrub.report().scrubs().readBytes()) + ", ";
+    if (scrub.report().open() > 0) {
+      return read + Amounts.count(scrub.report().open(), "damage") + " left";
+    }
+    return read
+        + (scrub.found() == 0 ? "no damage" : "repaired " + Amounts.count(scrub.found(), "damage"));
+  }
+}
