@@ -36,10 +36,15 @@ public final class DigestingEngines implements EngineFactory {
 
   /** The digest of a group's keys and values. */
   public long digest(long group) {
+    return engine(group).digest();
+  }
+
+  /** The engine that was made last for a group. */
+  public DigestingEngine engine(long group) {
     DigestingEngine engine = engines.get(group);
     if (engine == null) {
       throw new InvariantViolation("group " + group + " has an engine");
     }
-    return engine.digest();
+    return engine;
   }
 }

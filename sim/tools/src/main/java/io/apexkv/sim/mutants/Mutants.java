@@ -26,6 +26,7 @@ public final class Mutants {
               TransferMutants.ALL,
               LossMutants.ALL,
               HoleMutants.ALL,
+              ScrubMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,

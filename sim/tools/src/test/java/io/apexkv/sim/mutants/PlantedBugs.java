@@ -238,6 +238,9 @@ final class PlantedBugs {
   static final List<Edit> KEEPS_NO_POSITION =
       edit("store.wal.LogCut", "skipping(skippedBlocks)", "skipping(0)");
 
+  static final List<Edit> STAYS_IN_A_SPOILED_FILE =
+      edit("node.LogMending", "wal.leaveSpoiledFile();", "");
+
   static final List<Edit> ASKS_NO_GOSSIP =
       edit("node.ServerLiveness", " && !gossip.mayBeAlive(server)", "");
 

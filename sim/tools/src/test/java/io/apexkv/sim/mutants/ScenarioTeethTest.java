@@ -3,6 +3,7 @@ package io.apexkv.sim.mutants;
 import static io.apexkv.sim.mutants.PlantedBugs.*;
 import static io.apexkv.sim.mutants.PlantedBugs.GIVES_UP_WITHOUT_A_SUCCESSOR;
 import static io.apexkv.sim.mutants.PlantedBugs.HAND_OVER_HOLDS_NOTHING;
+import static io.apexkv.sim.mutants.PlantedBugs.STAYS_IN_A_SPOILED_FILE;
 import static io.apexkv.sim.mutants.PlantedBugs.TAKES_OVER_WITHOUT_CONSENT;
 import static io.apexkv.sim.mutants.PlantedBugs.WAITS_FOR_A_DEAD_LEADER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -126,6 +127,7 @@ class ScenarioTeethTest {
         told("term-outlives-its-replica", DROPS_WITH_AN_UNSAVED_TERM, "node 3 is in term 1"),
         told("majority-is-lost-for-good", HEARS_GONE_SERVERS, "node 1 is not down"),
         checked("keys-expire-in-a-downtime", ofMutant(200), "time-to-live"),
+        told("scrub-heals-a-running-node", STAYS_IN_A_SPOILED_FILE, "never reported"),
         checked("everything-at-once", ofMutant(101), "durability"));
   }
 

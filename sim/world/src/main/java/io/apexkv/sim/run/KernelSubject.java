@@ -8,6 +8,7 @@ import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
+import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
@@ -98,6 +99,17 @@ public final class KernelSubject implements Subject {
   @Override
   public List<StoredWrite> writes() {
     return observed.writes();
+  }
+
+  @Override
+  public boolean alterItem() {
+    ValueRef item = new ValueRef();
+    if (!engines.engine(1).lastBefore(ByteBuffer.allocate(0), 0, 0, item) || item.length() == 0) {
+      return false;
+    }
+    int last = item.offset() + item.length() - 1;
+    item.buffer().put(last, (byte) (item.buffer().get(last) ^ 1));
+    return true;
   }
 
   @Override

@@ -38,7 +38,7 @@ final class Processes {
         turn(who, false);
       }
       case POWER_OFF -> turn(who, false);
-      case PAUSE, RESUME -> refuse(words, who, down, "nodes that run");
+      case PAUSE, RESUME, ALTER -> refuse(words, who, down, "nodes that run");
       case CORRUPT -> {
         refuse(words, who, up, "nodes that are down");
         damage(who);

@@ -14,6 +14,7 @@ import io.apexkv.sim.plan.Harm;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.world.Administrator;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -215,6 +216,12 @@ final class ScriptRun {
       case POWER_OFF -> world.operator().losePower(node);
       case PAUSE -> world.operator().pause(node);
       case RESUME -> world.operator().resume(node);
+      case ALTER -> {
+        Subject subject = world.node(node).subject();
+        if (subject == null || !subject.alterItem()) {
+          disappoint("node " + node + " has no value to alter");
+        }
+      }
       case CORRUPT -> {
         PlannedDamage flip = new PlannedDamage(Harm.FLIPPED, Site.LAST_BATCH);
         if (!stage.isDown(node) || !world.wounds().strike(world.node(node), flip)) {

@@ -18,7 +18,8 @@ sealed interface Step {
     POWER_OFF,
     PAUSE,
     RESUME,
-    CORRUPT
+    CORRUPT,
+    ALTER
   }
 
   /** {@code start WHO} and so on. */

@@ -23,6 +23,7 @@ final class StepReader {
           "resume",
           "corrupt",
           "damage",
+          "alter",
           "name",
           "given",
           "cut",
@@ -90,6 +91,7 @@ final class StepReader {
       case "start", "stop", "kill", "power-off", "pause", "resume" -> deed(words);
       case "corrupt" -> words.take("log") ? corruptLog(words) : frames(words);
       case "damage" -> damage(words);
+      case "alter" -> toNodes(Step.Deed.ALTER, words);
       case "name" -> name(words);
       case "given" -> given(words);
       case "cut" -> cut(words);

@@ -34,6 +34,11 @@ public interface Subject {
     return List.of();
   }
 
+  /** Flips a bit of the last value of group 1, in memory alone; false if there is no such value. */
+  default boolean alterItem() {
+    return false;
+  }
+
   /** What its gossip says of the servers. */
   default List<Opinion> opinions() {
     return List.of();

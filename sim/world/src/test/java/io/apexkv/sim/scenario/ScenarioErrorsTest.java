@@ -67,7 +67,8 @@ class ScenarioErrorsTest {
             + " whole node",
         "corrupt disk|found 'disk', expected kinds of frames: frames, pre-vote, pre-vote-answer,"
             + " vote, vote-answer, append, append-answer, heartbeat, heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer, report",
+            + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
+            + " want-entries, wanted-entries",
         "name leader = 1|found 'leader', expected a name of small letters that has no other"
             + " meaning",
         "name old 1|found '1', expected '='",
@@ -81,11 +82,13 @@ class ScenarioErrorsTest {
         "drop|found the end of the line, expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer, report",
+            + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
+            + " want-entries, wanted-entries",
         "hold append,forward|found 'append,forward', expected kinds of frames: frames, pre-vote,"
             + " pre-vote-answer, vote, vote-answer, append, append-answer, heartbeat,"
             + " heartbeat-answer,"
-            + " snapshot, fetch, piece, position, refused, transfer, report",
+            + " snapshot, fetch, piece, digest, position, refused, transfer, report,"
+            + " want-entries, wanted-entries",
         "copy append after x|found 'x', expected a whole number from 0 to 2147483647",
         "pass append until|found 'until', expected the end of the line",
         "fault crash on 1|found the end of the line, expected 'for'",
