@@ -16,7 +16,9 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
     /** A segment of the write-ahead log. */
     WAL(2, "wal"),
     /** The state of a group at one index; two files a group: its number times 256, and 1 more. */
-    SNAPSHOT(3, "snapshot");
+    SNAPSHOT(3, "snapshot"),
+    /** Entries of a group that have left the shared log: its number times 2^32, plus a count. */
+    PARKED(4, "parked");
 
     private final int code;
     private final String label;

@@ -121,6 +121,8 @@ public enum Trace {
   TOMBSTONES_FORGOTTEN,
   /** Uncommitted entries held up the log, and were written again at its end: first index, count. */
   ENTRIES_RELOCATED,
+  /** Entries held up the log, and were copied into a file of their group: first index, count. */
+  ENTRIES_PARKED,
   /** Writes begin to wait for room in the log: the connection and the bytes of the first. */
   WRITES_WAIT,
   /** The group had no leader for long, and keys that expire have lost this time: millis, 0. */

@@ -36,6 +36,16 @@ public final class LongQueue {
     size++;
   }
 
+  /** Adds an element at the front. */
+  public void addFirst(long element) {
+    if (size == ring.length) {
+      grow();
+    }
+    head = (head - 1) & (ring.length - 1);
+    ring[head] = element;
+    size++;
+  }
+
   /** The element {@code place} places behind the first; 0 is the first. */
   public long get(int place) {
     Check.that(place >= 0 && place < size, "an element stands at the place", place);

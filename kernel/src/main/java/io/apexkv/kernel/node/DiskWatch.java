@@ -26,9 +26,9 @@ import java.util.function.Supplier;
  * the last eighth   votes and the first entries of terms, so that reads go on
  * </pre>
  *
- * <p>The log can forget nothing while a replica is stalled or waits for a snapshot. When it has
- * used up its budget, it takes only what a new leader needs to serve reads, overdue entries, and
- * changes of the cluster.
+ * <p>Below level 2, the log can forget nothing while a replica is stalled or waits for a snapshot.
+ * When it has used up its budget, it takes only what a new leader needs to serve reads, overdue
+ * entries, and changes of the cluster.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -109,6 +109,20 @@ final class DiskWatch implements DiskRoom {
   public boolean takesOverdue() {
 
     return !staysOverBudget && wal.usedBytes() < limits.fullLogBytes() + limits.tailBytes();
+  }
+
+  /**
+   * The log's budget does not bound parked entries. So a replica takes none while it has committed
+   * ones to apply, and once the node has parked any, no stalled replica does.
+   */
+  @Override
+  public boolean takesMoreOf(long group) {
+    if (wal.parked().bytes() == 0) {
+      return true;
+    }
+    GroupView view = groups.get().group(group).view();
+    long owed = Math.min(view.commitIndex(), wal.parked().lastIndex(group));
+    return !view.isStalled() && (view.appliedIndex() >= owed || !wal.parked().holds(group, owed));
   }
 
   private long leftBytes() {

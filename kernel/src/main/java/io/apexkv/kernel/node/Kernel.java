@@ -7,6 +7,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
@@ -146,6 +147,7 @@ public final class Kernel implements Inputs {
 
   // The node's own affairs.
   private final GroupMaker maker;
+  private final Parking parking;
   private final Relocation relocation;
   private final ClockNotes clocks;
   private final Levels levels;
@@ -289,6 +291,7 @@ public final class Kernel implements Inputs {
     membership =
         new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
     logDoubt = new LogDoubt(config, groups, wal, repairs, healing::refill);
+    parking = new Parking(config, clock, traces, groups, wal, snapshots, healing, repairs);
     router =
         new PeerRouter(
             config,
@@ -313,7 +316,17 @@ public final class Kernel implements Inputs {
     life.booted(nowNanos);
     wal.recover(
         new LogRecovery(
-            config, seed, clock, groups, maker, snapshots, replayOrder, healing, wal, news));
+            config,
+            seed,
+            clock,
+            groups,
+            maker,
+            snapshots,
+            replayOrder,
+            healing,
+            wal,
+            parking,
+            news));
   }
 
   @Override
@@ -463,7 +476,7 @@ public final class Kernel implements Inputs {
     }
     if (!ending.hasBegun()) {
       logDoubt.flush(nowNanos);
-      relocation.stage(nowNanos);
+      freeLog(nowNanos);
       followMap(nowNanos);
       scrubs.flush(nowNanos);
       healing.flush(nowNanos);
@@ -510,6 +523,15 @@ public final class Kernel implements Inputs {
   private void serveIfReady() {
     if (maps.knowsThisServer()) {
       life.serve();
+    }
+  }
+
+  /** Older programs can't read parked files. */
+  private void freeLog(long nowNanos) {
+    if (wal.notes().isDurablyAtLevel2()) {
+      parking.flush();
+    } else {
+      relocation.stage(nowNanos);
     }
   }
 
@@ -706,6 +728,16 @@ public final class Kernel implements Inputs {
     @Override
     public void forgotten(long group, long index, long term) {
       groups.forgetTo(group, index, term);
+    }
+
+    @Override
+    public void parkedDamaged(FileId file, long offset, long lastIndex) {
+      parking.damaged(file, offset, lastIndex);
+    }
+
+    @Override
+    public void parkedRepaired(long group) {
+      repairs.repaired(DamagedPart.PARKED, group);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.raft.GroupRecovery;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
@@ -16,6 +17,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Life;
+import io.apexkv.kernel.store.wal.ParkedRun;
 import io.apexkv.kernel.store.wal.RecoverySink;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -39,6 +41,7 @@ final class LogRecovery implements RecoverySink {
   private final ReplayOrder replayOrder;
   private final Healing healing;
   private final Wal wal;
+  private final Parking parking;
   private final Owner owner;
   private final Groups groups;
   private final long seed;
@@ -53,6 +56,7 @@ final class LogRecovery implements RecoverySink {
       ReplayOrder replayOrder,
       Healing healing,
       Wal wal,
+      Parking parking,
       Owner owner) {
     this.config = config;
     this.seed = seed;
@@ -63,6 +67,7 @@ final class LogRecovery implements RecoverySink {
     this.replayOrder = replayOrder;
     this.healing = healing;
     this.wal = wal;
+    this.parking = parking;
     this.owner = owner;
   }
 
@@ -150,6 +155,17 @@ final class LogRecovery implements RecoverySink {
   }
 
   @Override
+  public void parked(long group, ParkedRun run) {
+    GroupRecovery recovery = groups.group(group).recovery();
+    run.backwards(recovery::parked);
+    recovery.parkedFile(run.header().bytes(), run.logTimeMillis());
+    for (ParkedRun.Notable notable : run.notables().reversed()) {
+      recovery.parkedEntry(notable.index(), notable.entry());
+    }
+    replayOrder.parked(place(group), run.lastIndex(), run.header().bytes());
+  }
+
+  @Override
   public void tornTailCut(long file, long offset) {
     owner.tornTailCut(file, offset);
   }
@@ -202,9 +218,12 @@ final class LogRecovery implements RecoverySink {
     }
   }
 
-  /** The newest snapshot has lost its header or its file, so an older one or none counts. */
+  /** A parked file is lost; or the newest snapshot is, so that an older one or none counts. */
   private void lostBeginning(long group, long firstIndex) {
     groups.group(group).recovery().beginningLost();
+    if (parking.repairsGap(group)) {
+      return;
+    }
     if (healing.lose(DamagedPart.SNAPSHOT, group, 0)) {
       snapshots.files().lostNewest(group);
       return;

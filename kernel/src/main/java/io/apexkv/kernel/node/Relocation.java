@@ -17,7 +17,8 @@ import io.apexkv.kernel.store.wal.Wal;
 import java.nio.ByteBuffer;
 
 /**
- * Writes the last entries of a group again, at the end of the log, if they hold up its front.
+ * Writes the last entries of a group again, at the end of the log, if they hold up its front. From
+ * level 2 on, {@link Parking} takes its place.
  *
  * <p>A group without a majority has entries that are not known to be committed. No snapshot can
  * cover them. But all groups share the log, and others go on writing: on the minority side of a

@@ -7,8 +7,9 @@
  *       log at a boot. {@code LogAccess} and {@code SnapshotExchange} join them to the disk.
  *   <li><b>The map.</b> {@code Membership} follows it. {@code Hosting} begins and ends replicas,
  *       {@code MapKeeper} does the leaders' part, and {@code Levels} lets servers be upgraded.
- *   <li><b>The disk.</b> {@code DiskWatch} notices if it is full or hangs. {@code Relocation} keeps
- *       a group from holding up the log. {@code ClockNotes} saves what tells the downtime.
+ *   <li><b>The disk.</b> {@code DiskWatch} notices if it is full or hangs. {@code Parking} keeps a
+ *       group from holding up the log, and below level 2 {@code Relocation} does. {@code
+ *       ClockNotes} saves what tells the downtime.
  *   <li><b>Peers.</b> {@code RollbackGuard} refuses those that are gone or have lost data. {@code
  *       PeerRefusals} decides what to do when this node is refused.
  * </ul>

@@ -253,12 +253,13 @@ final class AppendReceiver {
             && EntryCodec.term(buffer, at) > log.lastTerm();
     // Entries of older terms stand before it, so they may exceed the budget.
     boolean isAllowed = !room.isOverBudget() || EntryCodec.term(buffer, at) < term;
-    // A change of the cluster may be what lets the log forget again.
-    isAllowed |=
-        group == ClusterMap.GROUP || EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION;
     // An uncommitted entry keeps its leader's log from forgetting. Two nodes that each refuse the
     // other's entries would wait for ever.
     isAllowed |= vainOffers == OVERDUE_OFFERS && room.takesOverdue();
+    isAllowed &= room.takesMoreOf(group);
+    // A change of the cluster may be what lets the log forget again.
+    isAllowed |=
+        group == ClusterMap.GROUP || EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION;
     return first || (isAllowed && room.takes(EntryCodec.bytes(buffer, at)));
   }
 

@@ -46,6 +46,12 @@ final class Configurations {
     changed.run();
   }
 
+  /** At a boot, before {@link #covered}: an entry before all others is a configuration. */
+  void prepended(Configuration configuration) {
+    known.add(1, configuration);
+    changed.run();
+  }
+
   /** Entries at and above an index are void. */
   void truncateFrom(long index) {
     while (newest().index() >= index) {

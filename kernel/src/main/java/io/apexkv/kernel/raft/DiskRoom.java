@@ -41,6 +41,11 @@ public interface DiskRoom {
     return true;
   }
 
+  /** Whether a replica here may take new entries, or must first apply those that it has. */
+  default boolean takesMoreOf(long group) {
+    return true;
+  }
+
   /** Whether the log has waited for the disk for so long that another node should lead. */
   boolean hangs();
 }

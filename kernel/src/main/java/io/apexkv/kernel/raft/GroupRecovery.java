@@ -54,6 +54,21 @@ public final class GroupRecovery {
     log.filled(firstIndex, count, buffer, offset);
   }
 
+  /** The log begins earlier: parked entries of one term stand before its first entry. */
+  public void parked(long firstIndex, long termBeforeFirst) {
+    log.recoverParked(firstIndex, termBeforeFirst);
+  }
+
+  /** All entries of a parked file were told. They have so many bytes and this log time at most. */
+  public void parkedFile(long bytes, long logTimeMillis) {
+    log.recoverParkedFile(bytes, logTimeMillis);
+  }
+
+  /** A parked entry, at offset 0, is a jump or a configuration. The last one comes first. */
+  public void parkedEntry(long index, ByteBuffer entry) {
+    log.recoverParkedEntry(index, entry);
+  }
+
   /** Entries at and above an index are void. */
   public void truncate(long fromIndex) {
     if (fromIndex <= log.lastIndex()) {

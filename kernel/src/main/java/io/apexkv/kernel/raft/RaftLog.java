@@ -460,6 +460,30 @@ final class RaftLog {
     commitIndex = 0;
   }
 
+  /** The log begins earlier: parked entries of one term stand there, committed or not. */
+  void recoverParked(long first, long termBeforeFirst) {
+    terms.prepend(first, termBeforeFirst);
+    firstIndex = first;
+    commitIndex = first - 1;
+  }
+
+  /** Those of one file have so many bytes, and this log time at most. */
+  void recoverParkedFile(long bytes, long logTime) {
+    index.prepend(firstIndex, bytes);
+    if (lastLogTimeMillis == 0) {
+      covers(logTime);
+    }
+  }
+
+  /** One of them, at offset 0, is a jump or a configuration. The last one comes first. */
+  void recoverParkedEntry(long entryIndex, ByteBuffer entry) {
+    if (EntryCodec.kind(entry, 0) == EntryCodec.JUMP) {
+      lastJumpIndex = Math.max(lastJumpIndex, entryIndex);
+    } else {
+      configurations.prepended(configuration(entryIndex, entry, 0));
+    }
+  }
+
   /** The state after an entry will be loaded; to be told before the entries come. */
   void expectSnapshot(long lastCoveredIndex) {
     snapshotIndex = lastCoveredIndex;
@@ -498,11 +522,15 @@ final class RaftLog {
     if (EntryCodec.kind(buffer, at) == EntryCodec.JUMP) {
       lastJumpIndex = lastIndex;
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
-      Configuration configuration = EntryCodec.configuration(lastIndex, buffer, at);
-      if (configuration == null) {
-        throw new InvariantViolation("a configuration in the log is well formed: " + lastIndex);
-      }
-      configurations.appended(configuration);
+      configurations.appended(configuration(lastIndex, buffer, at));
     }
+  }
+
+  private static Configuration configuration(long entryIndex, ByteBuffer buffer, int at) {
+    Configuration configuration = EntryCodec.configuration(entryIndex, buffer, at);
+    if (configuration == null) {
+      throw new InvariantViolation("a configuration in the log is well formed: " + entryIndex);
+    }
+    return configuration;
   }
 }

@@ -66,6 +66,12 @@ final class TailIndex {
     removeFirst();
   }
 
+  /** Entries of so many bytes, from an index on, stand before all that it has ever had. */
+  void prepend(long index, long bytes) {
+    markStart = (markIndex == NO_MARK ? startOf(firstIndex) : markStart) - bytes;
+    markIndex = index;
+  }
+
   /** Drops the rows up to an index. */
   void forgetTo(long index) {
     while (!positions.isEmpty() && firstIndex <= index) {

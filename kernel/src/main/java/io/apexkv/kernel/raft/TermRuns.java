@@ -41,6 +41,18 @@ final class TermRuns {
     }
   }
 
+  /** Entries of one term stand before the first entry, from an index on. */
+  void prepend(long index, long termBefore) {
+    if (!terms.isEmpty() && terms.first() == termBeforeFirst) {
+      starts.set(0, index);
+    } else {
+      starts.addFirst(index);
+      terms.addFirst(termBeforeFirst);
+    }
+    firstIndex = index;
+    termBeforeFirst = termBefore;
+  }
+
   /** Forgets the entries up to an index, which is in the log or the one before it. */
   void forgetTo(long index) {
     termBeforeFirst = termAt(index);

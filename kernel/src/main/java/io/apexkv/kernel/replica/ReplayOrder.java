@@ -24,7 +24,8 @@ import java.util.Iterator;
  * and has no order.
  *
  * <p>A state that is loaded from a snapshot has its place in this order too: that of its last
- * entry. It may be larger than a stretch, and then has one of its own.
+ * entry. It may be larger than a stretch, and then has one of its own. So has a parked file, before
+ * all others.
  *
  * <p>Two kinds of groups don't hold up others. One is stalled: where leaders are on several nodes,
  * an entry may stand in this log before the deletions that made room for it. The other isn't known
@@ -156,6 +157,24 @@ public final class ReplayOrder {
         return;
       }
       stretch[place] = left;
+    }
+  }
+
+  /** Parked entries of that group, up to an index. They are older than all that the log holds. */
+  public void parked(int place, long lastIndex, long bytes) {
+    if (!has(place)) {
+      return;
+    }
+    lastIndexes[place] = Math.max(lastIndexes[place], lastIndex);
+    for (long[] stretch : stretches) {
+      stretch[place] = Math.max(stretch[place], lastIndex);
+    }
+    if (stretches.isEmpty() && bytes <= bytesLeft) {
+      bytesLeft -= bytes;
+    } else {
+      long[] own = new long[lastIndexes.length];
+      own[place] = lastIndex;
+      stretches.addFirst(own);
     }
   }
 

@@ -3,13 +3,19 @@ package io.apexkv.kernel.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.store.wal.ParkedHeader;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +43,7 @@ final class LostPartitionTest {
   private final MiniOperator operator = new MiniOperator(cluster);
   private MiniServer survivor = cluster.server(1);
   private List<Integer> lost = List.of();
+  private boolean isAtLevel2;
   private int stuck;
   private int healthy;
 
@@ -44,6 +51,9 @@ final class LostPartitionTest {
     operator.join(1);
     operator.join(1);
     operator.settle(1);
+    if (isAtLevel2) {
+      cluster.raiseLevel(ClusterLevel.TWO);
+    }
     cluster.run(25_000); // the leaders find their places
     survivor = Objects.requireNonNull(cluster.leader(0));
     List<Integer> led =
@@ -97,6 +107,58 @@ final class LostPartitionTest {
     loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
     String answer = writeUntilRefused();
     assertTrue(answer.contains("the log reached its budget"), answer);
+  }
+
+  @Test
+  void atLevel2TheyAreParkedAndCommittedWhenTheMajorityIsBack() {
+    park();
+    long lastIndex = survivor.kernel.view(stuck).lastIndex();
+    cluster.restart(survivor);
+    cluster.run(100);
+    assertEquals(lastIndex, survivor.kernel.view(stuck).lastIndex());
+    assertTrue(survivor.kernel.view(stuck).commitIndex() < lastIndex);
+    MiniServer back = cluster.server(lost.getFirst());
+    cluster.restart(back);
+    cluster.await(() -> back.kernel.view(stuck).appliedIndex() > lastIndex, "they are applied");
+    assertEquals("OK", put(stuck));
+    cluster.run(100);
+    assertEquals(survivor.digest(stuck), back.digest(stuck));
+    cluster.await(() -> parkedOfStuck().isEmpty(), "a snapshot ends the files");
+  }
+
+  @Test
+  void aParkedFileThatABootFindsDamagedIsReplacedByASnapshot() {
+    park();
+    parkedOfStuck().getFirst()[5_000] ^= 1;
+    cluster.restart(survivor);
+    cluster.run(100);
+    assertTrue(survivor.kernel.view(stuck).isStateLost());
+    assertEquals(1, survivor.kernel.repairs().open().stream().filter(this::isParked).count());
+    lost.forEach(id -> cluster.restart(cluster.server(id)));
+    cluster.await(() -> survivor.kernel.repairs().isWhole(), "it is repaired");
+    assertEquals("OK", put(stuck));
+    cluster.run(100);
+    assertEquals(survivor.digest(stuck), cluster.server(lost.getFirst()).digest(stuck));
+    assertEquals(List.of(), parkedOfStuck());
+  }
+
+  private boolean isParked(Repairs.Open damage) {
+    return damage.place().part() == DamagedPart.PARKED;
+  }
+
+  private void park() {
+    isAtLevel2 = true;
+    loseAMajorityDuringWrites(MORE_THAN_A_BATCH);
+    assertEquals("OK", writeUntilRefused());
+    assertTrue(survivor.bytesOf(FileId.Kind.PARKED) > (long) MORE_THAN_A_BATCH * VALUE.length());
+  }
+
+  private List<byte[]> parkedOfStuck() {
+    return survivor.files.entrySet().stream()
+        .filter(file -> file.getKey().kind() == FileId.Kind.PARKED)
+        .filter(file -> ParkedHeader.group(file.getKey()) == stuck)
+        .map(Map.Entry::getValue)
+        .toList();
   }
 
   @Test

@@ -17,6 +17,8 @@ final class GroupLog {
   /** Where the durable entries are. A staged truncation has been applied, staged entries not. */
   LogIndex index = new LogIndex(1, 0);
 
+  final ParkedChain parked = new ParkedChain();
+
   /** Hard state and last entry as of the last durable batch: the next head, if one is due. */
   long term;
 
@@ -111,9 +113,32 @@ final class GroupLog {
   /** Stages a later {@link Life}, in which the log is empty. */
   void beginLife(long laterLife) {
     stagedLife = laterLife;
-    stagedLastIndex = 0;
-    index = new LogIndex(1, 0);
     coveredIndex = 0;
+    beginBehind(0, 0);
+  }
+
+  /** Stages that all entries are void, and that the log begins behind this one. */
+  void beginBehind(long entry, long entryTerm) {
+    stagedLastIndex = entry;
+    index = new LogIndex(entry + 1, entryTerm);
+    parked.truncate(1);
+  }
+
+  /** Stages that the entries from this index on are void. */
+  void truncate(long fromIndex) {
+    stagedLastIndex = fromIndex - 1;
+    index.truncate(fromIndex);
+    parked.truncate(fromIndex);
+  }
+
+  /**
+   * Forgets the entries that earlier segments have, unless they are parked and not covered.
+   *
+   * @return whether the log begins later now
+   */
+  boolean forgetBefore(long segment) {
+    parked.forgetTo(coveredIndex);
+    return index.forgetBefore(segment, parked.isEmpty() ? Long.MAX_VALUE : coveredIndex + 1);
   }
 
   /** A snapshot of this entry is durable. */
@@ -124,6 +149,7 @@ final class GroupLog {
   /** The snapshot that covered the entries behind this one is lost. */
   void uncovered(long lastCoveredIndex) {
     coveredIndex = Math.min(coveredIndex, lastCoveredIndex);
+    parked.needFrom(firstUncovered());
   }
 
   /** Whether a snapshot holds the effect of all entries up to this one. */
@@ -131,17 +157,40 @@ final class GroupLog {
     return lastIndex <= coveredIndex;
   }
 
-  /** Where the first entry is that no snapshot covers; {@link Long#MAX_VALUE} if there is none. */
+  /** Whether entries before the log's first one are in no snapshot that counts. */
+  boolean hasGap() {
+    return !covers(index.firstIndex() - 1);
+  }
+
+  /** The first entry of the log that no snapshot covers, or the next to come. */
+  long firstUncovered() {
+    return Math.max(coveredIndex + 1, index.firstIndex());
+  }
+
+  /** The same for an entry that is not parked either, and so keeps its segment in the log. */
+  long firstPinning() {
+    return Math.max(firstUncovered(), parked.lastIndex() + 1);
+  }
+
+  /**
+   * Where the first entry is that is neither covered nor parked; {@link Long#MAX_VALUE} if there is
+   * none.
+   */
   long oldestNeededSegment() {
     return segmentBehind(coveredIndex);
   }
 
-  /** Where the entries behind one begin; {@link Long#MAX_VALUE} if there are none. */
+  /** The segment of {@link #positionBehind}; {@link Long#MAX_VALUE} if there is none. */
   long segmentBehind(long entry) {
-    long first = Math.max(Math.min(entry, index.lastIndex()) + 1, index.firstIndex());
-    return index.holds(first)
-        ? LogIndex.segmentOf(index.positionOf(index.markOf(first)))
-        : Long.MAX_VALUE;
+    long position = positionBehind(entry);
+    return position < 0 ? Long.MAX_VALUE : LogIndex.segmentOf(position);
+  }
+
+  /** Where to look for the first entry behind one that is not parked; -1 if there is none. */
+  long positionBehind(long entry) {
+    long before = Math.max(Math.min(entry, index.lastIndex()), parked.lastIndex());
+    long first = Math.max(before + 1, index.firstIndex());
+    return index.isLogged(first) ? index.positionOf(index.markOf(first)) : -1;
   }
 
   /** Takes a hard state unless the known one is newer. False if the two contradict each other. */

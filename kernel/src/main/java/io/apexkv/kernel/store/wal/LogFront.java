@@ -3,10 +3,10 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.Limits;
 
 /**
- * Where the log begins. A segment is forgotten if durable snapshots cover all entries in it, and
- * the log behind it has all that is to be <em>kept</em> ({@link Limits#logToKeep}) for replicas
- * that were away for a short time. A follower that is catching up gets more time: what it still
- * lacks stays, up to {@link LogGauge#mostKeptBytes}. Nothing is kept up to a damaged segment.
+ * Where the log begins. A segment is forgotten if all entries in it are covered or parked, and the
+ * log behind it has all that is to be <em>kept</em> ({@link Limits#logToKeep}) for replicas that
+ * were away for a short time. A follower that is catching up gets more time: what it still lacks
+ * stays, up to {@link LogGauge#mostKeptBytes}. Nothing is kept up to a damaged segment.
  */
 final class LogFront {
 
@@ -49,12 +49,10 @@ final class LogFront {
     return last.sequence == 0 ? 0 : bytesFrom(LogIndex.position(1, 0), last);
   }
 
-  /** Bytes from the batch with the entry behind an index, or one a little before, to the end. */
+  /** See {@link Wal#bytesBehind}. */
   long bytesBehind(GroupLog log, long index, BatchRef last) {
-    long first = Math.max(index + 1, log.index.firstIndex());
-    return log.index.holds(first)
-        ? bytesFrom(log.index.positionOf(log.index.markOf(first)), last)
-        : 0;
+    long position = log.positionBehind(index);
+    return position < 0 ? 0 : bytesFrom(position, last);
   }
 
   private long bytesFrom(long position, BatchRef last) {
@@ -91,14 +89,14 @@ final class LogFront {
       begin--;
     }
     if (begin > segments.begin()) {
-      forgetBefore(begin);
+      segments.beginAt(begin);
     }
+    forgetEntries();
   }
 
-  private void forgetBefore(long begin) {
-    segments.beginAt(begin);
+  private void forgetEntries() {
     for (GroupLog log : groups) {
-      if (log.index.forgetBefore(begin)) {
+      if (log.forgetBefore(segments.begin())) {
         long firstIndex = log.index.firstIndex();
         listener.forgotten(log.group, firstIndex - 1, log.index.termBefore(firstIndex));
       }

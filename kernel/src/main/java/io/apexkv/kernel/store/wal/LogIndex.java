@@ -11,6 +11,8 @@ import java.util.Arrays;
  * so between two marks batches stand behind one another in one segment and hold each index once. 16
  * bytes for 64 KiB: an index of 8 GiB of log takes 2 MiB a group.
  *
+ * <p>Entries before the first mark are parked ({@link ParkedChain}).
+ *
  * <p>Terms are kept as runs, of which there are as many as the log has terms.
  */
 final class LogIndex {
@@ -75,6 +77,11 @@ final class LogIndex {
     return index >= firstIndex && index <= lastIndex;
   }
 
+  /** Whether the shared log has an entry. */
+  boolean isLogged(long index) {
+    return marks > 0 && index >= markIndexes[0] && index <= lastIndex;
+  }
+
   /** The term of the last entry, or of the one before the first if there is none. */
   long lastTerm() {
     return runs == 0 ? termBeforeFirst : runTerms[runs - 1];
@@ -96,15 +103,32 @@ final class LogIndex {
       mark(index, position);
     }
     if (runs == 0 || runTerms[runs - 1] != term) {
-      if (runs == runIndexes.length) {
-        runIndexes = Arrays.copyOf(runIndexes, 2 * runs);
-        runTerms = Arrays.copyOf(runTerms, 2 * runs);
-      }
-      runIndexes[runs] = index;
-      runTerms[runs] = term;
-      runs++;
+      insertRun(runs, index, term);
     }
     lastIndex = index + count - 1;
+  }
+
+  /** Parked entries of one term stand before the first entry, from an index on. */
+  void prepend(long index, long termBefore) {
+    if (runs > 0 && runTerms[0] == termBeforeFirst) {
+      runIndexes[0] = index;
+    } else {
+      insertRun(0, index, termBeforeFirst);
+    }
+    firstIndex = index;
+    termBeforeFirst = termBefore;
+  }
+
+  private void insertRun(int run, long index, long term) {
+    if (runs == runIndexes.length) {
+      runIndexes = Arrays.copyOf(runIndexes, 2 * runs);
+      runTerms = Arrays.copyOf(runTerms, 2 * runs);
+    }
+    System.arraycopy(runIndexes, run, runIndexes, run + 1, runs - run);
+    System.arraycopy(runTerms, run, runTerms, run + 1, runs - run);
+    runIndexes[run] = index;
+    runTerms[run] = term;
+    runs++;
   }
 
   /** Entries from this index on are void. */
@@ -125,26 +149,29 @@ final class LogIndex {
   }
 
   /**
-   * Entries in earlier segments are not needed any more.
+   * Earlier segments are not needed any more.
    *
-   * @return whether there were any
+   * @param firstParked from this index on, their entries are parked and stay
+   * @return whether the first index has changed
    */
-  boolean forgetBefore(long segment) {
+  boolean forgetBefore(long segment, long firstParked) {
     int gone = 0;
     while (gone < marks && segmentOf(markPositions[gone]) < segment) {
       gone++;
     }
-    if (gone == 0) {
+    if (gone > 0) {
+      marks -= gone;
+      System.arraycopy(markIndexes, gone, markIndexes, 0, marks);
+      System.arraycopy(markPositions, gone, markPositions, 0, marks);
+      markNext |= marks == 0;
+    }
+    long newFirst = Math.min(firstParked, marks == 0 ? lastIndex + 1 : markIndexes[0]);
+    if (newFirst <= firstIndex) {
       return false;
     }
-    long newFirst = gone == marks ? lastIndex + 1 : markIndexes[gone];
     termBeforeFirst = termBefore(newFirst);
     holes.remove(firstIndex, newFirst - 1);
     firstIndex = newFirst;
-    marks -= gone;
-    System.arraycopy(markIndexes, gone, markIndexes, 0, marks);
-    System.arraycopy(markPositions, gone, markPositions, 0, marks);
-    markNext |= marks == 0;
     forgetRuns();
     return true;
   }
@@ -178,7 +205,7 @@ final class LogIndex {
 
   /** The mark from which to look for an entry that is there. */
   int markOf(long index) {
-    Check.that(holds(index), "the entry is in the log", index);
+    Check.that(isLogged(index), "the entry is in the log", index);
     int low = 0;
     int high = marks - 1;
     while (low < high) {

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Reads durable entries back from the log, one window at a time, for as many readers as wait.
@@ -15,11 +16,16 @@ import java.util.ArrayDeque;
  * verifies each, and moves the group's entries together at the front of the window. Bytes that are
  * not what was written are read once more. Then they count as damage, and the reader gets no
  * entries.
+ *
+ * <p>Entries that have left the shared log come from a {@link ParkedReader}.
  */
-final class LogReader {
+final class LogReader implements ParkedReader.Owner {
 
   /** A usual read; a longer batch is read whole. Holds two marks' worth of log. */
   private static final int WINDOW_BYTES = 4 * LogIndex.MARK_SPACING_BYTES;
+
+  /** In place of a position: the entry is in a parked file. */
+  private static final long PARKED = Long.MIN_VALUE;
 
   private static final class Request {
     @Nullable GroupLog group;
@@ -37,6 +43,7 @@ final class LogReader {
 
   private final Disk disk;
   private final BatchReader reader;
+  private final ParkedReader parkedReader;
   private final ByteBuffer window;
   private final Segments segments;
   private final LostBatches lost;
@@ -55,6 +62,11 @@ final class LogReader {
 
   /** The mark's place from which the search began; a truncation may have moved it since. */
   private long markPosition;
+
+  private ObjLongConsumer<ParkedRun> parkedDamage = (run, fileOffset) -> {};
+
+  /** The parked file that was last read. */
+  private @Nullable ParkedRun parkedRun;
 
   /** What the window holds. */
   private FileId file = new FileId(FileId.Kind.WAL, 1);
@@ -94,6 +106,7 @@ final class LogReader {
     this.segments = segments;
     this.lost = lost;
     this.reader = new BatchReader(sectors);
+    this.parkedReader = new ParkedReader(disk, sectors, window, this);
     this.window = window;
     this.segmentBytes = segmentBytes;
     this.unreadable = unreadable;
@@ -164,14 +177,22 @@ final class LogReader {
       givePlaceholders(request);
       return;
     }
+    if (markPosition == PARKED) {
+      parkedRun = group(request).parked.runWith(request.index);
+      parkedReader.read(parkedRun, request.index, request.maxBytes);
+      return;
+    }
     file = segments.file(LogIndex.segmentOf(markPosition));
     readWindow(LogIndex.offsetOf(markPosition), WINDOW_BYTES);
   }
 
-  /** The batch from which to look for an entry, or {@link LogHoles#OPEN}. */
+  /** The batch from which to look for an entry, {@link LogHoles#OPEN} or {@link #PARKED}. */
   private static long searchFrom(LogIndex log, long index) {
     long position = log.holes().positionOf(index);
-    return position == LogHoles.USUAL ? log.positionOf(log.markOf(index)) : position;
+    if (position != LogHoles.USUAL) {
+      return position;
+    }
+    return log.isLogged(index) ? log.positionOf(log.markOf(index)) : PARKED;
   }
 
   private void givePlaceholders(Request request) {
@@ -182,6 +203,35 @@ final class LogReader {
     gatheredBytes = gathered * BatchFormat.ENTRY_HEADER_BYTES;
     LogHoles.putPlaceholders(log, request.index, gathered, window);
     finish(request);
+  }
+
+  @Override
+  public void gathered(int count, int length) {
+    Request request = waiting.element();
+    if (group(request).parked.runs().contains(parkedRun) && count > 0) {
+      gathered = count;
+      gatheredBytes = length;
+      finish(request);
+    } else {
+      restart();
+    }
+  }
+
+  @Override
+  public void damaged(ParkedRun run, long fileOffset) {
+    parkedDamage.accept(run, fileOffset);
+    finish(waiting.element());
+  }
+
+  /** Who hears of damage in a parked file. The read then ends without entries. */
+  void onParkedDamage(ObjLongConsumer<ParkedRun> listener) {
+    parkedDamage = listener;
+  }
+
+  /** The entry was truncated or parked during the read: it is elsewhere now, or gone. */
+  private void restart() {
+    active = false;
+    startNext();
   }
 
   private void readWindow(int fileOffset, int wantedBytes) {
@@ -204,8 +254,7 @@ final class LogReader {
       return;
     }
     if (searchFrom(log, request.index) != markPosition) {
-      active = false; // truncated and written anew meanwhile: it is elsewhere now
-      startNext();
+      restart();
       return;
     }
     if (status != DiskStatus.OK || length != bytes) {
@@ -214,7 +263,8 @@ final class LogReader {
     }
     boolean isFill = log.holes().positionOf(request.index) != LogHoles.USUAL;
     recordType = isFill ? BatchFormat.FILL : BatchFormat.ENTRIES;
-    long lastIndex = Math.min(log.lastOf(log.markOf(request.index)), lastWhenAsked);
+    long lastIndex =
+        isFill ? lastWhenAsked : Math.min(log.lastOf(log.markOf(request.index)), lastWhenAsked);
     gather(request, Math.min(lastIndex, log.holes().lastLike(request.index)));
   }
 

@@ -16,6 +16,7 @@ final class LogReplay {
 
   private final GroupLog[] groups;
   private final RecoverySink sink;
+  private final ParkedScan parked;
   private final BatchRef last = new BatchRef();
   private final Directory directory;
   private final LostBatches lost = new LostBatches();
@@ -24,9 +25,10 @@ final class LogReplay {
   /** By group: the {@link Life} to which the entries so far belong. */
   private final long[] lives;
 
-  LogReplay(int groupCount, RecoverySink sink) {
+  LogReplay(int groupCount, RecoverySink sink, ParkedScan parked) {
     this.groups = GroupLog.all(groupCount);
     this.sink = sink;
+    this.parked = parked;
     this.directory = new Directory();
     this.headSeen = new boolean[groups.length];
     this.lives = new long[groups.length];
@@ -36,8 +38,13 @@ final class LogReplay {
     return sink;
   }
 
-  /** Asks what snapshots there are among the files, and then goes on. */
+  ParkedScan parked() {
+    return parked;
+  }
+
+  /** Finds the snapshots and the parked entries among the files, and then goes on. */
   void findSnapshots(ByteBuffer rows, int length, Runnable then) {
+    parked.list(rows, length, groups);
     sink.files(
         rows,
         length,
@@ -45,7 +52,7 @@ final class LogReplay {
           for (GroupLog group : groups) {
             group.covered(sink.coveredIndex(group.group));
           }
-          then.run();
+          parked.read(then);
         });
   }
 
@@ -74,7 +81,7 @@ final class LogReplay {
     last.set(batch.sequence, batch.segment, batch.offset, batch.bytes);
   }
 
-  /** Shows the heads of a log without a batch, then the hard states, and ends the replay. */
+  /** Ends the replay: shows the heads of a log without a batch, parked entries and hard states. */
   void end() {
     for (GroupLog group : groups) {
       int place = place(group);
@@ -82,6 +89,7 @@ final class LogReplay {
       if (group.hasHead() && (!headSeen[place] || group.life > lives[place])) {
         begin(group, 1, 0);
       }
+      group.parked.join(group, sink);
     }
     for (GroupLog group : groups) {
       if (group.hasHead()) {

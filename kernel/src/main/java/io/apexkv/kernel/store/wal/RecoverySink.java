@@ -61,6 +61,12 @@ public interface RecoverySink {
   /** Entries that were shown as placeholders, if at all; valid during the call. */
   default void filled(long group, long firstIndex, int count, ByteBuffer buffer, int offset) {}
 
+  /**
+   * Parked entries stand directly before the first one that the group has so far. They come when
+   * the log is read, the last file first. They need not be committed.
+   */
+  default void parked(long group, ParkedRun run) {}
+
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */
   void hardState(long group, long term, long votedFor);
 

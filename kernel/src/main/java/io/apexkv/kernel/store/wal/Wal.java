@@ -71,6 +71,7 @@ public final class Wal implements LogGauge {
   private @Nullable LogReader logReader;
   private @Nullable LogSalvage salvage;
   private @Nullable LogProbe probe;
+  private @Nullable ParkedFiles parked;
   private @Nullable RecoverySink sink;
   private long nextSequence;
 
@@ -104,7 +105,8 @@ public final class Wal implements LogGauge {
   public void recover(RecoverySink sink) {
     Check.that(this.sink == null, "a log recovers once");
     this.sink = sink;
-    LogReplay replay = new LogReplay(config.groups(), sink);
+    LogReplay replay =
+        new LogReplay(config.groups(), sink, new ParkedScan(disk, sectors, window, halt));
     Settling settling =
         new Settling(disk, replay, segmentBytes, superblockFiles, newWipe(), repairs, this, halt);
     new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, repairs, halt)
@@ -252,8 +254,8 @@ public final class Wal implements LogGauge {
     if (writer.directory().holds(group) || !writer.truncate(group, fromIndex, termBefore)) {
       return false;
     }
-    log.index.truncate(fromIndex);
-    log.stagedLastIndex = fromIndex - 1;
+    coversMore |= fromIndex <= log.parked.lastIndex();
+    log.truncate(fromIndex);
     return true;
   }
 
@@ -268,8 +270,7 @@ public final class Wal implements LogGauge {
     if (writer.directory().holds(group) || !writer.start(group, index + 1, term)) {
       return false;
     }
-    log.index = new LogIndex(index + 1, term);
-    log.stagedLastIndex = index;
+    log.beginBehind(index, term);
     coversMore = true;
     return true;
   }
@@ -280,16 +281,40 @@ public final class Wal implements LogGauge {
    */
   public void covered(long group, long index) {
     group(group).covered(index);
+    needsLess();
+  }
+
+  private void needsLess() {
     if (underWay) {
       coversMore = true; // what is being cut may still be needed
     } else {
-      front().update(last);
+      forget();
     }
   }
 
   /** A snapshot is lost: the log must keep the entries of its group behind this one after all. */
   public void uncovered(long group, long index) {
     group(group).uncovered(index);
+  }
+
+  /** Gives up the segments and the parked files that are not needed; nothing is staged. */
+  private void forget() {
+    front().update(last);
+    sweepParked();
+  }
+
+  /** While the log is held, nothing is destroyed. */
+  private void sweepParked() {
+    if (isHeld()) {
+      coversMore = true;
+    } else {
+      parked().sweep();
+    }
+  }
+
+  /** Where entries go that would keep the log from forgetting. */
+  public ParkedFiles parked() {
+    return Known.value(parked, "parked files are known after recovery");
   }
 
   /** How many bytes of keys and values the node has; the log is kept in proportion to them. */
@@ -441,11 +466,7 @@ public final class Wal implements LogGauge {
     if (isHeld()) {
       return;
     }
-    if (underWay) {
-      coversMore = true;
-    } else {
-      front().update(last);
-    }
+    needsLess();
     salvage().goOn(segment);
   }
 
@@ -469,9 +490,21 @@ public final class Wal implements LogGauge {
     return front == null ? 0 : front.writtenBytes(last);
   }
 
-  /** Bytes of log from where the entry behind an index stands, or a little before, to the end. */
+  /**
+   * Bytes of log from where the first entry behind an index stands that is not parked, or a little
+   * before, to the end.
+   */
   public long bytesBehind(long group, long index) {
     return front().bytesBehind(group(group), index, last);
+  }
+
+  /**
+   * The same for an entry that is not covered either. It is 0 in the last segment, which the log
+   * could not forget anyway.
+   */
+  public long pinnedBytes(long group, long index) {
+    long bytes = bytesBehind(group, Math.max(index, group(group).firstPinning() - 1));
+    return bytes > last.end() ? bytes : 0;
   }
 
   @Override
@@ -499,6 +532,18 @@ public final class Wal implements LogGauge {
     LogRenewal renewal = new LogRenewal(disk, logReader, segments, segmentBytes, halt);
     salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
     probe = new LogProbe(sectors, segments, logReader, last, segmentBytes);
+    long lastNumber = replay.parked().highestNumber();
+    parked =
+        new ParkedFiles(
+            disk,
+            sectors,
+            logReader,
+            groups,
+            bootCounter,
+            lastNumber,
+            this::needsLess,
+            listener,
+            halt);
     notes = new SuperblockNotes(store);
     notes.logReached(writtenBytes());
     if (end.isTorn()) {
@@ -544,6 +589,7 @@ public final class Wal implements LogGauge {
 
   private void serve() {
     serving = true;
+    sweepParked();
     Known.value(sink, "somebody waits for recovery")
         .recovered(BatchRef.bootOf(nextSequence), GroupLog.entries(groups()));
   }
@@ -604,7 +650,7 @@ public final class Wal implements LogGauge {
     }
     if (isFartherOn || coversMore) {
       coversMore = false;
-      front().update(last);
+      forget();
     }
     segments().logReached(last.segment, last.end());
   }

@@ -29,6 +29,9 @@
  *   <li><em>spoiled</em>: a file in which the running node has found damage. {@code LogSalvage}
  *       gets the log out of it, {@code LogRenewal} wipes it. A scrub reads through {@code
  *       LogProbe}.
+ *   <li><em>parked</em>: entries that no snapshot covers, in a file of their group, so that the log
+ *       can forget their segment. {@link io.apexkv.kernel.store.wal.ParkedFiles} writes them, and
+ *       {@code ParkedChain} knows which count.
  *   <li>For tools, on the files of a stopped node ({@link io.apexkv.kernel.store.wal.FileImage}):
  *       {@link io.apexkv.kernel.store.wal.LogCheck} finds all damage of a log, {@link
  *       io.apexkv.kernel.store.wal.LogFileScan} reads one file of it.

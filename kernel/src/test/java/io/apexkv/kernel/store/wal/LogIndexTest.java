@@ -60,7 +60,7 @@ class LogIndexTest {
         && LogIndex.segmentOf(model.get((int) first - 1).position()) < segment) {
       first++;
     }
-    assertEquals(first > index.firstIndex(), index.forgetBefore(segment));
+    assertEquals(first > index.firstIndex(), index.forgetBefore(segment, Long.MAX_VALUE));
     assertEquals(first, index.firstIndex());
   }
 

@@ -288,6 +288,19 @@ final class WalNode implements WalListener {
     }
 
     @Override
+    public void parked(long group, ParkedRun run) {
+      ParkedHeader header = run.header();
+      ByteBuffer sectors = ByteBuffer.wrap(disk.bytes(header.file())).position(4096).slice();
+      ByteBuffer payload = ByteBuffer.allocate(header.bytes());
+      Sectors.gather(sectors, header.bytes(), payload, 0);
+      List<ModelLog.Entry> all = ModelLog.decode(header.count(), payload, 0, header.bytes());
+      ModelLog.Group log = recovered.group(group);
+      log.entries.addAll(0, all.subList(0, (int) (run.lastIndex() - run.firstIndex() + 1)));
+      log.before = run.firstIndex() - 1;
+      log.termBefore = header.termBefore();
+    }
+
+    @Override
     public void tornTailCut(long file, long offset) {
       torn = true;
     }

@@ -10,6 +10,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.quorum.LocalItem;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.wal.ParkedCheck;
+import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
@@ -56,6 +58,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
     return switch (file.kind()) {
       case SUPERBLOCK -> superblock(file, superblocks.of(file), newest);
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
+      case PARKED -> parked(ParkedCheck.of(newest, files, file));
       case SNAPSHOT -> {
         FileId other = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);
         SnapshotScan scan = new SnapshotScan(files, newest, file);
@@ -175,6 +178,25 @@ record FileExplanation(boolean isIntact, Facts facts) {
           .add("replicas", configuration.rows().stream().map(FileExplanation::replica).toList());
     }
     return new FileExplanation(problem == null || !isNewest, facts);
+  }
+
+  private static FileExplanation parked(ParkedCheck check) {
+    ParkedHeader header = check.header();
+    boolean isIntact = check.damages().isEmpty();
+    Facts facts = new Facts().add("kind", "parked");
+    if (header == null) {
+      return new FileExplanation(
+          isIntact, facts.add("state", isIntact ? "never finished" : "damaged"));
+    }
+    facts
+        .add("group", ParkedHeader.group(header.file()))
+        .add("replica", LogFileExplanation.replica(header.life()))
+        .add("firstIndex", header.firstIndex())
+        .add("lastIndex", header.lastIndex())
+        .add("termBefore", header.termBefore())
+        .add("entryBytes", header.bytes())
+        .add("whole", isIntact);
+    return new FileExplanation(isIntact, facts);
   }
 
   private static Facts replica(Configuration.Row row) {

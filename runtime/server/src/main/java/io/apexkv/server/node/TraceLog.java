@@ -102,7 +102,8 @@ public final class TraceLog implements RuntimeHost.Traces {
       case REPAIR_STUCK -> DamageLog.stuck(group, DamagePlace.of(first), second);
       case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
-      case ENTRIES_RELOCATED -> say(Level.INFO, event, group, "index", first, "entries", second);
+      case ENTRIES_RELOCATED, ENTRIES_PARKED ->
+          say(Level.INFO, event, group, "index", first, "entries", second);
       case HINTS_DELIVERED -> say(Level.INFO, event, group, "keyspace", first, "hints", second);
       case COPIES_REPAIRED -> say(Level.INFO, event, group, "keyspace", first, "writes", second);
       case TOMBSTONES_FORGOTTEN ->

@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;
+import io.apexkv.kernel.store.wal.ParkedCheck;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
@@ -108,6 +109,7 @@ public final class DirectoryCheck {
     newest.hardStates().forEach(row -> lives.put(row.group(), row.life()));
     checkLog(newest);
     checkSnapshots(newest);
+    checkParked(newest);
     DryBoot.Outcome atBoot = DryBoot.of(files, newest);
     refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
     loss = atBoot.loss();
@@ -132,6 +134,14 @@ public final class DirectoryCheck {
     log.run();
     damages.addAll(log.damages());
     batches = log.batches();
+  }
+
+  private void checkParked(Superblock newest) {
+    for (FileId file : files.sizes().keySet()) {
+      if (file.kind() == FileId.Kind.PARKED) {
+        damages.addAll(ParkedCheck.of(newest, files, file).damages());
+      }
+    }
   }
 
   private void checkSnapshots(Superblock newest) {

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 /** Finds each {@link Site} in what was written to one disk, by the description of the format. */
 public final class Sites {
 
-  private static final int PARKED_KIND = 4;
   private static final int SLOT_BYTES = 65_536;
   private static final int PAYLOAD_BYTES = 496;
   private static final int ENTRIES = 1;
@@ -167,17 +166,21 @@ public final class Sites {
     return spots;
   }
 
-  /** The body is taken to be the first page behind the header. */
   private List<Spot> parked(Site site, int group) {
-    return filesOf(PARKED_KIND, group).stream()
-        .map(file -> new Spot(file, site == Site.PARKED_HEADER ? 0 : PAGE_BYTES, SECTOR_BYTES))
+    return filesOf(FileId.Kind.PARKED.code(), group).stream()
+        .filter(file -> image.sizeBytes(file) > PAGE_BYTES)
+        .map(
+            file ->
+                site == Site.PARKED_HEADER
+                    ? new Spot(file, 0, SECTOR_BYTES)
+                    : new Spot(file, PAGE_BYTES, image.sizeBytes(file) - PAGE_BYTES))
         .toList();
   }
 
   private List<FileId> filesOf(int kind, int group) {
     List<FileId> found = new ArrayList<>();
     for (FileId file : image.files()) {
-      long owner = file.id() >>> 8;
+      long owner = file.id() >>> (file.kind() == FileId.Kind.PARKED ? 32 : 8);
       boolean isMeant =
           group == PlannedDamage.ANY_GROUP
               ? owner != 0 && owner != Config.LOCAL_GROUP

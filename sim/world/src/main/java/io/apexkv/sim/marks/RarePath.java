@@ -75,6 +75,9 @@ public enum RarePath implements Mark {
   FRAME_DROPPED(
       "a checksum found a damaged frame, and the frame was dropped",
       Needs.PEERS.and(Needs.any(FaultKind.BIT_FLIP))),
+  ENTRIES_PARKED(
+      "entries that no snapshot covers held up the log, and were copied into a file of their group",
+      Needs.LEVEL_2.and(Needs.SMALL_LOG).and(Needs.SEVERAL_GROUPS)),
   SNAPSHOT_WRITTEN("a group's state was saved while entries went on changing it", Needs.SNAPSHOTS),
   SNAPSHOT_LOADED(
       "a process began with a saved state, and applied only the entries behind it",

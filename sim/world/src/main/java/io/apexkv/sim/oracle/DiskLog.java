@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Where the log of a group begins behind an entry, that entry and those before it are held if
  * the group's newest snapshot on this disk covers them. What they were is known from other logs
- * that have the same entry (Raft, Log Matching).
+ * that have the same entry (Raft, Log Matching). They are also held if they are parked.
  *
  * <p>It reads either batch by batch, as writes become durable ({@link #becameDurable}), or from
  * scratch, as after a crash ({@link #readAll}). It only finds what is there. The kernel must judge
@@ -253,6 +253,18 @@ final class DiskLog {
       logs[group].copy(history, index);
     } else {
       logs[group].truncate(1);
+      beginWithParked(group, index, term);
+    }
+  }
+
+  /** No snapshot covers the entry behind which a log begins, but it may be parked. */
+  private void beginWithParked(int group, long index, long term) {
+    DiskParked parked = DiskParked.find(sectors, image, group, lives[group], index, term);
+    if (parked != null) {
+      begin(group, parked.firstIndex - 1, parked.termBefore);
+      if (logs[group].last() == parked.firstIndex - 1) {
+        parked.appendTo(logs[group], index);
+      }
     }
   }
 

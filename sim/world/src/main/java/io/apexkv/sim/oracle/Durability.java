@@ -61,6 +61,12 @@ public final class Durability extends Oracle {
     return disks[node - 1].of(group);
   }
 
+  /** A parked file on the disk of a node; null unless it is whole. */
+  @Nullable
+  DiskParked parked(int node, FileId file) {
+    return DiskParked.read(sectors[node - 1], images[node - 1], file);
+  }
+
   /** The replica of a group that the disk of a node has; 0 for none. */
   long replica(int node, int group) {
     return disks[node - 1].replica(group);
@@ -80,7 +86,7 @@ public final class Durability extends Oracle {
         }
       }
       case SNAPSHOT -> disks[node - 1].covered((int) (file.id() >>> 8));
-      case SUPERBLOCK -> {}
+      case SUPERBLOCK, PARKED -> {}
     }
   }
 

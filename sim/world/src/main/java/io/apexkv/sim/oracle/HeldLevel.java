@@ -54,6 +54,9 @@ public final class HeldLevel extends Oracle implements WorldObserver {
 
   @Override
   public void becameDurable(SimNode node, FileId file, long offset, int length) {
+    if (file.kind() == FileId.Kind.PARKED && isHeld()) {
+      throw violation("node " + node.id() + " parks entries below level 2");
+    }
     if (file.kind() == FileId.Kind.SUPERBLOCK && isHeld()) {
       node.disk().read(file, offset + VERSION_AT, version, 0, Short.BYTES);
       if (version.getShort(0) >= Superblock.VERSION_AT_LEVEL_2) {

@@ -43,6 +43,16 @@ public final class LogMatching extends Oracle {
     }
   }
 
+  /** A node has parked entries. They go on from its log, unless that was cut meanwhile. */
+  void parks(int node, int group, LogChain log, DiskParked parked) {
+    if (log.has(parked.firstIndex - 1, parked.termBefore)) {
+      LogChain withParked = new LogChain();
+      withParked.copy(log, parked.firstIndex - 1);
+      parked.appendTo(withParked, parked.lastIndex());
+      holds(node, group, withParked, parked.lastIndex());
+    }
+  }
+
   /** These terms of a group may be used again. */
   void forget(int group, List<Long> terms) {
     LongLongMap all = chains[group];

@@ -434,6 +434,17 @@ public final class Oracles implements WorldObserver {
     if (file.kind() == FileId.Kind.SNAPSHOT && snapshots.isOn) {
       snapshots.begins(node.id(), file);
     }
+    if (file.kind() == FileId.Kind.PARKED && matching.isOn) {
+      judgeParked(node.id(), file);
+    }
+  }
+
+  private void judgeParked(int node, FileId file) {
+    int group = (int) DiskParked.group(file);
+    DiskParked parked = group > groups ? null : durability.parked(node, file);
+    if (parked != null) {
+      matching.parks(node, group, durability.of(node, group), parked);
+    }
   }
 
   @Override

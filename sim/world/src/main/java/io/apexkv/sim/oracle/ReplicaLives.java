@@ -11,7 +11,7 @@ import io.apexkv.sim.world.Subject;
 /**
  * No replica lives twice, and none is dropped while it has a vote. A replica that began again with
  * an empty log would have forgotten what it acknowledged. In the end, each server has the replicas
- * that the map gives it, and no others, and no snapshot of another group.
+ * that the map gives it, and no others, and no file of another group.
  *
  * <p>A crash may take back a drop that was not on the disk yet. The replica then has its log again.
  */
@@ -95,7 +95,8 @@ public final class ReplicaLives extends Oracle {
             + " (0 is none)";
       }
       for (FileId file : node.disk().files()) {
-        if (found == 0 && file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == group) {
+        boolean isSnapshot = file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 == group;
+        if (found == 0 && (isSnapshot || DiskParked.group(file) == group)) {
           return "node "
               + node.id()
               + " has no replica of group "

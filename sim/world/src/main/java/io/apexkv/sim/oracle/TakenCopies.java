@@ -28,7 +28,9 @@ final class TakenCopies {
       logs.add(log);
     }
     for (FileId file : damaged) {
-      if (file.kind() != FileId.Kind.WAL && file.kind() != FileId.Kind.SUPERBLOCK) {
+      if (file.kind() == FileId.Kind.PARKED) {
+        groupsWithoutBase.add((int) DiskParked.group(file));
+      } else if (file.kind() != FileId.Kind.WAL && file.kind() != FileId.Kind.SUPERBLOCK) {
         groupsWithoutBase.add((int) (file.id() >>> 8));
       }
     }

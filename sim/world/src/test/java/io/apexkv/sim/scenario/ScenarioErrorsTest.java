@@ -132,6 +132,7 @@ class ScenarioErrorsTest {
             + " replica-created, replica-dropped, map-changed, refounded, server-gone,"
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
+            + " entries-parked,"
             + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed",
         "expect event leader 1|found '1', expected 'on'",
       })

@@ -109,7 +109,7 @@ public final class KeyspaceFeature implements Feature, WorldObserver {
     KIND.mark(
         "entries relocated",
         "uncommitted entries held up a log in which other groups went on, and were written again",
-        Needs.any(FaultKind.DISK_FULL),
+        Needs.any(FaultKind.DISK_FULL).and(Needs.LEVEL_2.negate()),
         60);
     KIND.mark(
         "hints delivered", "copies got the writes that a stand-in had kept for them", STAND_INS);
