@@ -13,7 +13,7 @@ final class ScrubMutants {
               "A replica keeps its state although a majority has another digest.",
               "A replica that differs from a majority fetches a snapshot (healing.md).",
               List.of(new Edit("io.apexkv.kernel.node.Digests", "outvoted.add(group);", "")),
-              Set.of(FaultFamily.DAMAGE),
+              Set.of(),
               Checker.LINEARIZABLE)
           .alsoIn("altered-leader-is-outvoted")
           .rareSince("Only a scenario alters an item in memory.");
