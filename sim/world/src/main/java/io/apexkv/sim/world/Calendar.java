@@ -27,6 +27,10 @@ public final class Calendar {
   private final World world;
   private long downNanos;
   private long excusedNanos;
+
+  /** No wall clock was ever further ahead of world time, by downtimes and by steps. */
+  private long aheadMillis;
+
   private boolean drifts;
   private boolean wasSetBack;
   private boolean hasRestarted;
@@ -66,9 +70,19 @@ public final class Calendar {
     return wasSetBack;
   }
 
+  /** Sets the wall clocks of this new world past all that those of an earlier one have shown. */
+  public void follow(Calendar earlier) {
+    advanceWallClocks(earlier.aheadMillis);
+  }
+
   /** All nodes are down, and so much time passes. */
   void pass(int millis) {
     downNanos += millis * MILLI;
+    advanceWallClocks(millis);
+  }
+
+  private void advanceWallClocks(long millis) {
+    aheadMillis += millis;
     for (int id = 1; id <= world.size(); id++) {
       world.node(id).clock().stepWall(millis);
     }
@@ -79,6 +93,7 @@ public final class Calendar {
     drifts |= fault.kind() == FaultKind.CLOCK_DRIFT;
     if (fault.kind() == FaultKind.CLOCK_STEP) {
       stepped |= nodes;
+      aheadMillis += Math.max(0, fault.magnitude());
       wasSetBack |= fault.magnitude() <= 0;
     }
   }

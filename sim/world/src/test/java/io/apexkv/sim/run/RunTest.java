@@ -92,6 +92,13 @@ class RunTest {
     assertNull(run(SavedPlans.read("snapshot-of-a-lost-server")).failure());
   }
 
+  /** The refounding takes its numbers from a wall clock that a downtime has moved on. */
+  @Tag("full")
+  @Test
+  void aBackupIsRestoredAfterAllDowntimes() {
+    assertNull(run(SavedPlans.read("restore-after-downtime")).failure());
+  }
+
   @Tag("full")
   @Test
   void aNodeWithFullMemorySurvivesTheRiseOfTheLevel() {

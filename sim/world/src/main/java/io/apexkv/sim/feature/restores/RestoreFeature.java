@@ -14,6 +14,7 @@ import io.apexkv.sim.plan.Cluster;
 import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.world.Calendar;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
@@ -128,7 +129,9 @@ public final class RestoreFeature implements Feature, WorldObserver {
             .withStrikes(List.of())
             .withWholeCore();
     long beginNanos = world.nowNanos() + PAUSE_NANOS;
+    Calendar earlier = world.calendar();
     world = World.idle(calm, world.factory());
+    world.calendar().follow(earlier);
     world.runUntil(beginNanos);
     world.observe(new FirstLeaderCrashes(world));
     for (int id = 1; id <= world.size(); id++) {
