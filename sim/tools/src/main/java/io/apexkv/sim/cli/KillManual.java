@@ -7,12 +7,18 @@ import static java.util.stream.Collectors.mapping;
 import io.apexkv.sim.mutants.HuntResult;
 import io.apexkv.sim.mutants.Mutant;
 import io.apexkv.sim.mutants.Mutants;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /** The kill matrix as the table of the manual: for each check, its mutants and what killed them. */
 final class KillManual {
@@ -27,8 +33,27 @@ final class KillManual {
 
   private KillManual() {}
 
-  static boolean hasTable(String page) {
+  /** Refuses a page without the table, before a long hunt begins. */
+  static void require(CommandLine line, Path page) throws IOException {
+    OutputFile.require(line, "--manual", page);
+    String expected;
+    try {
+      if (Files.exists(page) && hasTable(Files.readString(page))) {
+        return;
+      }
+      expected = "a page with the lines " + BEGIN + " and " + END;
+    } catch (CharacterCodingException e) {
+      expected = "a page in UTF-8";
+    }
+    throw new ParameterException(line, "found --manual " + page + ", expected " + expected);
+  }
+
+  private static boolean hasTable(String page) {
     return page.contains(BEGIN) && page.indexOf(BEGIN) < page.indexOf(END);
+  }
+
+  static String updated(Path page, List<HuntResult> verdicts) throws IOException {
+    return updated(Files.readString(page), verdicts);
   }
 
   /** The page with these results in its table. Other mutants keep theirs. */

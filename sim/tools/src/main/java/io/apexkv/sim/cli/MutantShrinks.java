@@ -10,7 +10,6 @@ import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.SeedResult;
 import io.apexkv.sim.mutants.Sources;
 import io.apexkv.sim.plan.Plan;
-import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.Scenario;
 import io.apexkv.sim.shrink.Attempt;
 import io.apexkv.sim.shrink.Trials;
@@ -66,8 +65,7 @@ final class MutantShrinks {
             ShellLine.apex("mutants", number, "--scenario"),
             ShellLine.apex("scenario", "--mutant", number));
     Trials.Goal goal = MutantPlans.goal(mutant, compiler);
-    Plan plan =
-        Features.plan(seed, mutant.needsMembership(), false, mutant.checker().needsKeyspaces());
+    Plan plan = mutant.plan(seed);
     lines.add(
         new Shrinking(line, bounds).shrink(whose, plan, goal, commands, file(mutant)).linesAfter());
     return true;

@@ -11,7 +11,6 @@ import io.apexkv.sim.mutants.Ranges;
 import io.apexkv.sim.mutants.Sources;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +171,7 @@ public final class MutantsCommand implements Callable<Integer> {
     json.filter(file -> !printsJson())
         .ifPresent(file -> OutputFile.require(spec.commandLine(), "--json", file));
     if (manual.isPresent()) {
-      requireTable(manual.get());
+      KillManual.require(spec.commandLine(), manual.get());
     }
     List<Mutant> mutants = mutants();
     if (shrinks.isWanted()) {
@@ -184,21 +183,13 @@ public final class MutantsCommand implements Callable<Integer> {
     boolean saved = save(json.filter(file -> !printsJson()), KillJson.write(run, verdicts) + "\n");
     saved &= save(html, KillPage.write(run, verdicts));
     if (manual.isPresent()) {
-      saved &= save(manual, KillManual.updated(Files.readString(manual.get()), verdicts));
+      saved &= save(manual, KillManual.updated(manual.get(), verdicts));
     }
     if (printsJson()) {
       spec.commandLine().getOut().println(KillJson.write(run, verdicts));
     }
     boolean good = saved && verdicts.stream().allMatch(HuntResult::isAsExpected);
     return good ? ALL_KILLED : SOME_NOT;
-  }
-
-  private void requireTable(Path page) throws IOException {
-    OutputFile.require(spec.commandLine(), "--manual", page);
-    if (!Files.exists(page) || !KillManual.hasTable(Files.readString(page))) {
-      String marks = KillManual.BEGIN + " and " + KillManual.END;
-      throw wrong("found --manual " + page + ", expected a page with the lines " + marks);
-    }
   }
 
   /** Seeds would hardly find a rare mutant, so a quick look leaves it to its scenario soon. */

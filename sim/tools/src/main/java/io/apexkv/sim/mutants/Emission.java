@@ -40,9 +40,7 @@ public record Emission(Mutant mutant, boolean assertions, Map<String, byte[]> cl
 
   /** Why a mutant has no place in a real node, if it has none. */
   public static Optional<String> refusal(Mutant mutant) {
-    List<Edit> all = new ArrayList<>(mutant.ground());
-    all.addAll(mutant.edits());
-    return all.stream()
+    return mutant.allEdits().stream()
         .map(Edit::className)
         .filter(className -> !className.startsWith(KERNEL))
         .findFirst()
@@ -60,8 +58,7 @@ public record Emission(Mutant mutant, boolean assertions, Map<String, byte[]> cl
    * @param mutant one that is not {@linkplain #refusal refused}
    */
   public static Emission of(MutantCompiler compiler, Mutant mutant, boolean assertions) {
-    List<Edit> edits = new ArrayList<>(mutant.ground());
-    edits.addAll(mutant.edits());
+    List<Edit> edits = new ArrayList<>(mutant.allEdits());
     if (!assertions) {
       edits.addAll(MutantCompiler.NO_ASSERTIONS);
     }

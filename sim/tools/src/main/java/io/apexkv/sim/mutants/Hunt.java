@@ -29,6 +29,10 @@ public final class Hunt {
   private final int jobs;
   private final Progress progress;
   private final Set<String> checksOff;
+
+  /** The kinds of faults of which a killing plan has one; none if the checker imagines them. */
+  private final Set<String> neededFaults;
+
   private final SeedRunner mutated;
 
   /** The same without the bug. */
@@ -48,17 +52,16 @@ public final class Hunt {
     this.jobs = jobs;
     this.progress = progress;
     boolean blind = mutant.checker().clientVisible();
-    List<Edit> all = new ArrayList<>(mutant.ground());
-    all.addAll(mutant.edits());
+    List<Edit> all = mutant.allEdits();
     checksOff = mutant.checker().offWhileHunting();
-    asserting = withPlans(planter.untilNext(all, false).runner());
-    mutated = blind ? withPlans(planter.untilNext(all, true).runner()) : asserting;
+    boolean imagines = !mutant.checker().offWithout(mutant.families()).isEmpty();
+    neededFaults = imagines ? Set.of() : mutant.faultKinds();
+    asserting = mutant.onItsPlans(planter.untilNext(all, false).runner());
+    mutated = blind ? mutant.onItsPlans(planter.untilNext(all, true).runner()) : asserting;
     boolean plain = mutant.ground().isEmpty();
-    healthy = withPlans(plain ? new OwnRunner() : planter.lasting(mutant.ground(), blind).runner());
-  }
-
-  private SeedRunner withPlans(SeedRunner runner) {
-    return runner.with(mutant.needsMembership(), mutant.checker().needsKeyspaces());
+    healthy =
+        mutant.onItsPlans(
+            plain ? new OwnRunner() : planter.lasting(mutant.ground(), blind).runner());
   }
 
   /**
@@ -106,7 +109,7 @@ public final class Hunt {
     TreeMap<Long, SeedResult> sick = new TreeMap<>();
     SeedSearch.Found found =
         SeedSearch.search(
-            seed -> mutated.hunt(seed, mutant.checker().check(), neededFaults(), checksOff),
+            seed -> mutated.hunt(seed, mutant.checker().check(), neededFaults, checksOff),
             result -> isKill(result, sick),
             firstSeed,
             lastSeed,
@@ -119,13 +122,6 @@ public final class Hunt {
         found.before().stream().filter(result -> !result.passed()).count(),
         sick.isEmpty() ? Optional.empty() : Optional.of(sick.firstEntry().getValue()),
         System.nanoTime() - begunNanos);
-  }
-
-  /** The kinds of faults of which a killing plan has one; none if the checker imagines them. */
-  private Set<String> neededFaults() {
-    return mutant.checker().offWithout(mutant.families()).isEmpty()
-        ? mutant.faultKinds()
-        : Set.of();
   }
 
   /** What the same checker ends without the bug too is written down, and is no kill. */

@@ -1,10 +1,13 @@
 package io.apexkv.sim.mutants;
 
+import io.apexkv.sim.plan.Plan;
+import io.apexkv.sim.run.Features;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A deliberate bug.
@@ -98,10 +101,26 @@ public record Mutant(
         number, name, bug, rule, edits, families, checker, ground, scenario, Optional.of(why));
   }
 
-  /**
-   * Whether only changes of servers reveal it, so that it runs the plans of {@code --membership}.
-   */
-  public boolean needsMembership() {
+  /** Its ground, and then the bug. */
+  public List<Edit> allEdits() {
+    return Stream.concat(ground.stream(), edits.stream()).toList();
+  }
+
+  /** The plan of a seed, with the changes of servers or the keyspaces that this bug needs. */
+  public Plan plan(long seed) {
+    return Features.plan(seed, needsMembership(), false, checker.needsKeyspaces());
+  }
+
+  /** Another class loader has its own {@link Plan}, so its runner is only told what to draw. */
+  SeedRunner onItsPlans(SeedRunner runner) {
+    return runner.with(needsMembership(), checker.needsKeyspaces());
+  }
+
+  SeedRecorder onItsPlans(SeedRecorder recorder) {
+    return recorder.with(needsMembership(), checker.needsKeyspaces());
+  }
+
+  private boolean needsMembership() {
     return families.equals(Set.of(FaultFamily.SERVERS));
   }
 

@@ -3,8 +3,6 @@ package io.apexkv.sim.mutants;
 import io.apexkv.sim.shrink.OwnPlanRunner;
 import io.apexkv.sim.shrink.PlanRunner;
 import io.apexkv.sim.shrink.Trials;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** Runs plans on mutants. As in a hunt, only the mutant's own checker judges. */
@@ -19,14 +17,12 @@ public final class MutantPlans {
   public static Trials.Goal goal(Mutant mutant, MutantCompiler compiler) {
     Checker checker = mutant.checker();
     boolean blind = checker.clientVisible();
-    List<Edit> all = new ArrayList<>(mutant.ground());
-    all.addAll(mutant.edits());
     PlanRunner healthy =
         mutant.ground().isEmpty()
             ? new OwnPlanRunner()
             : compiler.loader(mutant.ground(), blind).planRunner();
     return new Trials.Goal(
-        compiler.loader(all, blind).planRunner(),
+        compiler.loader(mutant.allEdits(), blind).planRunner(),
         Optional.of(healthy),
         checker.check(),
         checker.offWhileHunting());

@@ -1,8 +1,6 @@
 package io.apexkv.sim.mutants;
 
 import io.apexkv.sim.scenario.Scenarios;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -45,10 +43,8 @@ public final class MutantRecording {
   }
 
   private static SeedRecorder recorder(Mutant mutant, MutantCompiler compiler) {
-    List<Edit> edits = new ArrayList<>(mutant.ground());
-    edits.addAll(mutant.edits());
-    SeedRecorder recorder = compiler.loader(edits, mutant.checker().clientVisible()).recorder();
-    return recorder.with(mutant.needsMembership(), mutant.checker().needsKeyspaces());
+    boolean blind = mutant.checker().clientVisible();
+    return mutant.onItsPlans(compiler.loader(mutant.allEdits(), blind).recorder());
   }
 
   private static Set<String> checksOff(Mutant mutant, Set<String> more) {

@@ -13,6 +13,7 @@ import io.apexkv.sim.mutants.SeedResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -303,6 +304,10 @@ class MutantsCommandTest {
     Files.writeString(page, "Another page\n");
     assertEquals(64, run(NOBODY, "--manual", page.toString()));
     assertTrue(err.toString().contains("expected a page with the lines"), err.toString());
+
+    Files.writeString(page, text, StandardCharsets.UTF_16);
+    assertEquals(64, run(NOBODY, "--manual", page.toString()));
+    assertTrue(err.toString().contains("expected a page in UTF-8"), err.toString());
   }
 
   @Test

@@ -82,11 +82,6 @@ public final class Features {
     return Exclusions.fit(plan);
   }
 
-  /** The plan of a seed with {@code --keyspaces}, and no other option. */
-  public static Plan planWithKeyspaces(long seed) {
-    return plan(Recipe.drawn(seed).with(Ingredient.KEYSPACES));
-  }
-
   /** Whether a check has anything to judge in a plan. Those that are never off always have. */
   public static boolean judge(Plan plan, String check) {
     return !CHECKS.contains(check)

@@ -57,7 +57,7 @@ class KeyspaceRunTest {
   @Test
   void theKeyspacesOfASeedAreValidAndItsScenarioKeepsThem() {
     for (long seed = 1; seed <= 30; seed++) {
-      Plan plan = Features.planWithKeyspaces(seed);
+      Plan plan = Features.plan(seed, false, false, true);
       plan.keyspaces().forEach(keyspace -> assertEquals("", keyspace.settings().problem()));
       String scenario = ScenarioWriter.write("A seed.", plan);
       assertEquals(plan, ScenarioReader.read("seed.scenario", scenario).plan());
