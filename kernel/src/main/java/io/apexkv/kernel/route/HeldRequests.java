@@ -42,8 +42,8 @@ public final class HeldRequests {
   private static final class Line {
     final ArrayDeque<ForwardedRequest> requests = new ArrayDeque<>();
 
-    /** By {@link Request#origin}: how many of them it has. */
-    final LongLongMap ofOrigin = new LongLongMap(0);
+    /** By {@link HeldRequests#lane}: how many of them it has. */
+    final LongLongMap ofLane = new LongLongMap(0);
   }
 
   private final KernelClock clock;
@@ -94,10 +94,18 @@ public final class HeldRequests {
     return releasing;
   }
 
-  /** Whether an earlier request of the same origin waits, so that this one must. */
+  /** Whether an earlier request of the same lane waits, so that this one must. */
   boolean hasEarlier(Request request, long group) {
     Line line = lines.isEmpty() || releasing ? null : lines.get(group);
-    return line != null && line.ofOrigin.containsKey(request.origin);
+    return line != null && line.ofLane.containsKey(lane(request));
+  }
+
+  /**
+   * An origin and a mode. Behind a request of the other mode, one without flags would pass its own
+   * predecessors, which wait in {@link Forwards} during a hand-over.
+   */
+  private static long lane(Request request) {
+    return 2L * request.origin + (request.ordered() ? 1 : 0);
   }
 
   /** Whether a write must wait at this leader: for room, or behind others that do. */
@@ -127,7 +135,7 @@ public final class HeldRequests {
     ForwardedRequest held = free.isEmpty() ? new ForwardedRequest() : free.removeLast();
     held.begin(request, group, read, copy);
     line.requests.addLast(held);
-    line.ofOrigin.put(request.origin, line.ofOrigin.get(request.origin) + 1);
+    line.ofLane.put(lane(request), line.ofLane.get(lane(request)) + 1);
     admission.admit(request);
     admission.hold(request.origin, kept.memoryBytes(copy));
   }
@@ -180,14 +188,14 @@ public final class HeldRequests {
 
   private void release(Line line, Retry here) {
     ForwardedRequest held = line.requests.removeFirst();
-    long origin = held.request.origin;
-    long left = line.ofOrigin.remove(origin) - 1;
+    long lane = lane(held.request);
+    long left = line.ofLane.remove(lane) - 1;
     if (left > 0) {
-      line.ofOrigin.put(origin, left);
+      line.ofLane.put(lane, left);
     }
     int length = kept.length(held.frame);
     kept.copy(held.frame, scratch, 0);
-    admission.hold(origin, -kept.memoryBytes(held.frame));
+    admission.hold(held.request.origin, -kept.memoryBytes(held.frame));
     admission.finish(held.request);
     kept.remove(held.frame);
     releasing = true;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,18 @@ final class HandOverTest {
     assertServedAround(() -> transfer(operator, target.node), cluster.servers);
     assertEquals(1, leader.traced("HAND_OVER_FAILED 1 1"));
     assertEquals(leader, cluster.elect(1));
+  }
+
+  @Test
+  void aRequestWithAFlagLetsNoReadPassTheWriteBeforeIt() {
+    cluster.lose(PeerFrame.TRANSFER);
+    assertEquals("OK", transfer(operator, target.node));
+    MiniClient client = MiniClient.ordered(cluster, leader, 1);
+    client.put("k", "v");
+    client.send(ClientCommand.GET, ClientFrame.FLAG_REDIRECT, new MiniClient.Payload().string("x"));
+    int read = client.get("k");
+    List<MiniClient.Answer> answers = List.of(client.answer(), client.answer(), client.answer());
+    assertTrue(answers.contains(new MiniClient.Answer(read, "v")), answers.toString());
   }
 
   @Test
