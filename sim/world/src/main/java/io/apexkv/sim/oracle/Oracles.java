@@ -68,6 +68,9 @@ public final class Oracles implements WorldObserver {
     /** It was told to break the rules of Raft in this batch. */
     boolean isRefounded;
 
+    /** The term in which this process was last told so; 0 if it never was. */
+    long refoundedTerm;
+
     long commit;
     long applied;
   }
@@ -466,6 +469,7 @@ public final class Oracles implements WorldObserver {
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     if (event == Trace.REFOUNDED) {
       replica(node.id(), (int) group).isRefounded = true;
+      replica(node.id(), (int) group).refoundedTerm = first;
       // The survivors may use again the terms that only lost servers have led.
       List<Long> terms = oneLeader.forget((int) group, first, world.administrator()::isLost);
       matching.forget((int) group, terms);
@@ -497,6 +501,9 @@ public final class Oracles implements WorldObserver {
       return;
     }
     readDisk(node);
+    for (int group = 0; group <= groups; group++) {
+      forgetLostRefounding(node.id(), group);
+    }
     if (mode == DurabilityMode.UNSAFE && !canonical.isOn) {
       writesWereLost(); // nobody knows what was committed
     }
@@ -504,5 +511,16 @@ public final class Oracles implements WorldObserver {
       snapshots.crashed(node.id());
     }
     noteDamage(node);
+  }
+
+  /** Nobody has seen a refounding that did not reach the disk, so the next may have its term. */
+  private void forgetLostRefounding(int node, int group) {
+    Replica replica = replica(node, group);
+    LogChain disk = durability.of(node, group);
+    if (disk.term(disk.last()) < replica.refoundedTerm) {
+      matching.forget(group, List.of(replica.refoundedTerm));
+      configurations.forget(group, List.of(replica.refoundedTerm));
+    }
+    replica.refoundedTerm = 0;
   }
 }

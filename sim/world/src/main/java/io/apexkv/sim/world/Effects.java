@@ -241,7 +241,9 @@ final class Effects implements Host {
 
   @Override
   public void trace(Trace event, long group, long first, long second) {
-    if (happens(13, event.ordinal() << 16 | group, first ^ second << 32)) {
+    // The checks see what a kernel holds when it dies, so they must know of its refounding.
+    if (happens(13, event.ordinal() << 16 | group, first ^ second << 32)
+        || event == Trace.REFOUNDED) {
       world.traced(node, event, group, first, second);
     }
   }

@@ -87,16 +87,11 @@ class RunTest {
   }
 
   @Tag("full")
-  @Test
-  void aSnapshotThatARefoundingGaveUpRaisesNoFalseAlarm() {
-    assertNull(run(SavedPlans.read("snapshot-of-a-lost-server")).failure());
-  }
-
-  /** The refounding takes its numbers from a wall clock that a downtime has moved on. */
-  @Tag("full")
-  @Test
-  void aBackupIsRestoredAfterAllDowntimes() {
-    assertNull(run(SavedPlans.read("restore-after-downtime")).failure());
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"snapshot-of-a-lost-server", "restore-after-downtime", "crash-while-refounding"})
+  void aRefoundingRaisesNoFalseAlarm(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
   }
 
   @Tag("full")
