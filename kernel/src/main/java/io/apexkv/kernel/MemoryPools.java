@@ -112,7 +112,10 @@ public final class MemoryPools {
     return memory;
   }
 
-  /** Chunks of memory that a node needs at least: with them it holds a chunk of values. */
+  /**
+   * Chunks of memory that a node needs at least. With them it holds a chunk of values, less what
+   * group 0 takes.
+   */
   public static int leastChunks(int groups, int members, Limits limits, int chunkBytes) {
     int others = members - 1;
     // Each group has a table of keys and one of sessions, and a page of ordered keys.

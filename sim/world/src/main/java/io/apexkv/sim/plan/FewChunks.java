@@ -54,8 +54,9 @@ final class FewChunks {
   }
 
   private static Cluster with(Cluster usual, Limits limits, int moreChunks) {
+    int withGroupZero = usual.groups() + 1;
     int leastChunks =
-        MemoryPools.leastChunks(usual.groups(), usual.nodes(), limits, usual.chunkBytes());
+        MemoryPools.leastChunks(withGroupZero, usual.nodes(), limits, usual.chunkBytes());
     return new Cluster(
         usual.nodes(),
         usual.groups(),

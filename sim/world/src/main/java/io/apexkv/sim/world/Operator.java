@@ -88,6 +88,6 @@ public final class Operator {
 
   /** The configuration of a node that is used while no process runs there. */
   public Config config(int node) {
-    return world.config(world.node(node), world.newMemory());
+    return world.config(world.node(node), world.newMemory(world.node(node)));
   }
 }

@@ -71,7 +71,7 @@ final class Process implements DiskListener, Lateness {
     this.world = world;
     this.node = node;
     this.life = life;
-    this.memory = node.hasLeastMemory ? world.leastMemory() : world.newMemory();
+    this.memory = node.hasLeastMemory ? world.leastMemory() : world.newMemory(node);
     this.effects = new Effects(world, node, this);
     long seed = world.luck().draw(Purpose.KERNEL_SEED, node.id(), life, 0);
     this.subject = world.factory().boot(world.config(node, memory), seed, effects, this);

@@ -141,7 +141,7 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   void format(List<Member> servers, Identity identity) {
     members = List.copyOf(servers);
     ByteBuffer file =
-        ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory())));
+        ByteBuffer.wrap(world.factory().format(world.config(this, world.newMemory(this))));
     if (identity.lineage() != 0) {
       Superblock first = Objects.requireNonNull(SuperblockFile.read(file).newest()).with(identity);
       for (long sequence = 1; sequence <= 2; sequence++) {

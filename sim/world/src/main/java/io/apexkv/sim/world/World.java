@@ -5,6 +5,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Identity;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.sim.disk.SimDisk;
@@ -320,8 +321,11 @@ public final class World {
     return false;
   }
 
-  SimMemory newMemory() {
-    return new SimMemory(memoryPool, plan.cluster().memoryChunks());
+  /** As on a real node, messages for more servers than the founders take nothing from values. */
+  SimMemory newMemory(SimNode node) {
+    int more = Math.max(0, node.members().size() - plan.cluster().founders());
+    int chunks = plan.cluster().memoryChunks() + MemoryPools.chunksOfServers(more);
+    return new SimMemory(memoryPool, chunks);
   }
 
   /** The least that a kernel starts with. */

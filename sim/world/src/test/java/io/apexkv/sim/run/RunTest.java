@@ -100,6 +100,12 @@ class RunTest {
     assertNull(run(SavedPlans.read("upgrade-with-full-memory")).failure());
   }
 
+  @Tag("full")
+  @Test
+  void aJoinerHasAsMuchMemoryForValuesAsTheFounders() {
+    assertNull(run(SavedPlans.read("joiner-with-full-memory")).failure());
+  }
+
   @Test
   void aRunThatFailsTellsWhatWhereAndWhen() {
     RunResult result = new Run(shortPlan(3), Sabotage.FORGETFUL_DISK, Set.of()).run();
