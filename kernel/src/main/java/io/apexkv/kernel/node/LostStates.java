@@ -37,7 +37,7 @@ final class LostStates implements PeerReceiver {
   private static final int GROUPS_IN_ROUND = 16;
 
   /** After so many election timeouts without a leader or a fetch, the repair counts as stuck. */
-  static final int STUCK_TIMEOUTS = 20;
+  static final int STUCK_TIMEOUTS = 10;
 
   /** A damage that ends when its replica has loaded a peer's snapshot. */
   private static final class Loss {

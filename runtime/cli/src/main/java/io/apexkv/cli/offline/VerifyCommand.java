@@ -70,7 +70,8 @@ public final class VerifyCommand extends ApexCommand {
         check.damages().isEmpty()
             && refusal(check) == null
             && check.loss() == null
-            && !check.hasHoles();
+            && !check.hasHoles()
+            && check.lostGroups().groups().isEmpty();
     return isFine ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -119,11 +120,16 @@ public final class VerifyCommand extends ApexCommand {
     if (refusal(check) != null) {
       return screen.paint(Style.BAD, node + " would not start: ") + refusal(check);
     }
+    String lost = check.lostGroups().sentences();
     if (check.loss() != null) {
       return screen.paint(Style.BAD, node + " would start in doubt: ")
           + check.loss()
           + ". It would not vote until leaders have sent it what is missing. Without a healthy"
-          + " majority, only 'apex refound' goes on, and may lose writes.";
+          + " majority, only 'apex refound' goes on, and may lose writes."
+          + (lost.isEmpty() ? "" : " " + lost);
+    }
+    if (!lost.isEmpty()) {
+      return screen.paint(Style.BAD, node + " would start. ") + lost;
     }
     if (check.hasHoles()) {
       return screen.paint(Style.BAD, node + " would start with holes in its log: ")
@@ -169,7 +175,8 @@ public final class VerifyCommand extends ApexCommand {
           .add("groups", superblock.groups())
           .add("batches", check.batches())
           .add("entries", check.entries())
-          .add("snapshots", check.snapshots().stream().map(VerifyCommand::facts).toList());
+          .add("snapshots", check.snapshots().stream().map(VerifyCommand::facts).toList())
+          .add("lostGroups", check.lostGroups().groups());
     }
     facts.add("damages", check.damages().stream().map(VerifyCommand::facts).toList());
     String refusal = refusal(check);

@@ -103,7 +103,9 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
     return "start the "
         + noun
         + "s that are down. If that does not help, "
-        + (onlyCopies ? "" : "'apex refound' goes on, and may lose writes; ")
+        + (onlyCopies
+            ? "as with R or W of 1, stop it and run 'apex server replace'; "
+            : "'apex refound' goes on, and may lose writes; ")
         + "see docs/guides/repair.md";
   }
 

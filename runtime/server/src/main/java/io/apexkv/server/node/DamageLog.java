@@ -1,6 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.server.disk.FileNames;
 import org.slf4j.Logger;
@@ -45,7 +46,11 @@ final class DamageLog {
         .log(
             "REPAIR_STUCK: this node needs intact servers to repair its "
                 + place.part().label()
-                + ". Start those that are down, and see 'apex status'");
+                + ". Start those that are down, and see 'apex status'"
+                + (place.part() == DamagedPart.LOCAL_GROUP
+                    ? ". If a keyspace has R or W of 1, stop this node and run 'apex server"
+                          + " replace'"
+                    : ""));
   }
 
   private static LoggingEventBuilder at(

@@ -36,6 +36,8 @@ public final class DirectoryCheck {
   /** By group: the highest {@link Life} on the disk. */
   private final Map<Long, Long> lives = new TreeMap<>();
 
+  private final LostGroups lostGroups = new LostGroups();
+
   private @Nullable Superblock superblock;
   private long batches;
   private long entries;
@@ -79,6 +81,11 @@ public final class DirectoryCheck {
     return snapshots;
   }
 
+  /** What it would have to get from other servers, if it starts. */
+  public LostGroups lostGroups() {
+    return lostGroups;
+  }
+
   /** Why the node would not start, and what to do; null if it would. */
   public @Nullable String refusal() {
     return refusal;
@@ -110,7 +117,8 @@ public final class DirectoryCheck {
     checkLog(newest);
     checkSnapshots(newest);
     checkParked(newest);
-    DryBoot.Outcome atBoot = DryBoot.of(files, newest);
+    DryBoot.Outcome atBoot = DryBoot.of(files, newest, lostGroups);
+    refusal = refusal == null ? lostGroups.refusal() : refusal;
     refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
     loss = atBoot.loss();
     hasHoles = atBoot.hasHoles();
@@ -159,7 +167,7 @@ public final class DirectoryCheck {
         }
       }
     }
-    newestOfGroups.values().forEach(this::checkContent);
+    newestOfGroups.values().forEach(scan -> checkContent(newest, scan));
   }
 
   /** The node deletes what a dropped replica has left, and never reads it. */
@@ -182,15 +190,17 @@ public final class DirectoryCheck {
     }
   }
 
-  /**
-   * Only the newest snapshot must be whole: a crash may leave the other one half written over. A
-   * node loads it after it has begun to serve, and halts then.
-   */
-  private void checkContent(SnapshotScan scan) {
+  /** Only the newest snapshot must be whole: a crash may leave the other one half written over. */
+  private void checkContent(Superblock newest, SnapshotScan scan) {
     String problem = scan.read((buffer, offset, length) -> {});
     FileId file = scan.file();
     if (problem != null) {
-      refusal = problem;
+      if (scan.isOfLaterProgram()) {
+        refusal = problem;
+      } else {
+        FileId older = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);
+        lostGroups.damaged(file.id() >>> 8, problem, new SnapshotScan(files, newest, older));
+      }
       if (damages.stream().noneMatch(range -> range.file().equals(file))) {
         String what = "The snapshot is not what its header says";
         damages.add(new DamagedRange(file, 0, files.bytes(file), what));

@@ -42,8 +42,9 @@ final class DryBoot {
    * Tries it.
    *
    * @param superblock the newest copy
+   * @param lostGroups judges by the log, if the node would serve
    */
-  static Outcome of(StoppedFiles files, Superblock superblock) {
+  static Outcome of(StoppedFiles files, Superblock superblock, LostGroups lostGroups) {
     ReadOnlyHost host = new ReadOnlyHost(files);
     Kernel kernel = new Kernel(config(files, superblock), 0, host, EngineFactory.MEMORY);
     kernel.booted(0, 0);
@@ -53,6 +54,9 @@ final class DryBoot {
             (ticket, status, buffer, length) ->
                 kernel.diskDone(0, ticket, status, buffer, length))) {
       kernel.flush(0);
+    }
+    if (host.halted() == null) {
+      lostGroups.judge(kernel, superblock);
     }
     Loss loss = kernel.logLoss();
     String earlier = superblock.has(Superblock.DAMAGED) ? "its log was cut after damage" : null;

@@ -22,6 +22,7 @@ public final class SnapshotScan {
   private final Sectors sectors;
   private final @Nullable SnapshotHeader header;
   private final long sequence;
+  private boolean isOfLaterProgram;
 
   /**
    * Reads the header.
@@ -55,6 +56,13 @@ public final class SnapshotScan {
   /** Of the two files of a group, the one with the higher sequence counts. */
   public long sequence() {
     return header == null ? 0 : sequence;
+  }
+
+  /**
+   * Whether {@link #read} has failed on something that is no damage, but unknown to this program.
+   */
+  boolean isOfLaterProgram() {
+    return isOfLaterProgram;
   }
 
   /**
@@ -96,6 +104,7 @@ public final class SnapshotScan {
       reader.readOn();
     }
     if (host.halted() != null) {
+      isOfLaterProgram = true;
       return host.halted();
     }
     if (reader.isDamaged()) {

@@ -19,6 +19,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,8 +128,24 @@ class DirectoryCheckTest {
   }
 
   @Test
-  void damageOfTheNewestSnapshotKeepsTheNodeFromServing() throws Exception {
+  void atLevel2ALostSnapshotStopsOnlyItsGroup() throws Exception {
+    UsedDirectory.raiseLevel(directory);
     FileId newest = UsedDirectory.newestSnapshot(directory);
+    flip(new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1), 200_000);
+    for (long offset : new long[] {200_000, 20}) {
+      flip(newest, offset);
+      DirectoryCheck check = check();
+      assertNull(check.refusal());
+      assertEquals(List.of(1L), check.lostGroups().groups());
+      assertTrue(check.lostGroups().sentences().endsWith("Restore a backup."));
+    }
+  }
+
+  @Test
+  void belowLevel2DamageOfBothSnapshotsKeepsTheNodeFromServing() throws Exception {
+    FileId newest = UsedDirectory.newestSnapshot(directory);
+    Files.delete(
+        directory.resolve(FileNames.of(new FileId(FileId.Kind.SNAPSHOT, newest.id() ^ 1))));
     flip(newest, 200_000);
     DirectoryCheck check = check();
     only(check, newest, 200_000);

@@ -49,6 +49,25 @@ public final class UsedDirectory {
     }
   }
 
+  /** Runs the node of such a directory until it is at level 2. */
+  static void raiseLevel(Path directory) throws Exception {
+    while (!isAtLevel2(directory)) {
+      NodeSettings settings =
+          RunningNode.settings(1, RunningNode.members(1), directory)
+              .withLimits(RunningNode.LIMITS, Timing.DEFAULT, 256L << 20);
+      try (RunningNode node = RunningNode.start(settings);
+          KeyValueClient client = KeyValueClient.await(settings.port())) {
+        client.put("key-0", 1);
+      }
+    }
+  }
+
+  private static boolean isAtLevel2(Path directory) throws Exception {
+    try (StoppedFiles files = StoppedFiles.open(directory)) {
+      return Objects.requireNonNull(files.superblock().newest()).has(Superblock.AT_LEVEL_2);
+    }
+  }
+
   private static boolean hasAllFiles(Path directory) throws IOException {
     List<FileId.Kind> kinds =
         FileNames.sizes(directory).keySet().stream().map(FileId::kind).toList();

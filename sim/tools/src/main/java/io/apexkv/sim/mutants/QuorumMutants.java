@@ -277,6 +277,23 @@ final class QuorumMutants {
           ElectionMutants.WHAT_CHANGES_LEADERS,
           Checker.EQUAL_COPIES);
 
+  private static final Mutant REFILLING_COPY_ANSWERS =
+      new Mutant(
+              215,
+              "refilling-copy-answers",
+              "A server that has lost its copies answers reads before it has got them back.",
+              "A refilling server counts as away (healing.md).",
+              List.of(
+                  edit(
+                      "Registers",
+                      "isReady.getAsBoolean() && !isRefilling;",
+                      "isReady.getAsBoolean();")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.NEWEST)
+          .alsoIn("damaged-copy-is-refilled")
+          .rareSince(
+              "A read must reach the empty copy in the moment before it has pulled that key.");
+
   static final List<Mutant> ALL =
       List.of(
           STRICT_TAKES_HINTS,
@@ -301,7 +318,8 @@ final class QuorumMutants {
           LISTS_ONE_COPY,
           STALE_WINDOW,
           TAKES_SEALED_WRITE,
-          STORES_FORGOTTEN_REPAIR);
+          STORES_FORGOTTEN_REPAIR,
+          REFILLING_COPY_ANSWERS);
 
   private QuorumMutants() {}
 

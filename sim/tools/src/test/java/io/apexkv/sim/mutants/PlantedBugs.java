@@ -127,6 +127,9 @@ final class PlantedBugs {
           "    if (waiting.size() < MOST_WAITING) {",
           "    if (waiting.size() > MOST_WAITING) {");
 
+  static final List<Edit> DAMAGED_SNAPSHOT_COUNTS =
+      edit("store.snapshot.SnapshotLoad", "? Progress.DAMAGED :", "? Progress.LOADED :");
+
   static final List<Edit> TAKES_DAMAGED_FRAMES =
       edit("wire.PeerFrame", "return FrameError.CHECKSUM;", "return null;");
 

@@ -103,6 +103,7 @@ class ScenarioTeethTest {
         told("full-disks-take-writes", FORGETS_NOTHING, "was told failed (LOG_FULL)"),
         told("full-disk-of-a-follower", ONE_FULL_DISK_IS_ENOUGH, "was told failed"),
         told("follower-catches-up-from-disk", READS_NOTHING_BACK, "node 3 has applied 0"),
+        checked("damaged-snapshot-is-fetched", DAMAGED_SNAPSHOT_COUNTS, "linearizable"),
         told("follower-fetches-a-snapshot", GIVES_NO_PIECES, "node 3 has applied 0"),
         checked("read-back-entries-are-replaced", APPLIES_WHATEVER_IT_READ_BACK, "state-digest"),
         checked("dropped-fetch-keeps-its-file", RELEASES_WHILE_IT_WRITES, "snapshot-image"),

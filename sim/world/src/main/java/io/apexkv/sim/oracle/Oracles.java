@@ -289,7 +289,7 @@ public final class Oracles implements WorldObserver {
         configurations.appends(node, group, replica.log, view.commitIndex(), shown);
       }
       Configuration right = newest(group, replica.log);
-      if (replica.shown.isNewPair(right, shown)) {
+      if (!view.isStateLost() && replica.shown.isNewPair(right, shown)) {
         configurations.shows(node, group, replica.log, shown);
       }
     }

@@ -172,6 +172,11 @@ public final class KernelSubject implements Subject {
     }
 
     @Override
+    public boolean isStateLost() {
+      return view.isStateLost();
+    }
+
+    @Override
     public long lastIndex() {
       return view.lastIndex();
     }

@@ -41,6 +41,11 @@ public interface ReplicaView {
   /** Whether it may have lost entries that it had acknowledged. */
   boolean isInDoubt();
 
+  /** Whether it waits for a peer's snapshot. Until then it may not know its configuration. */
+  default boolean isStateLost() {
+    return false;
+  }
+
   /** Open sessions. */
   int sessions();
 

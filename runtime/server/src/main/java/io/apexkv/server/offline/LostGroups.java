@@ -1,0 +1,102 @@
+package io.apexkv.server.offline;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.node.Kernel;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.wal.Superblock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The groups whose state a stopped node could not make from its own files, and what a start would
+ * do about them. A {@link DryBoot} ends before snapshots are loaded, so it finds only the missing
+ * ones.
+ */
+public final class LostGroups {
+
+  private record Unloadable(String problem, @Nullable SnapshotHeader wholeOlder) {}
+
+  private final Map<Long, Unloadable> unloadable = new TreeMap<>();
+  private final SortedSet<Long> lost = new TreeSet<>();
+
+  /** Whether the node has never known another server. */
+  private boolean isAlone;
+
+  private @Nullable String refusal;
+
+  LostGroups() {}
+
+  /** The newest snapshot of a group has a header, but is damaged. */
+  void damaged(long group, String problem, SnapshotScan older) {
+    boolean isWhole = older.read((buffer, offset, length) -> {}) == null;
+    unloadable.put(group, new Unloadable(problem, isWhole ? older.header() : null));
+  }
+
+  /** Judges by a kernel that has just read its log. */
+  void judge(Kernel kernel, Superblock superblock) {
+    isAlone = superblock.voters().size() == 1;
+    for (Repairs.Open damage : kernel.repairs().open()) {
+      boolean exists = damage.group() != 0 || kernel.hasMapGroup();
+      if (exists && kernel.view(damage.group()).isStateLost()) {
+        lost.add(damage.group());
+      }
+    }
+    unloadable.forEach(
+        (group, snapshot) -> {
+          GroupView log = kernel.view(group);
+          SnapshotHeader older = snapshot.wholeOlder();
+          if (log.firstIndex() == 1
+              || (older != null && log.termAt(older.index()) == older.term())) {
+            return;
+          }
+          if (superblock.has(Superblock.AT_LEVEL_2)) {
+            lost.add(group);
+          } else {
+            refusal = snapshot.problem();
+          }
+        });
+  }
+
+  /** Why the node would halt when it loads its snapshots; null if it would not. */
+  @Nullable
+  String refusal() {
+    return refusal;
+  }
+
+  /** Their numbers, ascending. */
+  public List<Long> groups() {
+    return List.copyOf(lost);
+  }
+
+  /** What the node would do about them, in whole sentences; empty if there are none. */
+  public String sentences() {
+    List<String> sentences = new ArrayList<>();
+    SortedSet<Long> replicated = lost.headSet(Config.LOCAL_GROUP);
+    if (!replicated.isEmpty()) {
+      String numbers = replicated.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      sentences.add(
+          "It has lost its state of group" + (replicated.size() == 1 ? " " : "s ") + numbers + ".");
+    }
+    if (lost.contains(Config.LOCAL_GROUP)) {
+      sentences.add("It has lost its copies and hints of the quorum keyspaces.");
+    }
+    if (!lost.isEmpty() && isAlone) {
+      sentences.add(
+          "It knows no other server, so only the rest would be served. Restore a backup.");
+    } else if (!lost.isEmpty()) {
+      sentences.add("It would get the data from intact servers, and wait if there are too few.");
+      if (lost.contains(Config.LOCAL_GROUP)) {
+        sentences.add("If a keyspace has R or W of 1, replace this server.");
+      }
+    }
+    return String.join(" ", sentences);
+  }
+}
