@@ -66,12 +66,13 @@ public final class DiskDamage {
 
   /** A sector that was written elsewhere. Half of the time it is from the same file. */
   private byte[] stray(FileId target, long offset, Prng prng) {
+    byte[] right = sector(Objects.requireNonNull(files.get(target)), offset);
     List<Spot> written = new ArrayList<>();
     for (Map.Entry<FileId, SimFile> file : files.entrySet()) {
       long at = offset % PAGE_BYTES;
       for (; at < file.getValue().sizeBytes(); at += PAGE_BYTES) {
-        boolean isTarget = at == offset && file.getKey().equals(target);
-        if (!isTarget && !Arrays.equals(sector(file.getValue(), at), ZEROS)) {
+        byte[] sector = sector(file.getValue(), at);
+        if (!Arrays.equals(sector, right) && !Arrays.equals(sector, ZEROS)) {
           written.add(new Spot(file.getKey(), at, SECTOR_BYTES));
         }
       }
@@ -94,10 +95,10 @@ public final class DiskDamage {
     return file != null && file.damage.touches(spot.offset(), spot.bytes());
   }
 
-  /** Whether a file was written, and is now missing or too short. */
-  public boolean isMisshapen(FileId id) {
-    SimFile file = files.get(id);
-    return file != null && file.damage.isMisshapen();
+  /** Makes the zeroed sectors of a spot invalid; false if it has none. */
+  public boolean spoilZeros(Spot spot) {
+    SimFile file = Objects.requireNonNull(files.get(spot.file()), "a spot is in a file");
+    return file.damage.spoilZeros(spot.offset(), spot.bytes());
   }
 
   /** The files that have any damage, ascending. */

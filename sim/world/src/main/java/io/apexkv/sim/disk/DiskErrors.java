@@ -14,6 +14,7 @@ public final class DiskErrors {
   private boolean failsSync;
   private boolean hasFailed;
   private boolean hasMetDamage;
+  private boolean hasMisread;
   private Predicate<FileId> misreads = file -> false;
 
   DiskErrors() {}
@@ -37,6 +38,7 @@ public final class DiskErrors {
   boolean misreads(FileId file) {
     boolean strikes = misreads.test(file);
     if (strikes) {
+      hasMisread = true;
       misreads = other -> false;
     }
     return strikes;
@@ -72,6 +74,11 @@ public final class DiskErrors {
   /** Whether an operation of the present process on a damaged file has failed. */
   public boolean hasMetDamage() {
     return hasMetDamage;
+  }
+
+  /** Whether any read of this disk had a wrong bit. */
+  public boolean hasMisread() {
+    return hasMisread;
   }
 
   void metDamage() {

@@ -3,6 +3,7 @@ package io.apexkv.sim.disk;
 import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,12 +23,10 @@ final class FileDamage {
   /** Those that were written again, but not durably. A loss of power may bring them back. */
   private final TreeMap<Long, byte[]> hidden = new TreeMap<>();
 
-  private final long wholeBytes;
   private long sizeBytes;
   private boolean isMissing;
 
   FileDamage(long wholeBytes) {
-    this.wholeBytes = wholeBytes;
     sizeBytes = wholeBytes;
   }
 
@@ -48,6 +47,18 @@ final class FileDamage {
     replace(offset, ZEROS);
   }
 
+  /** Sets a bit in each zeroed sector among these bytes; false if there is none. */
+  boolean spoilZeros(long offset, long bytes) {
+    boolean hasZeros = false;
+    for (Map.Entry<Long, byte[]> sector : within(wrong, offset, bytes).entrySet()) {
+      if (Arrays.equals(sector.getValue(), ZEROS)) {
+        sector.setValue(Arrays.copyOf(new byte[] {1}, SECTOR_BYTES));
+        hasZeros = true;
+      }
+    }
+    return hasZeros;
+  }
+
   void makeUnreadable(long offset) {
     replace(offset, UNREADABLE);
   }
@@ -60,6 +71,12 @@ final class FileDamage {
     isMissing = true;
   }
 
+  /** A missing file has its name again, and is empty. */
+  void comeBack() {
+    sizeBytes = isMissing ? 0 : sizeBytes;
+    isMissing = false;
+  }
+
   /** The size that a listing shows. */
   long sizeBytes() {
     return sizeBytes;
@@ -67,11 +84,6 @@ final class FileDamage {
 
   boolean isMissing() {
     return isMissing;
-  }
-
-  /** Whether the file is missing or too short. */
-  boolean isMisshapen() {
-    return isMissing || sizeBytes < wholeBytes;
   }
 
   /** Whether these bytes would be read wrongly or not at all, now or after a loss of power. */

@@ -191,7 +191,7 @@ public final class SimDisk implements DurableImage {
     writesInFlight = 0;
     listener = null;
     errors.processEnded();
-    files.values().forEach(file -> file.isOpen = false);
+    files.values().forEach(file -> file.formerBytes = -1);
   }
 
   /** The node lost power: what is left is what was durable, and by luck some of the rest. */
@@ -274,10 +274,13 @@ public final class SimDisk implements DurableImage {
     return file == null || file.damage.isMissing() ? null : file;
   }
 
-  /** The file that a transfer or a sync reaches. */
+  /** The file that a write or a sync reaches. As on a real disk, a known one comes back. */
   private @Nullable SimFile opened(FileId id) {
     SimFile file = files.get(id);
-    return file != null && file.isOpen ? file : named(id);
+    if (file != null && file.formerBytes >= 0) {
+      file.damage.comeBack();
+    }
+    return named(id);
   }
 
   @Override
@@ -373,6 +376,7 @@ public final class SimDisk implements DurableImage {
       return DiskStatus.NO_SPACE;
     }
     files.put(operation.file, made);
+    made.formerBytes = made.sizeBytes();
     ghosts.remove(operation.file);
     if (full) { // half made, and nobody could delete it
       made.fillWithGarbage(luck, operation.ticket, operation.file.id());
@@ -401,14 +405,12 @@ public final class SimDisk implements DurableImage {
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
     }
-    if (!file.contains(operation.argument, operation.length)) {
+    if (!file.takes(operation.argument, operation.length)) {
       return DiskStatus.IO_ERROR;
     }
     if (errors.strikes(operation.kind)) {
       return failed(operation);
     }
-    FileId.Kind kind = operation.file.kind();
-    file.isOpen = kind == FileId.Kind.WAL || kind == FileId.Kind.SUPERBLOCK;
     if (operation.kind == Kind.WRITE_DURABLE) {
       file.writeDurable(operation.argument, operation.bytes);
     } else {
@@ -418,7 +420,7 @@ public final class SimDisk implements DurableImage {
   }
 
   private DiskStatus haveRead(SimDiskOperation operation) {
-    SimFile file = opened(operation.file);
+    SimFile file = named(operation.file);
     ByteBuffer buffer = Objects.requireNonNull(operation.buffer, "a read has a buffer");
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
@@ -463,7 +465,9 @@ public final class SimDisk implements DurableImage {
     for (FileId id : files()) {
       buffer.putLong(row, (long) id.kind().code() << 56);
       buffer.putLong(row + 8, id.id());
-      buffer.putLong(row + 16, Objects.requireNonNull(files.get(id)).damage.sizeBytes());
+      SimFile file = Objects.requireNonNull(files.get(id));
+      file.formerBytes = Math.max(file.formerBytes, file.damage.sizeBytes());
+      buffer.putLong(row + 16, file.damage.sizeBytes());
       row += Host.LIST_ROW_BYTES;
     }
     return DiskStatus.OK;
@@ -488,7 +492,7 @@ public final class SimDisk implements DurableImage {
         }
       }
       case WRITE, WRITE_DURABLE -> {
-        if (file != null && file.contains(operation.argument, operation.length)) {
+        if (file != null && file.takes(operation.argument, operation.length)) {
           int lands = tornShare(identity, operation.ticket);
           file.tear(luck, identity, operation.ticket, operation.argument, operation.bytes, lands);
         }

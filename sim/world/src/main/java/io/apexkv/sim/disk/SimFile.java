@@ -32,8 +32,8 @@ final class SimFile {
   /** Whether a loss of power leaves the file at all. */
   boolean entryDurable = true;
 
-  /** Whether the present process keeps it open, and so can use it even if it goes missing. */
-  boolean isOpen;
+  /** The size with which the present process has made it or first listed it; -1 if neither. */
+  long formerBytes = -1;
 
   final FileDamage damage;
 
@@ -63,6 +63,11 @@ final class SimFile {
 
   boolean contains(long offset, int length) {
     return offset >= 0 && offset + length <= sizeBytes();
+  }
+
+  /** Whether a write fits. It extends a file only if that was cut short under this process. */
+  boolean takes(long offset, int length) {
+    return offset >= 0 && offset + length <= Math.max(formerBytes, damage.sizeBytes());
   }
 
   /** A durable write has completed. */

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds each {@link Site} in what was written to one disk, by the description of the format. */
 public final class Sites {
@@ -20,6 +21,7 @@ public final class Sites {
   private static final int SLOT_BYTES = 65_536;
   private static final int PAYLOAD_BYTES = 496;
   private static final int ENTRIES = 1;
+  private static final int MIRRORED = 128;
 
   /** A batch of the log, or a copy of the superblock. */
   private record Written(Spot spot, ByteBuffer payload) {
@@ -91,6 +93,21 @@ public final class Sites {
     };
   }
 
+  /** Whether the superblock says that the last batch was durable. */
+  public boolean isLastBatchKnownDurable() {
+    files.readSuperblock();
+    List<Written> batches = batches();
+    return batches.isEmpty()
+        || Stream.of(0, 1)
+            .flatMap(id -> copies(id).stream().limit(1))
+            .allMatch(copy -> copy.payload.getLong(80) >= batches.getLast().sequence());
+  }
+
+  /** Whether the cluster's level lets this node repair: only then does it have two superblocks. */
+  public boolean hasSecondSuperblock() {
+    return copies(0).stream().limit(1).anyMatch(copy -> (copy.payload.getShort(6) & MIRRORED) != 0);
+  }
+
   private static List<Spot> spots(List<Written> batches, Predicate<Written> isMeant) {
     return batches.stream().filter(isMeant).map(Written::spot).toList();
   }
@@ -136,6 +153,10 @@ public final class Sites {
 
   /** An intact copy in a file of the superblock; the newest has the age 0. */
   private List<Spot> copy(int id, int age) {
+    return copies(id).stream().skip(age).limit(1).map(Written::spot).toList();
+  }
+
+  private List<Written> copies(int id) {
     FileId file = new FileId(FileId.Kind.SUPERBLOCK, id);
     List<Written> copies = new ArrayList<>();
     for (long offset = 0; offset < 2 * SLOT_BYTES; offset += SLOT_BYTES) {
@@ -145,7 +166,7 @@ public final class Sites {
       }
     }
     copies.sort(Comparator.comparingLong(Written::sequence).reversed());
-    return copies.stream().skip(age).limit(1).map(Written::spot).toList();
+    return copies;
   }
 
   private List<Spot> snapshots(Site site, int group) {

@@ -41,6 +41,8 @@ public final class Scene {
   private final List<SimClient> clients = new ArrayList<>();
   private Linearizable linearizable = new Linearizable();
   private boolean isUndecided;
+  private long livenessBeganNanos;
+  private boolean isStopped;
 
   /**
    * @param off names of checks that don't judge
@@ -48,6 +50,7 @@ public final class Scene {
   public Scene(World world, Set<String> off) {
     this.world = world;
     this.off = new TreeSet<>(off);
+    livenessBeganNanos = world.plan().safetyNanos();
     oracles = new Oracles(world, off);
     world.observe(oracles);
     meetings = new Meetings(world);
@@ -109,6 +112,28 @@ public final class Scene {
   /** A place in the network for a feature's client, where it is cut off with a plain client. */
   public int endpoint(int client) {
     return client % (plan().workload().clients() + 1);
+  }
+
+  /** When the faults ended, or later the repairs. The bounds of liveness count from then. */
+  public long livenessBeganNanos() {
+    return livenessBeganNanos;
+  }
+
+  /** That moment is now. */
+  public void beginLiveness() {
+    livenessBeganNanos = world.nowNanos();
+  }
+
+  /** Damage has stopped the cluster, as the rules allow. From now on it owes only safety. */
+  public void stop() {
+    isStopped = true;
+    convergence.stopJudging();
+    off.add(Convergence.NAME);
+  }
+
+  /** Whether that has happened. */
+  public boolean isStopped() {
+    return isStopped;
   }
 
   /** Whether a check judges. */

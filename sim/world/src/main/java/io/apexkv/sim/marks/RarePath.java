@@ -133,13 +133,11 @@ public enum RarePath implements Mark {
       Needs.PEERS.and(Needs.DEATH)),
   DRAINED("a server that was told to stop has finished its work", Needs.any(FaultKind.STOP)),
 
-  DAMAGE_FOUND("a node found damage on its disk", Needs.NOTHING, Integer.MAX_VALUE),
-  DAMAGE_REPAIRED("a node has repaired a damage", Needs.NOTHING, Integer.MAX_VALUE),
+  DAMAGE_FOUND("a node found damage on its disk", Needs.any(FaultKind.DAMAGE)),
+  DAMAGE_REPAIRED("a node has repaired a damage", Needs.any(FaultKind.DAMAGE)),
   REPAIR_STUCK(
-      "a repair waits for a peer that is away, or for an operator",
-      Needs.NOTHING,
-      Integer.MAX_VALUE),
-  SCRUBBED("a node has read and checked all of its files", Needs.NOTHING, Integer.MAX_VALUE),
+      "a repair waits for a peer that is away, or for an operator", Needs.any(FaultKind.DAMAGE)),
+  SCRUBBED("a node has read and checked all of its files", Needs.any(FaultKind.DAMAGE)),
 
   REFOUNDED(
       "a survivor became the only voter of a group that had lost its majority",

@@ -93,7 +93,7 @@ public final class ConfigurationChain extends Oracle {
   }
 
   /** Whether some replicas have a majority of each set of voters. */
-  static boolean isQuorum(Configuration configuration, Predicate<Row> counts) {
+  public static boolean isQuorum(Configuration configuration, Predicate<Row> counts) {
     int now = 0;
     int before = 0;
     for (Row row : configuration.rows()) {

@@ -14,12 +14,17 @@ public final class Convergence extends Oracle {
   /** Its name. */
   public static final String NAME = "convergence";
 
-  private final boolean judges;
+  private boolean judges;
 
   /** If it does not judge, it throws nothing. */
   public Convergence(boolean judges) {
     super(NAME);
     this.judges = judges;
+  }
+
+  /** Nothing is owed any more. */
+  public void stopJudging() {
+    judges = false;
   }
 
   /**

@@ -65,16 +65,13 @@ public record Cluster(
 
   /** The same cluster with other clocks of gossip. */
   public Cluster with(GossipTiming gossip) {
+    return with(timing.with(gossip));
+  }
+
+  /** The same cluster with other timeouts and periods. */
+  public Cluster with(Timing other) {
     return new Cluster(
-        nodes,
-        groups,
-        timing.with(gossip),
-        limits,
-        chunkBytes,
-        memoryChunks,
-        durability,
-        spares,
-        level);
+        nodes, groups, other, limits, chunkBytes, memoryChunks, durability, spares, level);
   }
 
   /** The same cluster, which rises to another level. */

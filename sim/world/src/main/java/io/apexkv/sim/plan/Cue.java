@@ -28,6 +28,8 @@ public enum Cue {
   HANDING_OVER,
   /** A node has a new map, configuration or replica. */
   RECONFIGURING,
+  /** A node has found damage. */
+  REPAIRING,
   /** A node has dropped a replica. That is so rare that a fault waits for it without a limit. */
   DROPPING;
 

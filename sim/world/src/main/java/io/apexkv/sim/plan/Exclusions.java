@@ -16,6 +16,9 @@ public final class Exclusions {
       case LOST_MAJORITY ->
           allowDeathsForGood(recipe)
               && !(recipe.has(Ingredient.LEVEL_2) && recipe.has(Ingredient.TRANSACTIONS));
+      // Below level 2 a damaged node halts. A refounding may lose what damage has taken, and the
+      // checks know only of losses on dead servers.
+      case DAMAGE -> recipe.has(Ingredient.LEVEL_2) && !recipe.has(Ingredient.LOST_MAJORITY);
       case FULL_MEMORY -> !movesCopies(recipe);
       // Where all memories are nearly the least, none can be much smaller than the others.
       case UNEVEN_MEMORY -> !movesCopies(recipe) && !recipe.has(Ingredient.FULL_MEMORY);
@@ -50,8 +53,12 @@ public final class Exclusions {
   /** A drawn plan without what its features exclude. */
   public static Plan fit(Plan drawn) {
     // Moves end, copies become equal and replicas in doubt elect only if all servers are healed.
+    // A damaged node needs a healthy majority of the others.
     boolean needsAll =
-        drawn.changesCluster() || !drawn.keyspaces().isEmpty() || drawn.cluster().isUnsafe();
+        drawn.changesCluster()
+            || !drawn.keyspaces().isEmpty()
+            || drawn.cluster().isUnsafe()
+            || drawn.enabled().contains(FaultKind.DAMAGE);
     Plan plan = needsAll ? drawn.withWholeCore() : drawn;
     // Like the only voter of a group, such a copy answers before anybody can tell it of its disk.
     boolean servesAlone = plan.keyspaces().stream().anyMatch(PlannedKeyspace::hasQuorumOfOne);

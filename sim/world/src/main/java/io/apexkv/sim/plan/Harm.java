@@ -12,9 +12,9 @@ public enum Harm {
   UNREADABLE,
   /** One sector has what was written to another place of the disk. */
   MISDIRECTED,
-  /** The file ends before the site does. A write behind its end extends it, with zeros between. */
+  /** The file ends before the site does. A process that knew its size extends it with a write. */
   TRUNCATED,
-  /** The file is gone. A process that has written to the log or a superblock keeps it open. */
+  /** The file is gone. A process that knew it brings it back with a write, too short. */
   MISSING;
 
   /** The name in plans. */

@@ -33,7 +33,9 @@ public enum Ingredient {
   /**
    * Clients ask as fast as the seed has drawn it. Without this they keep to a rate, to save time.
    */
-  RUSH(5);
+  RUSH(5),
+  /** Sectors and files go bad. */
+  DAMAGE(46);
 
   private final int percent;
 

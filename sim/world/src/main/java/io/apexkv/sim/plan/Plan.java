@@ -222,6 +222,9 @@ public record Plan(
     if (cluster.timing().gossip().isOn()) {
       line(text, "gossip", "every " + seconds(cluster.timing().gossip().intervalNanos()));
     }
+    if (cluster.timing().scrubNanos() > 0) {
+      line(text, "scrub", "every " + seconds(cluster.timing().scrubNanos()));
+    }
     line(
         text,
         "memory",

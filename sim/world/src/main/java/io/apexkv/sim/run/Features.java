@@ -4,6 +4,7 @@ import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.feature.downtimes.DowntimeFeature;
+import io.apexkv.sim.feature.healing.HealingFeature;
 import io.apexkv.sim.feature.inspections.InspectionFeature;
 import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
 import io.apexkv.sim.feature.locks.LockFeature;
@@ -40,6 +41,7 @@ public final class Features {
           DowntimeFeature.KIND,
           KeyspaceFeature.KIND,
           InspectionFeature.KIND,
+          HealingFeature.KIND,
           RaftFeature.KIND,
           WatchFeature.KIND,
           RestoreFeature.KIND,

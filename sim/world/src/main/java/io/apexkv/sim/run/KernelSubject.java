@@ -3,6 +3,7 @@ package io.apexkv.sim.run;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
@@ -110,6 +111,11 @@ public final class KernelSubject implements Subject {
     int last = item.offset() + item.length() - 1;
     item.buffer().put(last, (byte) (item.buffer().get(last) ^ 1));
     return true;
+  }
+
+  @Override
+  public List<Repairs.Open> openDamage() {
+    return kernel.repairs().open();
   }
 
   @Override

@@ -34,7 +34,7 @@ final class LivenessPhase {
 
   /** Lets it pass, and counts its operations. */
   void run() {
-    long deadlineNanos = plan.safetyNanos() + plan.livenessNanos();
+    long deadlineNanos = scene.livenessBeganNanos() + plan.livenessNanos();
     scene.journal().beginCounting();
     if (plan.enoughServiceNanos() == 0) {
       world.runUntil(deadlineNanos);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * One run of a plan: safety phase, liveness phase, rest, verdict. In each phase it walks through
@@ -96,7 +97,10 @@ public final class Run {
     scene.clients().forEach(SimClient::start);
     world.runUntil(plan.safetyNanos());
 
-    features.forEach(Feature::recover);
+    unlessStopped(Feature::recover);
+    if (scene.isStopped()) {
+      return;
+    }
     new LivenessPhase(scene).run();
     scene.clients().forEach(SimClient::stop);
     scene.rest(REST_NANOS);
@@ -109,7 +113,13 @@ public final class Run {
       scene.clients().forEach(SimClient::deleteAll);
       scene.rest(DELETE_ALL_NANOS);
     }
-    features.forEach(Feature::settle);
+    unlessStopped(Feature::settle);
+  }
+
+  private void unlessStopped(Consumer<Feature> phase) {
+    for (int i = 0; i < features.size() && !scene.isStopped(); i++) {
+      phase.accept(features.get(i));
+    }
   }
 
   private long acknowledged(boolean areReads) {

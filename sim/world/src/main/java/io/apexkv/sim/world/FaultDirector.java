@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.event.Purpose;
 import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.network.Noise;
@@ -172,7 +173,10 @@ public final class FaultDirector {
     if (fault.untilNanos() > fault.atNanos()) {
       deaths.crashFor(node, fault.untilNanos() - fault.atNanos());
     }
-    world.wounds().strike(node, PlannedDamage.of(fault.magnitude()));
+    // In a cluster that will reach level 2, damage waits for that. Before, a node only halts.
+    if (plan.level() < ClusterLevel.TWO || world.wounds().sites(node.id()).hasSecondSuperblock()) {
+      world.wounds().strike(node, PlannedDamage.of(fault.magnitude()));
+    }
   }
 
   private void diskError(Fault fault, SimNode node) {

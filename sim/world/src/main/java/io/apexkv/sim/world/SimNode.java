@@ -221,6 +221,11 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     isStranger = true;
   }
 
+  /** Whether its disk was ever damaged. */
+  public boolean wasDamaged() {
+    return isDamaged;
+  }
+
   /** Whether its upgrade is still to come. */
   public boolean holdsLevel() {
     return holdsLevel;

@@ -1,6 +1,7 @@
 package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Inputs;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
 import java.util.List;
@@ -37,6 +38,11 @@ public interface Subject {
   /** Flips a bit of the last value of group 1, in memory alone; false if there is no such value. */
   default boolean alterItem() {
     return false;
+  }
+
+  /** The damage that it has found and not repaired. */
+  default List<Repairs.Open> openDamage() {
+    return List.of();
   }
 
   /** What its gossip says of the servers. */

@@ -35,6 +35,8 @@ class DiskDamageTest implements DiskListener {
     disk.attach(this);
     disk.install(
         FILE, ByteBuffer.allocate(3 * PAGE).put(page(0)).put(page(1)).put(page(2)).array());
+    disk.list(0, 0, ByteBuffer.allocate(PAGE), 0, PAGE);
+    queue.step();
   }
 
   @ParameterizedTest
@@ -79,15 +81,16 @@ class DiskDamageTest implements DiskListener {
   }
 
   @Test
-  void aMissingLogStaysOpenUntilItsProcessEnds() {
-    write(0, true);
+  void aMissingFileComesBackShortOnlyForTheProcessThatKnewIt() {
     disk.damage().strike(Harm.MISSING, MIDDLE, new Prng(1));
-    assertTrue(reads(1, page(1)));
     assertEquals(List.of(), disk.files());
+    write(0, true);
+    assertTrue(reads(0, page(0)));
+    assertFalse(reads(1, page(1)));
     disk.crash();
     disk.attach(this);
-    assertFalse(reads(1, page(1)));
-    assertEquals(DiskStatus.NO_SUCH_FILE, status);
+    write(1, true);
+    assertEquals(DiskStatus.IO_ERROR, status);
   }
 
   private static byte[] page(int number) {

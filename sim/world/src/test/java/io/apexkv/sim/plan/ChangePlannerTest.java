@@ -30,7 +30,6 @@ class ChangePlannerTest {
       plan.faults().forEach(fault -> kinds.add(fault.kind()));
       modes.add(plan.cluster().durability());
     }
-    kinds.add(FaultKind.DAMAGE);
     assertEquals(Set.of(FaultKind.values()), kinds);
     assertEquals(Set.of(DurabilityMode.values()), modes);
   }

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
@@ -11,6 +12,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -40,6 +42,27 @@ public final class Sabotage {
         arguments ->
             change.accept(
                 ((ByteBuffer) arguments[1]).slice((int) arguments[2], (int) arguments[3])));
+  }
+
+  /** Kernels always say that this damage is open. */
+  static SubjectFactory reporting(List<Repairs.Open> open) {
+    return new SubjectFactory() {
+      @Override
+      public byte[] format(Config config) {
+        return KernelSubject.FACTORY.format(config);
+      }
+
+      @Override
+      public Subject boot(Config config, long seed, Host host, Lateness lateness) {
+        Subject subject = KernelSubject.FACTORY.boot(config, seed, host, lateness);
+        InvocationHandler handler =
+            (proxy, method, arguments) ->
+                method.getName().equals("openDamage") ? open : method.invoke(subject, arguments);
+        return (Subject)
+            Proxy.newProxyInstance(
+                Subject.class.getClassLoader(), new Class<?>[] {Subject.class}, handler);
+      }
+    };
   }
 
   /** The host gets one kind of effect with changed arguments. */

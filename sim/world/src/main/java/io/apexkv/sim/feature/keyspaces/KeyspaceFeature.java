@@ -1,5 +1,8 @@
 package io.apexkv.sim.feature.keyspaces;
 
+import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
@@ -165,6 +168,13 @@ public final class KeyspaceFeature implements Feature, WorldObserver {
       if (keyspace.steward().id() == write.keyspace()) {
         keyspace.history().stored(write);
       }
+    }
+  }
+
+  @Override
+  public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.DAMAGE_FOUND && DamagePlace.of(first).part() == DamagedPart.LOCAL_GROUP) {
+      keyspaces.forEach(keyspace -> keyspace.history().refills());
     }
   }
 

@@ -26,6 +26,9 @@ final class StampedHistory {
   /** The moments at which a disk was destroyed. */
   private final List<Long> losses = new ArrayList<>();
 
+  /** The moments at which a server found its copies damaged. */
+  private final List<Long> refills = new ArrayList<>();
+
   private final List<StampedPage> pages = new ArrayList<>();
 
   /** What these say of each key that they cover, as if it had been read. */
@@ -117,6 +120,11 @@ final class StampedHistory {
     losses.add(++moments);
   }
 
+  /** A server has lost its copies and hints to damage, and gets the copies back from others. */
+  void refills() {
+    refills.add(++moments);
+  }
+
   /** The keys that were asked for. */
   Set<String> keys() {
     return calls.keySet();
@@ -176,9 +184,15 @@ final class StampedHistory {
     return false;
   }
 
-  /** A write is on W disks, and the result of a read on R. It is lost only with all of them. */
+  /**
+   * A write is on W disks, and the result of a read on R. It is lost only with all of them. A
+   * refill counts as a loss only for a hint, or beside a destroyed disk.
+   */
   boolean mayBeLost(StampedCall call) {
     long lost = losses.stream().filter(moment -> moment > call.sentAt).count();
+    if (lost > 0 || call.isSloppy) {
+      lost += refills.stream().filter(moment -> moment > call.sentAt).count();
+    }
     return lost >= (call.isRead() ? settings.read() : settings.write());
   }
 }

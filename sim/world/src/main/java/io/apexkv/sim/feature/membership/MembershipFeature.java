@@ -169,6 +169,8 @@ public final class MembershipFeature implements Feature {
 
   @Override
   public void judge() {
-    new RightOpinions(scene).judge();
+    if (!scene.isStopped()) {
+      new RightOpinions(scene).judge();
+    }
   }
 }

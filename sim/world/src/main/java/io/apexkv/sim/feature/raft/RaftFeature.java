@@ -55,7 +55,7 @@ public final class RaftFeature implements Feature {
   @Override
   public void recover() {
     long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
-    long bound = scene.plan().safetyNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
+    long bound = scene.livenessBeganNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
     scene.await(bound - scene.world().nowNanos(), 10 * MILLI, this::unelected);
   }
 

@@ -51,7 +51,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
       new FeatureKind(
           Needs.any(FaultKind.RESTORE), scene -> new RestoreFeature(scene, line -> {}), NAME);
 
-  private final boolean judges;
+  private final Scene scene;
   private final Consumer<String> story;
 
   /** By group: the highest number so far. */
@@ -68,7 +68,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   public RestoreFeature(Scene scene, Consumer<String> story) {
     this.story = story;
     world = scene.world();
-    judges = scene.isOn(NAME);
+    this.scene = scene;
     remembered = new long[scene.plan().cluster().groups() + 1];
     world.observe(this);
     scene.follow(() -> begun != null && !begun.isWhole());
@@ -84,7 +84,7 @@ public final class RestoreFeature implements Feature, WorldObserver {
   @Override
   public void judge() {
     Backup backup = begun;
-    if (backup == null || !judges) {
+    if (backup == null || !scene.isOn(NAME) || scene.isStopped()) {
       return;
     }
     await(backup);

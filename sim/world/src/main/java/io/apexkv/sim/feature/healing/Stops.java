@@ -1,0 +1,170 @@
+package io.apexkv.sim.feature.healing;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.Configuration.Row;
+import io.apexkv.sim.oracle.ConfigurationChain;
+import io.apexkv.sim.plan.PlannedKeyspace;
+import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
+import io.apexkv.sim.world.World;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * Tells whether the rules of repair let a cluster stop. The cases are:
+ *
+ * <ul>
+ *   <li>A node has damage in both files of its superblock.
+ *   <li>A group has no leader, and its healthy voters are no quorum. If it is only that some have
+ *       lost entries or their state, no other replica can give them those.
+ *   <li>A server has lost its copies of a keyspace, and the others can't vouch for them: R or W is
+ *       1, or another server is dead or has lost its copies too.
+ * </ul>
+ */
+final class Stops {
+
+  private final World world;
+
+  Stops(World world) {
+    this.world = world;
+  }
+
+  /** Why the cluster may stop now; empty if it must go on. */
+  String excuse() {
+    for (SimNode node : servers()) {
+      if (lacksSuperblock(node) && node.subject() == null) {
+        return "node " + node.id() + " has no superblock";
+      }
+      if (isRefilling(node) && !canRefill(node)) {
+        return "node " + node.id() + " can't get its copies back";
+      }
+    }
+    for (int group = 0; group <= world.plan().cluster().groups(); group++) {
+      if (lacksMajority(group)) {
+        return "group " + group + " has no healthy majority";
+      }
+    }
+    return "";
+  }
+
+  /** Whether damage is in both files. */
+  static boolean lacksSuperblock(SimNode node) {
+    return node.disk().damage().files().stream()
+            .filter(file -> file.kind() == FileId.Kind.SUPERBLOCK)
+            .count()
+        == 2;
+  }
+
+  /** Those that are expected to run. */
+  List<SimNode> servers() {
+    return IntStream.rangeClosed(1, world.size())
+        .mapToObj(world::node)
+        .filter(node -> node.isInService() && !world.newestMap().isGone(node.id()))
+        .toList();
+  }
+
+  /** The damage that a node knows of, and has not repaired. */
+  static List<Repairs.Open> open(SimNode node) {
+    Subject subject = node.subject();
+    return subject == null ? List.of() : subject.openDamage();
+  }
+
+  private static boolean isRefilling(SimNode node) {
+    return open(node).stream()
+        .anyMatch(
+            open ->
+                open.group() == Config.LOCAL_GROUP
+                    || open.place().part() == DamagedPart.LOCAL_GROUP);
+  }
+
+  private boolean canRefill(SimNode node) {
+    boolean isAnyLost =
+        world.newestMap().servers().stream()
+            .map(row -> world.node(row.id()))
+            .anyMatch(
+                other -> other.id() != node.id() && (!other.isInService() || isRefilling(other)));
+    return !isAnyLost
+        && servers().size() > 1
+        && world.plan().keyspaces().stream().noneMatch(PlannedKeyspace::hasQuorumOfOne);
+  }
+
+  /** A node that has not recovered says nothing yet. */
+  private boolean lacksMajority(int group) {
+    if (servers().stream().anyMatch(node -> node.bootId() == 0)) {
+      return false;
+    }
+    List<SimNode> holders = servers().stream().filter(node -> has(node, group)).toList();
+    if (holders.stream().anyMatch(node -> view(node, group).leads())
+        || holders.stream().noneMatch(node -> isIll(node, group))) {
+      return false;
+    }
+    return holders.stream().noneMatch(node -> isElectable(node, group));
+  }
+
+  /** Whether the replica is healthy, and a quorum may vote for it. */
+  private boolean isElectable(SimNode node, int group) {
+    ReplicaView candidate = view(node, group);
+    Configuration configuration = candidate.configuration();
+    Row own = configuration.onServer(node.id());
+    if (own == null || own.isLearner() || isIll(node, group)) {
+      return false;
+    }
+    // With unsafe durability, all voters together elect also those who are in doubt.
+    List<Row> voters = configuration.rows().stream().filter(row -> !row.isLearner()).toList();
+    boolean needsNoDoubt = voters.stream().anyMatch(row -> isSilent(row, group));
+    return !(needsNoDoubt && candidate.isInDoubt())
+        && ConfigurationChain.isQuorum(
+            configuration,
+            row -> {
+              if (isSilent(row, group)) {
+                return false;
+              }
+              ReplicaView voter = view(world.node(row.server()), group);
+              return !(needsNoDoubt && voter.isInDoubt()) && !isAhead(voter, candidate);
+            });
+  }
+
+  /** Whether a voter is gone, or in doubt from damage. */
+  private boolean isSilent(Row row, int group) {
+    SimNode node = world.node(row.server());
+    return !has(node, group)
+        || view(node, group).replica() != row.replica()
+        || (view(node, group).isInDoubt() && hasDamagedLog(node));
+  }
+
+  private static boolean isAhead(ReplicaView one, ReplicaView other) {
+    long ahead = one.termAt(one.lastIndex()) - other.termAt(other.lastIndex());
+    return ahead > 0 || (ahead == 0 && one.lastIndex() > other.lastIndex());
+  }
+
+  /** Whether damage keeps a replica from leading, and only a leader could end that. */
+  private boolean isIll(SimNode node, int group) {
+    ReplicaView view = view(node, group);
+    return (view.isInDoubt() && hasDamagedLog(node))
+        || open(node).stream()
+            .anyMatch(open -> open.group() == group && open.place().isOfGroup(group));
+  }
+
+  private static boolean hasDamagedLog(SimNode node) {
+    return open(node).stream()
+        .anyMatch(open -> open.place().part() == DamagedPart.LOG && open.group() == 0);
+  }
+
+  private static boolean has(SimNode node, int group) {
+    Subject subject = node.subject();
+    return subject != null
+        && subject.bootId() != 0
+        && group >= subject.firstGroup()
+        && subject.replica(group).replica() != 0;
+  }
+
+  private static ReplicaView view(SimNode node, int group) {
+    return Objects.requireNonNull(node.subject()).replica(group);
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * Damaged disks, and the check {@code healed}.
+ *
+ * <ul>
+ *   <li>{@link io.apexkv.sim.feature.healing.DamagePlanner} draws the damage of a seed.
+ *   <li>{@link io.apexkv.sim.feature.healing.Healed} says what a damaged cluster owes.
+ *   <li>{@link io.apexkv.sim.feature.healing.Stops} says when the rules allow no repair.
+ *   <li>{@link io.apexkv.sim.feature.healing.Unnoticeable} has the damage that no node can see.
+ * </ul>
+ */
+package io.apexkv.sim.feature.healing;

@@ -1,0 +1,120 @@
+package io.apexkv.sim.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.plan.Site;
+import io.apexkv.sim.scenario.ScenarioReader;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.SubjectFactory;
+import io.apexkv.sim.world.World;
+import io.apexkv.sim.world.WorldObserver;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each rule of the check {@code healed} can fail. */
+@Tag("full")
+class HealedTest {
+
+  private static final long SAFETY_NANOS = 1_000_000_000L;
+  private static final String ONE = "fault damage on 1 from 800ms until 810ms flipped last-batch\n";
+  private static final String ALL = ONE.replace("on 1", "on all");
+  private static final PlannedDamage FLIP = new PlannedDamage(Harm.FLIPPED, Site.SUPERBLOCK);
+
+  private static final List<Repairs.Open> NOT_STUCK =
+      List.of(new Repairs.Open(new DamagePlace(DamagedPart.LOG, null), 0, 0, 0, false));
+
+  private static Run run(int level, String faults, SubjectFactory factory) {
+    String text = "# Damage.\nelection 90ms\nthink 50ms\nsafety 1s\nliveness 500ms\nlevel " + level;
+    return new Run(ScenarioReader.read("plan", text + "\n" + faults).plan(), factory, Set.of());
+  }
+
+  private static void assertFails(Run run, String words) {
+    RunResult.Failure failure = run.run().failure();
+    assertNotNull(failure);
+    assertEquals("healed", failure.check(), failure::toString);
+    assertTrue(failure.message().contains(words), failure::toString);
+  }
+
+  @Test
+  void oneNodeHealsAlsoFromZerosThatThePlanHasMadeInvalid() {
+    RunResult result = run(2, ONE.replace("flipped", "erased"), KernelSubject.FACTORY).run();
+    assertNull(result.failure());
+    assertTrue(result.marks().keySet().containsAll(Set.of("zeros exposed", "damage repaired")));
+  }
+
+  @Test
+  void allNodesMayStopIfTheySaySo() {
+    RunResult result = run(2, ALL, KernelSubject.FACTORY).run();
+    assertNull(result.failure());
+    assertTrue(result.marks().containsKey("stopped by damage"));
+    assertFails(run(2, ALL, Sabotage.reporting(NOT_STUCK)), "no node says");
+  }
+
+  @Test
+  void aNodeHalts() {
+    assertFails(run(0, ONE, KernelSubject.FACTORY), "halts for damage");
+  }
+
+  @Test
+  void aRepairNeverEnds() {
+    assertFails(run(2, ONE, Sabotage.reporting(NOT_STUCK)), "does not repair its log");
+  }
+
+  @Test
+  void aNodeFindsDamageThatNobodyMade() {
+    Run run = run(2, ONE, KernelSubject.FACTORY);
+    run.world()
+        .after(SAFETY_NANOS / 2, () -> run.world().node(2).disk().flipBit(Superblock.FILE, 0));
+    run.world().after(SAFETY_NANOS / 2 + 1, () -> restart(run.world(), 2));
+    assertFails(run, "that nobody made");
+  }
+
+  private static void restart(World world, int node) {
+    world.operator().kill(node);
+    world.operator().start(node);
+  }
+
+  @Test
+  void damageComesBackAtTheLastStart() {
+    Run run = run(2, ONE, KernelSubject.FACTORY);
+    World world = run.world();
+    world.observe(
+        new WorldObserver() {
+          @Override
+          public void booted(SimNode node) {
+            if (world.nowNanos() > SAFETY_NANOS) {
+              world.wounds().strike(node, FLIP);
+            }
+          }
+        });
+    assertFails(run, "finds damage at its next start");
+  }
+
+  @Test
+  void damageOutlivesTheScrubs() {
+    Run run = run(2, ONE, KernelSubject.FACTORY);
+    World world = run.world();
+    world.observe(
+        new WorldObserver() {
+          @Override
+          public void flushed(SimNode node) {
+            if (node.id() == 1 && world.traced(Trace.SCRUBBED) >= 2) {
+              world.wounds().strike(node, FLIP);
+            }
+          }
+        });
+    assertFails(run, "has overlooked");
+  }
+}
