@@ -662,6 +662,10 @@ public final class Kernel implements Inputs {
     return services;
   }
 
+  Wal wal() {
+    return wal;
+  }
+
   Scrubs scrubs() {
     return scrubs;
   }

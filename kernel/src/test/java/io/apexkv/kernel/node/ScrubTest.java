@@ -11,6 +11,7 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.state.PageDigest;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.store.wal.ParkedFiles;
 import io.apexkv.kernel.store.wal.Superblock;
 import java.util.Arrays;
 import java.util.List;
@@ -104,6 +105,25 @@ final class ScrubTest {
     FileId newest = follower.kernel.snapshots().files().newestFile(1);
     assertHealed(follower, server -> Arrays.fill(content(server, newest), 8192, 8704, (byte) 0));
     assertHealed(follower, server -> content(server, Superblock.SECOND_FILE)[100] ^= 1);
+  }
+
+  @Test
+  void aParkedFileIsRepaired() {
+    write(3);
+    cluster.assertEqualReplicas(1);
+    ParkedFiles parked = follower.kernel.wal().parked();
+    parked.park(
+        1,
+        new ParkedFiles.Listener() {
+          @Override
+          public void parked(long group, long firstIndex, int count) {}
+
+          @Override
+          public void refused(long fileBytes) {}
+        });
+    cluster.await(() -> !parked.files().isEmpty(), "a parked file");
+    FileId file = parked.files().getFirst().file();
+    assertHealed(follower, server -> content(server, file)[5_000] ^= 1);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.store.scrub.ScrubbedFiles.Finding;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.Wal;
@@ -40,6 +41,9 @@ public final class Scrub {
 
   /** What is left of the scrub under way. */
   private final ArrayDeque<Target> targets = new ArrayDeque<>();
+
+  /** These come first. Their owner reads them itself, each in one piece. */
+  private final ArrayDeque<ParkedHeader> parked = new ArrayDeque<>();
 
   private long offset;
 
@@ -85,7 +89,7 @@ public final class Scrub {
     }
     if (isDemanded || (!isUnderWay && nowNanos >= pace.beginAtNanos())) {
       begin(nowNanos);
-    } else if (isUnderWay && (targets.isEmpty() || nowNanos >= stepAtNanos)) {
+    } else if (isUnderWay && (hasReadAll() || nowNanos >= stepAtNanos)) {
       step(nowNanos, mayEnd);
     }
   }
@@ -98,15 +102,21 @@ public final class Scrub {
       return nowNanos;
     }
     if (isUnderWay) {
-      return targets.isEmpty() ? TimerQueue.NONE : Math.max(nowNanos, stepAtNanos);
+      return hasReadAll() ? TimerQueue.NONE : Math.max(nowNanos, stepAtNanos);
     }
     return pace.beginAtNanos();
   }
 
+  private boolean hasReadAll() {
+    return parked.isEmpty() && targets.isEmpty();
+  }
+
   private void begin(long nowNanos) {
+    parked.clear();
+    parked.addAll(wal.parked().files());
     targets.clear();
     readBytes = (long) Superblock.FILE_BYTES * (wal.notes().isAtLevel2() ? 2 : 1);
-    totalBytes = readBytes;
+    totalBytes = readBytes + wal.parked().bytes();
     for (ScrubbedFiles owner : owners) {
       for (FileId file : owner.files()) {
         targets.add(new Target(owner, file));
@@ -126,6 +136,10 @@ public final class Scrub {
   }
 
   private void step(long nowNanos, boolean mayEnd) {
+    if (!parked.isEmpty()) {
+      readParked(parked.remove(), nowNanos);
+      return;
+    }
     while (!targets.isEmpty() && leftBytes(targets.element()) <= 0) {
       nextFile();
     }
@@ -143,6 +157,13 @@ public final class Scrub {
     } else {
       wal.probe().borrow(() -> list(target));
     }
+  }
+
+  private void readParked(ParkedHeader file, long nowNanos) {
+    readBytes += file.fileBytes();
+    stepAtNanos = nowNanos + pace.pauseNanos((int) file.fileBytes());
+    isWaitingForDisk = true;
+    wal.parked().scrub(file, () -> isWaitingForDisk = false);
   }
 
   private static long bytes(Target target) {
