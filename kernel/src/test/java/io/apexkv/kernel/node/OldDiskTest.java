@@ -162,6 +162,7 @@ class OldDiskTest {
     other.files.put(log, before);
     other.boot();
     cluster.await(() -> !other.halted.isEmpty(), "it halts");
-    assertTrue(other.halted.startsWith("DAMAGE: the log ends with batch "), other.halted);
+    assertTrue(
+        other.halted.matches("DAMAGE: log file 1, .*: the log ends with batch .*"), other.halted);
   }
 }

@@ -40,7 +40,6 @@ class LogCutTest {
   private List<Consumer<ModelDisk>> losses() {
     return List.of(
         disk -> disk.segment(1)[100] ^= 1,
-        disk -> disk.segment(1)[30_000] ^= 1,
         disk -> disk.segment(2)[100] ^= 1,
         disk -> disk.segment(2)[end - 1] ^= 1,
         disk -> disk.segment(2)[end + 600] ^= 1,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -173,9 +174,10 @@ class HangingDiskTest {
     }
   }
 
-  /** The device serves the log. Snapshots get one that they never use. */
+  /** The device serves the log. The other threads get ones that they never use. */
   private AsyncDisk disk(Device device, Duration patience) {
-    Iterator<Device> devices = List.of(device, new Device(DiskOperation.Kind.LIST)).iterator();
+    Iterator<Device> devices =
+        Stream.iterate(device, _ -> new Device(DiskOperation.Kind.LIST)).iterator();
     return new FileDisk(devices::next, "disk", patience, bench::wake);
   }
 }

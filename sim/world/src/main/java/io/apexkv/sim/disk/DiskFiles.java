@@ -2,10 +2,10 @@ package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which files of a node's durable image count: those of the log, as the superblock names them, and

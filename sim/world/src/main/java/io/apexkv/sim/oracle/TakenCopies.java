@@ -1,11 +1,11 @@
 package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one node had on its disk while the simulator's damage lay there. The node may have lost that
@@ -53,7 +53,8 @@ final class TakenCopies {
   }
 
   /** A log that had this entry, if damage has hit the files that held it; else null. */
-  @Nullable LogChain base(int group, long index, long term) {
+  @Nullable
+  LogChain base(int group, long index, long term) {
     if (groupsWithoutBase.contains(group)) {
       for (DiskLog log : logs.reversed()) {
         if (log.of(group).has(index, term)) {

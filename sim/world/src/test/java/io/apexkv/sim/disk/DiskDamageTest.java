@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Latency;
@@ -16,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

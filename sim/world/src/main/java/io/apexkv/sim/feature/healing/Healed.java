@@ -5,6 +5,7 @@ import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.disk.Sites;
 import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.oracle.Oracle;
@@ -13,7 +14,6 @@ import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Damage goes, unless {@link Stops} has an excuse, and then the nodes name it. A node does not halt
@@ -34,7 +34,8 @@ final class Healed extends Oracle {
   }
 
   /** A node halts, as it does after every write that fails, or for want of a superblock. */
-  @Nullable Violation halts(SimNode node, String message) {
+  @Nullable
+  Violation halts(SimNode node, String message) {
     boolean hasCause =
         node.isOutdated()
             || !node.isInService()
@@ -49,7 +50,8 @@ final class Healed extends Oracle {
   }
 
   /** A node must run, end its scrub, and have repaired all that it has found. */
-  @Nullable Violation unrepaired(SimNode node, boolean isScrubbed) {
+  @Nullable
+  Violation unrepaired(SimNode node, boolean isScrubbed) {
     if (node.bootId() == 0) {
       return violation("node " + node.id() + " does not get through its start");
     }
@@ -61,7 +63,8 @@ final class Healed extends Oracle {
   }
 
   /** Where the cluster stops, some node must say that its repair is stuck, or have halted. */
-  @Nullable Violation unnamed(List<SimNode> servers, String excuse) {
+  @Nullable
+  Violation unnamed(List<SimNode> servers, String excuse) {
     boolean isNamed =
         servers.stream()
             .anyMatch(
@@ -72,7 +75,8 @@ final class Healed extends Oracle {
   }
 
   /** A node that says it is whole has no damage in what it would read first. */
-  @Nullable Violation overlooked(SimNode node, Sites sites) {
+  @Nullable
+  Violation overlooked(SimNode node, Sites sites) {
     for (Site site : IN_USE) {
       for (int group : List.of(PlannedDamage.ANY_GROUP, 0, (int) Config.LOCAL_GROUP)) {
         for (Spot spot : sites.of(site, group)) {

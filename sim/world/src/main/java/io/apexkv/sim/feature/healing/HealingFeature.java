@@ -2,6 +2,7 @@ package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -19,7 +20,6 @@ import io.apexkv.sim.world.WorldObserver;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Disks that go bad. When the faults have ended, each damaged node is told to scrub its files. Then
