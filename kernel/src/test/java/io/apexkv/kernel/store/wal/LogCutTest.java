@@ -40,7 +40,7 @@ class LogCutTest {
   private List<Consumer<ModelDisk>> losses() {
     return List.of(
         disk -> disk.segment(1)[100] ^= 1,
-        disk -> disk.segment(2)[100] ^= 1,
+        disk -> Arrays.fill(disk.segment(2), 0, 20_480, (byte) 1), // one batch would be a hole
         disk -> disk.segment(2)[end - 1] ^= 1,
         disk -> disk.segment(2)[end + 600] ^= 1,
         disk -> Arrays.fill(disk.segment(1), 8_192, 40_960, (byte) 0),
