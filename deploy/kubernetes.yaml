@@ -130,4 +130,4 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 12Gi} # --log-budget, and 2.6 times the data for snapshots
+          requests: {storage: 12Gi} # 2.6 times the data for snapshots; the log fits into the rest

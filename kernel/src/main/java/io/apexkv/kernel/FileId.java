@@ -18,7 +18,9 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
     /** The state of a group at one index; two files a group: its number times 256, and 1 more. */
     SNAPSHOT(3, "snapshot"),
     /** Entries of a group that have left the shared log: its number times 2^32, plus a count. */
-    PARKED(4, "parked");
+    PARKED(4, "parked"),
+    /** Keeps room for the next snapshots, and holds nothing; from level 2 on. */
+    BALLAST(5, "ballast");
 
     private final int code;
     private final String label;

@@ -82,6 +82,12 @@ public interface Inputs {
   void diskDone(
       long nowNanos, long ticket, DiskStatus status, @Nullable ByteBuffer buffer, int length);
 
+  /**
+   * So many bytes of the disk were free a moment ago. A host that knows it should tell it before
+   * the first {@link #diskDone}, and then several times a second, also if nothing has changed.
+   */
+  default void diskRoom(long nowNanos, long freeBytes) {}
+
   /** An order of this node's operator, not of a client. */
   void admin(long nowNanos, AdminOrder order);
 

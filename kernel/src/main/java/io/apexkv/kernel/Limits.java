@@ -8,7 +8,7 @@ import io.apexkv.kernel.wire.Operation;
  * @param maxValueBytes longest value, 0 to 1 MiB; keys are 1 to 4,096 bytes
  * @param walSegmentBytes size of a log segment, a positive multiple of 4,096
  * @param logBudgetBytes log that no snapshot covers, and what is kept besides; beyond it, unless a
- *     snapshot advances, writes are refused
+ *     snapshot advances, values are refused. A small disk lowers it
  * @param keptLogBytes log that a group needs before its next snapshot is written: at least this,
  *     and twice the data, but at most half of the log budget. So much is kept, too, though
  *     snapshots cover it
@@ -100,6 +100,14 @@ public record Limits(
   /** The log's budget, and a segment more for deletions: with fewer keys, snapshots are smaller. */
   public long fullLogBytes() {
     return logBudgetBytes + walSegmentBytes;
+  }
+
+  /**
+   * What the log's files never exceed. They take the budget, three segments and the tail; and as
+   * much again for writes during a slow snapshot, for elections and for changes of the cluster.
+   */
+  public long mostLogFileBytes() {
+    return 2 * (Math.min(logBudgetBytes, Long.MAX_VALUE / 4) + 3L * walSegmentBytes + tailBytes);
   }
 
   /** A copy that differs in the bounds that you name: {@code DEFAULT.but().sessions(3).build()}. */

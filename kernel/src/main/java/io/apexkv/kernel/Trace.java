@@ -41,9 +41,9 @@ public enum Trace {
   DRAINED,
   /** A write was refused since no room can be promised for it: bytes of key and value, pending. */
   MEMORY_FULL,
-  /** The disk has no room for the next log segment, so writes are refused: log bytes, its bytes. */
+  /** The disk has no room for more data or log, so values are refused: log bytes, missing bytes. */
   DISK_FULL,
-  /** The next log segment exists after all, and writes go on: log bytes, its bytes. */
+  /** The disk has room again, and writes go on: log bytes, bytes of a segment. */
   DISK_HAS_ROOM,
   /** The log has waited for the disk for too long: log bytes, milliseconds so far. */
   DISK_HANGS,

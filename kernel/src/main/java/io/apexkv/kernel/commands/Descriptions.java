@@ -146,7 +146,7 @@ public final class Descriptions implements CommandHandler {
     u64(buffer, life.bootCounter());
     u64(buffer, life.uptimeNanos(clock.nowNanos()));
     u64(buffer, log.usedBytes());
-    u64(buffer, config.limits().logBudgetBytes());
+    u64(buffer, log.budgetBytes());
     u64(buffer, metrics.gets());
     u64(buffer, metrics.puts());
     u64(buffer, metrics.p99GetMicros());

@@ -16,6 +16,8 @@ import java.util.function.Supplier;
 /**
  * Notices when the disk under the log is full or hangs, and tells Raft's groups and the host.
  *
+ * <p>If the data is too large for the {@link DiskPlan}, leaders take only what has no value.
+ *
  * <p>If there is no file for the next segment of the log, the rest of the last one has to do. With
  * every part of it that is used up, less may be written:
  *
@@ -36,6 +38,7 @@ final class DiskWatch implements DiskRoom {
   private static final long HANG_NANOS = 1_000_000_000L;
 
   private final Limits limits;
+  private final DiskPlan plan;
   private final Lifecycle life;
   private final TraceQueue traces;
   private final Snapshots snapshots;
@@ -48,7 +51,7 @@ final class DiskWatch implements DiskRoom {
   /** Whether the log has used up its budget. */
   private boolean wasUsedUp;
 
-  /** The same, and no snapshot advances that will free it. */
+  /** The same, unless a snapshot advances; or the data must wait for the log to give files back. */
   private boolean isOverBudget;
 
   /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
@@ -64,6 +67,7 @@ final class DiskWatch implements DiskRoom {
    */
   DiskWatch(
       Limits limits,
+      DiskPlan plan,
       Lifecycle life,
       TraceQueue traces,
       Wal wal,
@@ -75,6 +79,7 @@ final class DiskWatch implements DiskRoom {
     this.snapshots = snapshots;
     this.groups = groups;
     this.limits = limits;
+    this.plan = plan;
     eighth = limits.walSegmentBytes() / 8;
   }
 
@@ -85,6 +90,17 @@ final class DiskWatch implements DiskRoom {
 
   /** The room on the disk, whatever the log's budget says. */
   int diskLevel() {
+    return Math.max(plan.isFull() ? RoomLevel.SHORT : RoomLevel.ENOUGH, segmentLevel());
+  }
+
+  /** Whether the last segment refuses writes only until a snapshot that advances frees a file. */
+  boolean awaitsFile(long nowNanos) {
+    return segmentLevel() > (plan.isFull() ? RoomLevel.SHORT : RoomLevel.ENOUGH)
+        && snapshots.isSaving()
+        && snapshots.willFreeLog(nowNanos);
+  }
+
+  private int segmentLevel() {
     if (!wal.isFull()) {
       return RoomLevel.ENOUGH;
     }
@@ -92,6 +108,15 @@ final class DiskWatch implements DiskRoom {
     return left > 4 * eighth
         ? RoomLevel.ENOUGH
         : left > 2 * eighth ? RoomLevel.SHORT : RoomLevel.NONE;
+  }
+
+  /** See {@link io.apexkv.kernel.replica.LogView#graceBytes}. */
+  long graceBytes(long nowNanos) {
+    return snapshots.willFreeLog(nowNanos) && !plan.isLogInTheWay() ? plan.graceBytes() : 0;
+  }
+
+  DiskPlan plan() {
+    return plan;
   }
 
   @Override
@@ -108,7 +133,7 @@ final class DiskWatch implements DiskRoom {
   @Override
   public boolean takesOverdue() {
 
-    return !staysOverBudget && wal.usedBytes() < limits.fullLogBytes() + limits.tailBytes();
+    return !staysOverBudget && wal.usedBytes() < plan.fullLogBytes() + limits.tailBytes();
   }
 
   /**
@@ -143,7 +168,7 @@ final class DiskWatch implements DiskRoom {
       boolean isFull = newLevel != RoomLevel.ENOUGH;
       level = newLevel;
       if (isFull != wasFull) {
-        trace(isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM, 8 * eighth);
+        trace(isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM, plan.isFull() ? plan.missingBytes() : 8 * eighth);
       }
       tellGroups(nowNanos);
     }
@@ -171,13 +196,17 @@ final class DiskWatch implements DiskRoom {
 
   private void watchBudget(long nowNanos) {
 
-    boolean isUsedUp = wal.usedBytes() >= limits.fullLogBytes();
+    boolean isUsedUp = wal.usedBytes() >= plan.fullLogBytes();
     if (isUsedUp && !wasUsedUp) {
-      trace(Trace.LOG_FULL, limits.logBudgetBytes());
+      trace(Trace.LOG_FULL, plan.budgetBytes());
     }
     wasUsedUp = isUsedUp;
-    isOverBudget = isUsedUp && !snapshots.willFreeLog(nowNanos);
-    if ((isOverBudget && groups.get().isAny(GroupView::isStalled)) != staysOverBudget) {
+    boolean isStuck = isUsedUp && !snapshots.willFreeLog(nowNanos);
+    isOverBudget =
+        isStuck
+            || wal.usedBytes() - plan.graceBytes() >= plan.fullLogBytes()
+            || (plan.isLogInTheWay() && snapshots.isSaving());
+    if ((isStuck && groups.get().isAny(GroupView::isStalled)) != staysOverBudget) {
       staysOverBudget = !staysOverBudget;
       tellGroups(nowNanos);
     }

@@ -120,6 +120,7 @@ public final class Kernel implements Inputs {
   private final Wal wal;
   private final Snapshots snapshots;
   private final DiskWatch diskWatch;
+  private final DiskKeeper diskKeeper;
   private final LogAccess log;
   private final Outbox outbox;
   private final Transfers transfers;
@@ -187,7 +188,10 @@ public final class Kernel implements Inputs {
     outbox = new Outbox(config);
     wal = new Wal(config, disk, news, repairs, news);
     snapshots = new Snapshots(config, disk, wal, traces, repairs, news, news);
-    diskWatch = new DiskWatch(config.limits(), life, traces, wal, snapshots, this::groups);
+    DiskPlan plan = new DiskPlan(config.limits());
+    diskKeeper = new DiskKeeper(config, life, plan, disk, wal, snapshots.space(), this::groups, news);
+    snapshots.files().getRoomFrom(diskKeeper);
+    diskWatch = new DiskWatch(config.limits(), plan, life, traces, wal, snapshots, this::groups);
     SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, this::groups);
     transfers = new Transfers(config, disk, wal, snapshots.files(), outbox, traces, news, exchange);
     log = new LogAccess(config, clock, traces, wal, diskWatch, this::groups);
@@ -211,7 +215,7 @@ public final class Kernel implements Inputs {
     forwards = new Forwards(config, clock, groups, link, kept, scratch, admission, answers);
 
     // Replicas.
-    Budgets budgets = new Budgets(limits, pools, clock, traces, log, snapshots);
+    Budgets budgets = new Budgets(limits, pools, traces, log, snapshots);
     pace = budgets.pace();
     Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
     replayOrder = new ReplayOrder(slabs, config.timing());
@@ -421,6 +425,11 @@ public final class Kernel implements Inputs {
   }
 
   @Override
+  public void diskRoom(long nowNanos, long freeBytes) {
+    disk.space().read(freeBytes);
+  }
+
+  @Override
   public void admin(long nowNanos, AdminOrder order) {
     switch (order) {
       case DRAIN -> {
@@ -442,6 +451,7 @@ public final class Kernel implements Inputs {
     if (haltReason == null) {
       if (!life.isRecovered()) {
         forwards.expire();
+        diskKeeper.flush(nowNanos);
       } else {
         act(clock.nowNanos());
       }
@@ -465,6 +475,7 @@ public final class Kernel implements Inputs {
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
     hasMore = serve();
+    diskKeeper.flush(nowNanos);
     slabs.expect(groups.unpromisedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(slabs.isShort());

@@ -141,6 +141,35 @@ final class LogAccess implements LogSink, LogReads, LogView {
   }
 
   @Override
+  public long budgetBytes() {
+    return diskWatch.plan().budgetBytes();
+  }
+
+  @Override
+  public long fullBytes(boolean hasValue) {
+    DiskPlan plan = diskWatch.plan();
+    if (!hasValue || plan.isFull()) {
+      return plan.fullLogBytes(); // a full disk refuses values at once, and says so
+    }
+    return plan.isLogInTheWay() ? 0 : plan.budgetBytes();
+  }
+
+  @Override
+  public long graceBytes() {
+    return diskWatch.graceBytes(clock.nowNanos());
+  }
+
+  @Override
+  public boolean awaitsFile() {
+    return diskWatch.awaitsFile(clock.nowNanos());
+  }
+
+  @Override
+  public long valueRoomBytes() {
+    return diskWatch.plan().valueRoomBytes();
+  }
+
+  @Override
   public boolean isFull() {
     return diskWatch.diskLevel() != RoomLevel.ENOUGH;
   }

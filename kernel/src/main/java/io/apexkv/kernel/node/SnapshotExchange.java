@@ -39,6 +39,11 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
+  public boolean hasBeyond(long group, long index) {
+    return snapshots.coversMoreThan(group, index);
+  }
+
+  @Override
   public void servesClient(long group) {
     snapshots.keep(clock.nowNanos(), group);
   }

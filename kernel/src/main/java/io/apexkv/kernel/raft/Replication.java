@@ -18,6 +18,7 @@ final class Replication {
   private final RaftLog log;
   private final LogReads reads;
   private final RaftListener listener;
+  private final SnapshotTransfer transfer;
   private final int appendBytes;
 
   Replication(long group, RaftNode node, Replicas replicas, RaftLog log) {
@@ -26,6 +27,7 @@ final class Replication {
     this.log = log;
     reads = node.reads();
     listener = node.listener();
+    transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
   }
 
@@ -39,6 +41,7 @@ final class Replication {
       follower.progress.begin(log.lastIndex() + 1);
       follower.heldIndex = 0;
       follower.canTakeOver = false;
+      follower.isOfferOwed = false;
       follower.unfitNanos = nowNanos;
       follower.takeoverFailedNanos = Long.MIN_VALUE;
       follower.diskLevel = RoomLevel.ENOUGH;
@@ -114,11 +117,18 @@ final class Replication {
     }
   }
 
-  /** Sends again where no answer came in time. */
+  /**
+   * Sends again where no answer came in time. A follower with a full disk can't take even the
+   * deletions that would free it. So it is also offered a snapshot, and fetches it once that fits.
+   */
   void onTime(long nowNanos) {
     for (Replica follower : replicas.followers()) {
       if (nowNanos >= follower.progress.retryAtNanos()) {
         follower.progress.restart();
+        follower.isOfferOwed =
+            follower.diskLevel != RoomLevel.ENOUGH
+                && follower.memoryLevel != RoomLevel.NONE
+                && transfer.hasBeyond(group, follower.progress.assumedIndex());
       }
     }
   }
@@ -144,6 +154,10 @@ final class Replication {
   /** Writes all that windows and credit allow, to everyone. */
   void send(long nowNanos, long term, long readRound, GroupWriter writer) {
     for (Replica follower : replicas.followers()) {
+      if (follower.isOfferOwed && follower.progress.nextIndex() >= log.firstIndex()) {
+        writer.snapshot(follower, log.commitIndex());
+      }
+      follower.isOfferOwed = false;
       boolean more = true;
       while (more && follower.progress.wantsAppend(waitingBytes(follower))) {
         more = sendNext(nowNanos, term, follower, readRound, writer);

@@ -5,6 +5,14 @@ import java.nio.ByteBuffer;
 /** Gets a group's state to replicas whose next entries are gone from the leader's log. */
 public interface SnapshotTransfer {
 
+  /**
+   * A follower with a full disk has the entries up to an index, and takes no more. Returns whether
+   * there is a later snapshot to offer. A newer or smaller one may be saved for it.
+   */
+  default boolean hasBeyond(long group, long index) {
+    return false;
+  }
+
   /** Bytes that {@link #putOffer} writes, with the commit index. */
   int offerBytes(long group);
 

@@ -17,6 +17,7 @@ final class InputCode {
   static final int FLUSH = 13;
   static final int MISSED = 14;
   static final int GREETED = 15;
+  static final int DISK_ROOM = 16;
 
   private InputCode() {}
 }

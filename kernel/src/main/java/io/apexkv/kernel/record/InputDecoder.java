@@ -67,6 +67,7 @@ public final class InputDecoder {
         target.request(now, connection, source.bytes(length), 0, length);
       }
       case InputCode.DISK_DONE -> diskDone(now);
+      case InputCode.DISK_ROOM -> target.diskRoom(now, source.u64());
       case InputCode.ADMIN -> target.admin(now, ORDERS[source.u8()]);
       case InputCode.FLUSH -> target.flush(now);
       default -> throw new IllegalArgumentException("no input has code " + code);

@@ -120,6 +120,12 @@ public final class InputEncoder implements Inputs {
   }
 
   @Override
+  public void diskRoom(long nowNanos, long freeBytes) {
+    begin(InputCode.DISK_ROOM, nowNanos).u64(freeBytes).end();
+    target.diskRoom(nowNanos, freeBytes);
+  }
+
+  @Override
   public void admin(long nowNanos, AdminOrder order) {
     begin(InputCode.ADMIN, nowNanos).u8(order.ordinal()).end();
     target.admin(nowNanos, order);

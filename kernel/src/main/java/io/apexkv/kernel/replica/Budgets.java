@@ -15,7 +15,6 @@ public final class Budgets {
 
   private final Limits limits;
   private final MemoryPools pools;
-  private final KernelClock clock;
   private final TraceQueue traces;
   private final LogView log;
   private final Snapshots snapshots;
@@ -30,17 +29,15 @@ public final class Budgets {
   public Budgets(
       Limits limits,
       MemoryPools pools,
-      KernelClock clock,
       TraceQueue traces,
       LogView log,
       Snapshots snapshots) {
     this.limits = limits;
     this.pools = pools;
-    this.clock = clock;
     this.traces = traces;
     this.log = log;
     this.snapshots = snapshots;
-    pace = new LogPace(log, snapshots, limits.logBudgetBytes());
+    pace = new LogPace(log, snapshots);
   }
 
   public LogPace pace() {
@@ -48,22 +45,37 @@ public final class Budgets {
   }
 
   /**
-   * Whether the log's budget is used up, and no snapshot {@linkplain Snapshots#willFreeLog will
-   * free it}, so that no client may add to it. Entries without a value may fill {@link
-   * Limits#fullLogBytes}. The map has no bound, because a change of it may be the only way to free
+   * Whether the log's budget is used up, and its {@link LogView#graceBytes} too, so that no client may add to it. Entries without a value
+   * have a segment more. The map has no budget, because a change of it may be the only way to free
    * the log.
    */
   boolean isLogFull(long group, boolean hasValue) {
     long usedBytes = log.usedBytes();
-    long budgetBytes = hasValue ? limits.logBudgetBytes() : limits.fullLogBytes();
+    long budgetBytes = log.fullBytes(hasValue);
     boolean full = usedBytes >= budgetBytes && group != ClusterMap.GROUP;
     if (hasValue && full != wasLogFull) {
       wasLogFull = full;
       if (full) {
-        traces.add(Trace.LOG_FULL, group, usedBytes, budgetBytes);
+        traces.add(Trace.LOG_FULL, group, usedBytes, log.budgetBytes());
       }
     }
-    return full && !snapshots.willFreeLog(clock.nowNanos());
+    return full && usedBytes - budgetBytes >= log.graceBytes();
+  }
+
+  /** What a client is told if the log {@link #isLogFull}. */
+  String explainFullLog() {
+    boolean isOfDisk = log.fullBytes(true) < limits.logBudgetBytes();
+    return (staysFull() ? "LOG_FULL" : "BUSY")
+        + (isOfDisk
+            ? ": the log has taken its part of the disk"
+            : ": the log reached its budget of " + limits.logBudgetBytes() + " bytes")
+        + "; writes go on after the next snapshots. If this lasts, "
+        + (isOfDisk ? "make room on the disk" : "raise --log-budget");
+  }
+
+  /** See {@link LogView#awaitsFile}. */
+  boolean awaitsFile() {
+    return log.awaitsFile();
   }
 
   /** Whether a full log stays full, because the disk has no room for a snapshot. */
@@ -76,11 +88,13 @@ public final class Budgets {
     return acceptedBytes + bytes <= pools.acceptedBytes();
   }
 
-  /** The same for a request of so many bytes, which may also make a stored value longer. */
+  /** The same for a request of so many bytes, which may also make a stored value longer. They
+   * must also fit the disk, so that the data outgrows it by one value at most. */
   boolean mayAcceptAny(int requestBytes) {
     long growthBytes = Math.min(limits.maxValueBytes(), pools.acceptedBytes() / 2);
     return acceptedBytes == 0
-        || acceptedBytes + requestBytes + growthBytes <= pools.acceptedBytes();
+        || (acceptedBytes + requestBytes + growthBytes <= pools.acceptedBytes()
+            && (acceptedBytes + requestBytes <= log.valueRoomBytes() || log.isFull()));
   }
 
   /** Counts bytes of values in that leaders accepted; negative when they are applied or void. */

@@ -103,6 +103,7 @@ public final class Gate {
       return false;
     }
     if (!budgets.isLogFull(group, true)
+        && !budgets.awaitsFile()
         && budgets.mayAcceptAny(bytes)
         && raft.hasRoom(bytes + ENTRY_BYTES)) {
       holdsUntilNanos = HAS_ROOM;
@@ -221,11 +222,7 @@ public final class Gate {
   String explain(Verdict verdict, Proposal proposal, long room) {
     return switch (verdict) {
       case STALLED -> explainStall();
-      case LOG_FULL ->
-          (budgets.staysFull() ? "LOG_FULL" : "BUSY")
-              + ": the log reached its budget of "
-              + config.limits().logBudgetBytes()
-              + " bytes; writes go on after the next snapshots. If this lasts, raise --log-budget";
+      case LOG_FULL -> budgets.explainFullLog();
       case DISKS_FULL -> explainDisks(raft.fullDisks(clock.nowNanos(), isLong(proposal, room)));
       case MAJORITY_SHORT ->
           "BUSY: most nodes have no memory left for values of group "

@@ -8,7 +8,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
  *
  * <p>It acts in the second half of the log's budget. If a part <i>p</i> of that half is left, the
  * log may grow by <i>p</i>² halves in a second. So the rest lasts for a long time. But each write
- * goes on before its client gives up, so a very slow snapshot lets the log exceed its budget.
+ * goes on before its client gives up, so during a very slow snapshot the log may exceed its budget.
  */
 public final class LogPace {
 
@@ -33,7 +33,6 @@ public final class LogPace {
 
   private final LogView log;
   private final Snapshots snapshots;
-  private final long halfBytes;
   private long nextWriteNanos = Long.MIN_VALUE;
 
   private long givesWayUntilNanos = Long.MIN_VALUE;
@@ -41,10 +40,9 @@ public final class LogPace {
   /** The same without the longest pause, for the writes of those clients alone. */
   private long paidAtNanos = Long.MIN_VALUE;
 
-  LogPace(LogView log, Snapshots snapshots, long budgetBytes) {
+  LogPace(LogView log, Snapshots snapshots) {
     this.log = log;
     this.snapshots = snapshots;
-    halfBytes = budgetBytes / 2;
   }
 
   /** Whether the next write should wait. */
@@ -75,6 +73,7 @@ public final class LogPace {
    * @param canWait whether its client's later writes wait in its socket during a debt
    */
   void wrote(long nowNanos, int bytes, boolean canWait) {
+    long halfBytes = log.budgetBytes() / 2;
     long leftBytes = snapshots.isSaving() ? 2 * halfBytes - log.usedBytes() : halfBytes;
     if (leftBytes >= halfBytes) {
       nextWriteNanos = Long.MIN_VALUE;

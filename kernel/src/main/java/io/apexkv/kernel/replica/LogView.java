@@ -23,6 +23,21 @@ public interface LogView {
   /** Bytes of the log so far. */
   long usedBytes();
 
-  /** Whether the disk has no room for more log. */
+  /** Its budget: the configured one, or less on a small disk. */
+  long budgetBytes();
+
+  /** The length from which it takes no entries with a value; or none without one. */
+  long fullBytes(boolean hasValue);
+
+  /** How far it may go beyond that now, because a snapshot advances that will shorten it. */
+  long graceBytes();
+
+  /** Whether its last file is used up, and a snapshot that advances will free another. */
+  boolean awaitsFile();
+
+  /** Bytes of values that the disk has room for, in its snapshots. */
+  long valueRoomBytes();
+
+  /** Whether the disk has no room for more log, or for more data. */
   boolean isFull();
 }

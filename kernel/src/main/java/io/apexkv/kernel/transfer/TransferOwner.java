@@ -14,6 +14,11 @@ public interface TransferOwner {
   /** The same for a peer, which asks for the last piece or for an earlier one. */
   void servesPeer(long group, boolean isLast);
 
+  /** See {@link io.apexkv.kernel.raft.SnapshotTransfer#hasBeyond}. */
+  default boolean hasBeyond(long group, long index) {
+    return false;
+  }
+
   /** Whether a replica here needs the state after an entry. */
   boolean lacks(long group, long index, long term);
 

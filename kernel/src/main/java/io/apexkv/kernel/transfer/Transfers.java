@@ -59,6 +59,11 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   }
 
   @Override
+  public boolean hasBeyond(long group, long index) {
+    return owner.hasBeyond(group, index);
+  }
+
+  @Override
   public int offerBytes(long group) {
     return SnapshotOffer.bytes(newest(group).configuration(), owner.isAtLevel2());
   }

@@ -41,6 +41,12 @@ final class MiniServer extends BareHost {
   /** A larger file can't be made. */
   long largestFileBytes = Long.MAX_VALUE;
 
+  /** What its files may take together; the kernel is not told while this is the largest long. */
+  long diskBytes = Long.MAX_VALUE;
+
+  /** While set, the kernel is never told. */
+  boolean hidesRoom;
+
   /** While set, no write to a snapshot ends. */
   boolean snapshotsHeld;
 
@@ -112,6 +118,9 @@ final class MiniServer extends BareHost {
 
   /** Delivers the completions of everything that was done before this step. */
   void complete() {
+    if (diskBytes != Long.MAX_VALUE && !hidesRoom) {
+      kernel.diskRoom(cluster.now, Math.max(0, diskBytes - usedBytes()));
+    }
     List<Runnable> completing = new ArrayList<>(sent);
     sent.clear();
     if (!diskHeld) {
@@ -123,6 +132,11 @@ final class MiniServer extends BareHost {
       snapshotDone.clear();
     }
     completing.forEach(Runnable::run);
+  }
+
+  /** What all files take. */
+  long usedBytes() {
+    return files.values().stream().mapToLong(content -> content.length).sum();
   }
 
   /** What all files of a kind take. */
@@ -177,7 +191,7 @@ final class MiniServer extends BareHost {
 
   @Override
   public void diskCreate(long ticket, FileId file, long sizeBytes) {
-    if (sizeBytes > largestFileBytes) {
+    if (sizeBytes > Math.min(largestFileBytes, diskBytes - usedBytes())) {
       Kernel owner = kernel;
       diskDone.add(() -> owner.diskDone(cluster.now, ticket, DiskStatus.NO_SPACE, null, 0));
     } else {

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.node;
 
+import io.apexkv.kernel.FileId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -103,6 +104,24 @@ final class SlowedDownTest {
     assertEquals(0, leader.traced("LOG_FULL"));
   }
 
+  @Test
+  @Tag("full")
+  void theLogStaysBoundedHoweverLongASnapshotAdvances() {
+    MiniClient client = MiniClient.ordered(cluster, leader, 1);
+    for (int milli = 0; milli < 12_000; milli++) {
+      crawl(milli);
+      if (milli % 25 == 0) {
+        client.put("k", VALUE);
+      }
+      cluster.step();
+    }
+    long mostBytes = 2 * SHORT_LOG.logBudgetBytes() + 3L * SHORT_LOG.walSegmentBytes();
+    for (MiniServer server : cluster.servers) {
+      long bytes = server.bytesOf(FileId.Kind.WAL);
+      assertTrue(bytes > SHORT_LOG.logBudgetBytes() && bytes <= mostBytes, bytes + " bytes");
+    }
+  }
+
   /** The disks end one operation of a snapshot every two seconds, until the flood is over. */
   private void crawl(int milli) {
     for (MiniServer server : cluster.servers) {
@@ -113,7 +132,7 @@ final class SlowedDownTest {
   @Test
   @Tag("full")
   void forwardedWritesGoOnBeyondTheBudgetWhileASnapshotAdvances() {
-    flood(follower, 20, 7_000, this::crawl);
+    flood(follower, 20, 3_500, this::crawl);
     assertTrue(leader.traced("LOG_FULL") > 0);
     cluster.assertEqualReplicas(1);
   }
@@ -125,7 +144,7 @@ final class SlowedDownTest {
     MiniClient library = new MiniClient(cluster, leader, 1);
     ArrayDeque<Integer> askedAt = new ArrayDeque<>();
     int unread = 0;
-    for (int milli = 0; milli < 7_000; milli++) {
+    for (int milli = 0; milli < 28_000 / mostUnderWay; milli++) {
       crawl(milli);
       for (; askedAt.size() < mostUnderWay; unread++) {
         askedAt.addLast(milli);

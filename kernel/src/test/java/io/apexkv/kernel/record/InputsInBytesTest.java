@@ -111,6 +111,7 @@ final class InputsInBytesTest {
     ByteBuffer frame = bytes("00aabbcc00");
     assertForm("03" + AT + "00000002 0000000000000007", to -> to.peerUp(NOW, 2, 7));
     assertForm("04" + AT + "00000002", to -> to.peerDown(NOW, 2));
+    assertForm("10" + AT + "0000000000000009", to -> to.diskRoom(NOW, 9));
     assertForm("0e" + AT + "0000000000000009", to -> to.missed(NOW, 9));
     assertForm("05" + AT + "00000002 00001000", to -> to.sendSpace(NOW, 2, 4096));
     assertForm("06" + AT + "00000002 00000003 aabbcc", to -> to.message(NOW, 2, frame, 1, 3));

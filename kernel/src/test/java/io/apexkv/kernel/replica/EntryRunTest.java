@@ -36,6 +36,31 @@ class EntryRunTest {
     }
 
     @Override
+    public long budgetBytes() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long fullBytes(boolean hasValue) {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long graceBytes() {
+      return 0;
+    }
+
+    @Override
+    public boolean awaitsFile() {
+      return false;
+    }
+
+    @Override
+    public long valueRoomBytes() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
     public boolean isFull() {
       return false;
     }

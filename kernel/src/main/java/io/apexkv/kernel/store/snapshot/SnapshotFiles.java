@@ -33,6 +33,9 @@ public final class SnapshotFiles {
   /** A file is made anew if it is so many times too large. */
   private static final int MOST_TIMES = 4;
 
+  /** More spare room than usual is given only while both files are within so many payloads. */
+  private static final int PAIR_TIMES = 3;
+
   /** There is no file. */
   private static final long ABSENT = 0;
 
@@ -82,6 +85,7 @@ public final class SnapshotFiles {
   private final List<FileId> spoiled = new ArrayList<>();
   private final List<FileId> all = new ArrayList<>();
   private boolean isDeleting;
+  private FileRoom room = FileRoom.UNKNOWN;
 
   /**
    * Files that are not read yet.
@@ -137,7 +141,7 @@ public final class SnapshotFiles {
 
   /** Bytes of the file of the newest snapshot. */
   long newestBytes(long group) {
-    return pair(group).bytes[pair(group).newestPlace];
+    return Math.max(0, pair(group).bytes[pair(group).newestPlace]);
   }
 
   /** Bytes of a group's two files. */
@@ -434,6 +438,7 @@ public final class SnapshotFiles {
     long needs = SnapshotWriter.fileBytes(payloadBytes);
     return !spoiled.contains(next(group))
         && has >= needs
+        && !(room.isScarce() && isOversized(has, payloadBytes))
         && has <= Math.max(LEAST_BYTES, MOST_TIMES * needs);
   }
 
@@ -445,16 +450,73 @@ public final class SnapshotFiles {
   public void make(long group, long payloadBytes, Made then) {
     FileId file = next(group);
     Pair pair = pair(group);
+    long exactBytes = exactFileBytes(payloadBytes);
+    long mostBytes = room.mostBytes(group, payloadBytes) & -Sectors.BLOCK_BYTES;
+    if (mostBytes < exactBytes) {
+      refused(file, exactBytes);
+      then.made(false);
+      return;
+    }
     pair.older = null;
-    if (pair.isNextUnused && pair.bytes[place(file)] < SnapshotWriter.fileBytes(payloadBytes)) {
+    if (pair.isNextUnused && pair.bytes[place(file)] < exactBytes) {
       pair.spare.outgrown();
     }
-    long bytes = fileBytes(pair.spare, payloadBytes);
+    long pairBytes = Math.max(newFileBytes(payloadBytes), PAIR_TIMES * exactBytes - newestBytes(group));
+    long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
+    Runnable create = () -> room.clear(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
-      create(file, bytes, then);
+      create.run();
     } else {
-      delete(file, () -> create(file, bytes, then));
+      delete(file, create);
     }
+  }
+
+  /** From now on new files get their room from there. */
+  public void getRoomFrom(FileRoom newRoom) {
+    room = newRoom;
+  }
+
+  boolean isRoomScarce() {
+    return room.isScarce();
+  }
+
+  /** Whether a new snapshot with this payload finds room, and takes clearly less than the newest. */
+  boolean wouldShrink(long group, long payloadBytes) {
+    return !isLost(group)
+        && isOversized(newestBytes(group), payloadBytes)
+        && room.mostBytes(group, payloadBytes) >= leastFileBytes(payloadBytes);
+  }
+
+  private static boolean isOversized(long fileBytes, long payloadBytes) {
+    return fileBytes > newFileBytes(payloadBytes + payloadBytes / 8);
+  }
+
+  /** Bytes of the {@link #next} file, unless a repair may still need it. */
+  long nextBytes(long group) {
+    Pair pair = pair(group);
+    return pair.isLost || hasFallenBack(group) ? 0 : disk.space().bytes(next(group));
+  }
+
+  /** Begins to delete that file, which nobody writes; false if there is none to delete. */
+  boolean deleteNext(long group, Runnable then) {
+    Pair pair = pair(group);
+    if (pair.bytes[pair.next()] == ABSENT || pair.isLost || hasFallenBack(group)) {
+      return false;
+    }
+    pair.bytes[pair.next()] = UNKNOWN;
+    pair.older = null;
+    pair.isNextUnused = false;
+    delete(next(group), then);
+    return true;
+  }
+
+  private static long exactFileBytes(long payloadBytes) {
+    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(payloadBytes));
+  }
+
+  /** The size of a new file on a full disk: the payload can hardly grow while it is made. */
+  public static long leastFileBytes(long payloadBytes) {
+    return exactFileBytes(payloadBytes + payloadBytes / 32);
   }
 
   private static long fileBytes(SpareRoom spare, long payloadBytes) {

@@ -56,6 +56,7 @@ public final class Snapshots {
   private final SnapshotWriter writer;
   private final SnapshotReader reader;
   private final SnapshotDemand demand;
+  private final SnapshotSpace space;
   private final int longestItemBytes;
 
   private final Pace pace;
@@ -78,6 +79,9 @@ public final class Snapshots {
 
   /** The group that a client has asked to save since the last flush, if any. */
   private long requestedGroup = NONE;
+
+  /** The group that is being saved, or was last. */
+  private long savedGroup = NONE;
 
   /** The group that is being saved for a client, if any. */
   private long savedOnRequest = NONE;
@@ -109,6 +113,7 @@ public final class Snapshots {
     writer = new SnapshotWriter(disk, sectors, chunks, halt);
     reader = new SnapshotReader(disk, sectors, chunks, halt);
     demand = new SnapshotDemand(config, wal);
+    space = new SnapshotSpace(groups, files, this::usesNextFile);
     Limits limits = config.limits();
     int markBytes = Items.bytes(HiddenKeys.BYTES, 0) + Long.BYTES; // it changes with its key
     longestItemBytes = Items.longestBytes(limits.maxValueBytes()) + markBytes;
@@ -141,6 +146,17 @@ public final class Snapshots {
   /** The files, of which others read the newest and write the next ones. */
   public SnapshotFiles files() {
     return files;
+  }
+
+  /** What they need of the disk. */
+  public SnapshotSpace space() {
+    return space;
+  }
+
+  /** After a boot, a group may have to fall back on that file until it is loaded. */
+  private boolean usesNextFile(long group) {
+    boolean isSaved = group == savedGroup && (isSaving() || writer.isWriting());
+    return isSaved || group == reservedGroup || isDeleting || !unloaded.isEmpty();
   }
 
   /** What {@link #find} found: the newest snapshot of each group that has one. */
@@ -252,8 +268,7 @@ public final class Snapshots {
   }
 
   /**
-   * Whether saving advances, however slowly, and will shorten the log. So long the log may exceed
-   * its budget: clients give up after seconds, so they can be slowed down but not stopped.
+   * Whether saving advances, however slowly, and will shorten the log.
    */
   public boolean willFreeLog(long nowNanos) {
     return nowNanos < hangsAtNanos && !waitsForRoom() && !demand.isLogHeld();
@@ -471,14 +486,38 @@ public final class Snapshots {
     return null;
   }
 
+  private @Nullable GroupState shrunk(long nowNanos) {
+    return space.shrunk(group -> group != reservedGroup && !demand.isKept(nowNanos, group));
+  }
+
+  /**
+   * Whether the newest snapshot of a group covers more than a peer has, whose disk is full. If it
+   * does not, or if the data has shrunk since, this {@linkplain #request requests} a new one.
+   */
+  public boolean coversMoreThan(long group, long peerIndex) {
+    SnapshotHeader newest = files.newest(group);
+    long newestIndex = newest == null ? 0 : newest.index();
+    for (GroupState state : groups) {
+      if (state.group() == group && state.appliedIndex() > peerIndex) {
+        long shrunkBytes = newest == null ? 0 : newest.itemBytes() - newest.itemBytes() / 8;
+        if (newestIndex <= peerIndex || SnapshotSave.itemBytes(state) < shrunkBytes) {
+          requestedGroup = group;
+        }
+      }
+    }
+    return newestIndex > peerIndex && !files.isDamaged(group);
+  }
+
   private void beginSaving(long nowNanos) {
-    GroupState due = demand.next(nowNanos, groups, files, reservedGroup);
+    GroupState due = files.isRoomScarce() ? shrunk(nowNanos) : null;
+    due = due != null ? due : demand.next(nowNanos, groups, files, reservedGroup);
     GroupState state = due != null ? due : requested(nowNanos);
     if (state == null || state.isChanging()) {
       return;
     }
     hangsAtNanos = nowNanos + HANG_NANOS;
     long group = state.group();
+    savedGroup = group;
     long payloadBytes = SnapshotSave.itemBytes(state) + state.sessions().mostSavedBytes();
     if (!files.fits(group, payloadBytes)) {
       isMakingFile = true;

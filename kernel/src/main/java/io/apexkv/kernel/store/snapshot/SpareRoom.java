@@ -7,7 +7,7 @@ package io.apexkv.kernel.store.snapshot;
 final class SpareRoom {
 
   private static final int USUAL_PERCENT = 25;
-  private static final int MOST_PERCENT = 150;
+  private static final int MOST_PERCENT = 100;
 
   private int percent = USUAL_PERCENT;
   private boolean wasRefused;

@@ -73,6 +73,7 @@ public final class Disk {
   private final LongMap<Operation> underWay = new LongMap<>();
   private final ArrayDeque<Operation> unused = new ArrayDeque<>();
   private final List<Operation> pool = new ArrayList<>();
+  private final DiskSpace space = new DiskSpace();
   private long lastTicket;
 
   private @Nullable FileId watched;
@@ -85,6 +86,7 @@ public final class Disk {
 
   /** Creates a zero-filled file; done when it and its directory entry are durable. */
   public void create(FileId file, long sizeBytes, Handler handler) {
+    space.creating(file, sizeBytes);
     add(Kind.CREATE, file, 0, null, 0, sizeBytes, false, handler);
   }
 
@@ -117,7 +119,7 @@ public final class Disk {
 
   /** Deletes a file; done when the removal is durable. */
   public void delete(FileId file, Handler handler) {
-    add(Kind.DELETE, file, 0, null, 0, 0, false, handler);
+    add(Kind.DELETE, file, 0, null, 0, space.deleting(file), false, handler);
   }
 
   /** Lists all files, in rows as {@link Host#diskList} describes them. */
@@ -152,6 +154,11 @@ public final class Disk {
     }
   }
 
+  /** The sizes of the files, and the room that is left. */
+  public DiskSpace space() {
+    return space;
+  }
+
   /** Operations queued or under way. */
   public int pending() {
     return waiting.size() + underWay.size();
@@ -173,6 +180,7 @@ public final class Disk {
     if (operation == null) {
       throw new InvariantViolation("a disk operation completes exactly once: " + ticket);
     }
+    account(operation, status, length);
     Handler handler = operation.handler;
     operation.file = null;
     operation.buffer = null;
@@ -180,6 +188,16 @@ public final class Disk {
     unused.push(operation);
     if (handler != null) {
       handler.done(status, buffer, length);
+    }
+  }
+
+  private void account(Operation operation, DiskStatus status, int length) {
+    if (operation.kind == Kind.CREATE) {
+      space.created(file(operation), operation.length, status);
+    } else if (operation.kind == Kind.DELETE) {
+      space.deleted(file(operation), operation.length);
+    } else if (operation.kind == Kind.LIST && status == DiskStatus.OK) {
+      space.listed(buffer(operation), operation.offset, length);
     }
   }
 

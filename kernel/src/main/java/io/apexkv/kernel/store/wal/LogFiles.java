@@ -65,6 +65,25 @@ public record LogFiles(long first, int segments, List<FileId> files) {
     return new LogFiles(first, segments + 1, hasSpare() ? files : grown().files);
   }
 
+  /** The same log, whose next segments get the spare files with the lowest numbers. */
+  LogFiles lowestFirst() {
+    List<FileId> sorted = new ArrayList<>(files);
+    Collections.sort(sorted.subList(segments, sorted.size()));
+    return new LogFiles(first, segments, sorted);
+  }
+
+  /** Whether the file with the highest number is spare. No other can go, or there were a gap. */
+  boolean canShrink() {
+    return files.lastIndexOf(new FileId(FileId.Kind.WAL, files.size())) >= segments;
+  }
+
+  /** The same log without that file, which becomes the {@link #unrecorded} one. */
+  LogFiles shrunk() {
+    List<FileId> fewer = new ArrayList<>(files);
+    fewer.remove(new FileId(FileId.Kind.WAL, files.size()));
+    return new LogFiles(first, segments, fewer);
+  }
+
   /** The same log from this segment on: the files of earlier ones become spare. */
   LogFiles from(long segment) {
     int gone = (int) (segment - first);

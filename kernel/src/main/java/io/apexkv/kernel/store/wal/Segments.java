@@ -21,10 +21,16 @@ import java.util.List;
  * <p>If the disk has no room for a new file, the log is <em>cramped</em>: it goes on with the files
  * that it has, and keeps less in them. From then on a new file is tried with each segment. If the
  * next segment gets no file at all, the log is full, and that is tried again each second.
+ *
+ * <p>A file beyond the {@link LogLimit} is given back when it is spare: first a durable superblock
+ * records it no more, then it is deleted. So a crash leaves at most one unrecorded file.
  */
 final class Segments {
 
   private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** The second file comes so early, because somebody else may fill the disk. */
+  private static final int SECOND_FILE_AT_BYTES = 1 << 20;
 
   private final Disk disk;
   private final SuperblockStore superblocks;
@@ -33,6 +39,12 @@ final class Segments {
   private final Halt halt;
   private final Disk.Handler created = this::created;
   private final Disk.Handler cleared = this::cleared;
+  private final Disk.Handler givenBack = this::givenBack;
+
+  private LogLimit limit = LogLimit.NONE;
+
+  /** Whether a file may have become spare, or too many, since {@link #giveBack} looked. */
+  private boolean mayShrink;
 
   /** Those that a durable superblock records. */
   private LogFiles files;
@@ -42,7 +54,7 @@ final class Segments {
   /** The first one that the log still needs. */
   private long begin;
 
-  /** Whether the next one is being created or recorded, or waits for room. */
+  /** Whether the next one is being created or recorded, or waits for room; or a file is going. */
   private boolean extending;
 
   /** The segments that the superblock under way records, and its version; 0 if there is none. */
@@ -141,6 +153,7 @@ final class Segments {
   /** The log needs nothing before this segment any more: files become spare. */
   void beginAt(long segment) {
     begin = segment;
+    mayShrink = true;
     if (refused) {
       refused = false;
       retryAtNanos = TimerQueue.NONE;
@@ -154,26 +167,79 @@ final class Segments {
   }
 
   /**
-   * How long the log may be as far as the disk is concerned: {@link Long#MAX_VALUE} if that had
-   * room for the last new file. Else one of the files that there are is for the next segment; and
-   * if that has none, the log should give up all that it can.
+   * How long the log may be as far as the disk is concerned: one of the files that it can have is for
+   * the next segment. If that has none, or if files must go, the log should give up all that it can.
    */
   long mostBytes() {
-    if (full) {
+    int count = files.files().size();
+    if (full || count > limit.mostFiles()) {
       return 0;
     }
-    return cramped ? (files.files().size() - 1L) * segmentBytes : Long.MAX_VALUE;
+    return Math.min(limit.budgetBytes(), ((cramped ? count : limit.mostFiles()) - 1L) * segmentBytes);
+  }
+
+  /** From now on the log gets so much of the disk. */
+  void limit(LogLimit newLimit) {
+    limit = newLimit;
+    mayShrink = true;
+  }
+
+  /**
+   * Whether the log should go on in the next segment at once, because this one or a later one has a
+   * file that must go. It gives up no room unless all earlier segments are forgotten.
+   */
+  boolean shouldLeave(long segment) {
+    if (files.files().size() <= limit.mostFiles() || begin < segment) {
+      return false;
+    }
+    for (long each = segment; each <= files.last(); each++) {
+      if (files.file(each).id() > limit.mostFiles()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Begins to give a file back if there are too many; the log is durable up to this place. */
+  void giveBack(long segment, int offset) {
+    if (!mayShrink || extending || !spoiled.isEmpty()) {
+      return;
+    }
+    logReached(segment, offset); // the next segment comes first
+    if (!extending) {
+      mayShrink = false;
+      if (isTooMany() && files.from(begin).canShrink()) {
+        extending = true;
+        record(files.from(begin).shrunk());
+      }
+    }
+  }
+
+  private boolean isTooMany() {
+    return files.files().size() > Math.min(limit.wantedFiles(), limit.mostFiles());
+  }
+
+  private void givenBack(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
+    if (status == DiskStatus.OK || status == DiskStatus.NO_SUCH_FILE) {
+      extending = false;
+      mayShrink = true;
+    } else {
+      failed("deleting the spare log file " + files.unrecorded().id(), status);
+    }
   }
 
   /** The log is durable up to this place; adds the next segment in time. */
   void logReached(long segment, int offset) {
     boolean soon = offset > segmentBytes / 8 || segmentBytes - offset < maxBatchBytes;
+    soon |= shouldLeave(segment) || (files.last() == 1 && offset > SECOND_FILE_AT_BYTES);
     if (soon && files.last() <= segment && !extending) {
       extending = true;
-      if (cramped) {
+      if (cramped && files.files().size() < limit.wantedFiles()) {
         clear();
       } else if (files.from(begin).hasSpare()) {
         recordSpare();
+      } else if (cramped) {
+        clear();
       } else {
         create();
       }
@@ -186,7 +252,7 @@ final class Segments {
   }
 
   private void create() {
-    if (files.files().size() < LogFiles.MAX_FILES) {
+    if (files.files().size() < limit.mostFiles()) {
       disk.create(files.unrecorded(), segmentBytes, created);
     } else {
       refuse();
@@ -194,7 +260,8 @@ final class Segments {
   }
 
   private void recordSpare() {
-    record(files.from(begin).extended());
+    LogFiles needed = files.from(begin);
+    record((isTooMany() ? needed.lowestFirst() : needed).extended());
   }
 
   private void record(LogFiles extended) {
@@ -231,8 +298,12 @@ final class Segments {
   /** A superblock became durable. */
   void superblockDurable() {
     if (recordingVersion != 0 && superblocks.durableVersion() >= recordingVersion) {
+      extending = recorded.files().size() < files.files().size();
       files = recorded;
-      extending = false;
+      mayShrink = isTooMany();
+      if (extending) {
+        disk.delete(files.unrecorded(), givenBack);
+      }
       full = false;
       recordingVersion = 0;
     }

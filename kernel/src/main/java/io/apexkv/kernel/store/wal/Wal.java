@@ -74,6 +74,10 @@ public final class Wal implements LogGauge {
   private @Nullable ParkedFiles parked;
   private @Nullable RecoverySink sink;
   private long nextSequence;
+  private LogLimit limit = LogLimit.NONE;
+
+  /** Whether the front has not heard of that limit yet. */
+  private boolean isLimitNew;
 
   /** Set when recovery has ended. */
   private boolean serving;
@@ -169,10 +173,28 @@ public final class Wal implements LogGauge {
   public void time(long nowNanos) {
     if (segments != null) {
       segments.time(nowNanos);
-      if (isFull() && !underWay) {
+      if ((isFull() || (isLimitNew && serving && !isHeld())) && !underWay) {
+        isLimitNew = false;
         front().update(last); // it keeps less now, and so may have a spare file
       }
+      if (serving && !isHeld() && !notes().isClosing()) {
+        segments.giveBack(last.sequence == 0 ? segment : last.segment, last.end());
+      }
       restoreHardStates(); // they may fit now that the disk is known to be full
+    }
+  }
+
+  /** How much of the disk the log gets. */
+  public LogLimit limit() {
+    return limit;
+  }
+
+  /** Changes that. */
+  public void limit(LogLimit newLimit) {
+    limit = newLimit;
+    if (segments != null) {
+      isLimitNew = newLimit.mostFiles() < LogFiles.MAX_FILES;
+      segments.limit(newLimit);
     }
   }
 
@@ -366,12 +388,17 @@ public final class Wal implements LogGauge {
 
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */
   public void submit() {
+    boolean leaves = last.end() > 0 && segments().shouldLeave(segment) && segments().hasNext(segment);
+    if (leaves && writer.isEmpty()) {
+      GroupLog any = group(1); // only a batch moves the log on
+      writer.hardState(any.group, any.term, any.votedFor, any.life);
+    }
     if (writer.isEmpty()) {
       return;
     }
     Check.that(isIdle(), "one batch is under way");
     int offset = last.end();
-    if (leavesEarly || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
+    if (leavesEarly || leaves || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
       segment++;
       offset = 0;
     }
@@ -523,6 +550,7 @@ public final class Wal implements LogGauge {
     segment = last.sequence == 0 ? store.current().log().first() : last.segment;
     nextSequence = BatchRef.firstOf(bootCounter);
     segments = new Segments(disk, store, segmentBytes, maxBatchBytes, halt);
+    segments.limit(limit);
     front =
         new LogFront(
             replay.groups(), replay.lost(), segments, segmentBytes, config.limits(), listener);

@@ -53,9 +53,10 @@ public final class NodeOptions {
       defaultValue = "8g",
       converter = ByteSize.class,
       description =
-          "Disk space for the log, like 512m. Only a slow snapshot lets the log grow beyond it."
-              + " Snapshots keep the log smaller, and take"
-              + " about 2.6 times the size of the data besides. Default: ${DEFAULT-VALUE}.")
+          "Disk space for the log, like 512m. A small disk lowers it, and a slow snapshot"
+ + " may double it."
+              + " Snapshots keep the log shorter, and need room besides."
+              + " Default: ${DEFAULT-VALUE}.")
   private long logBudgetBytes;
 
   @Option(

@@ -67,7 +67,7 @@ import picocli.CommandLine.Option;
           + ":The superblock is lost. Or Java ran out of heap: then the last output says"
           + " OutOfMemoryError, and you only need to restart the node.",
       NodeCommand.DAMAGE + ":Data on disk is damaged. The message says where.",
-      NodeCommand.DISK_FAILURE + ":The disk failed, or has no room for the first log segment.",
+      NodeCommand.DISK_FAILURE + ":The disk failed, or is too small for a new node.",
       NodeCommand.OUT_OF_MEMORY + ":The data does not fit into --memory.",
       ExitCodes.REMOVED
           + ":The server has left the cluster, or was replaced. Do not start it again.",

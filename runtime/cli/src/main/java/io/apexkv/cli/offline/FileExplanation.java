@@ -57,6 +57,10 @@ record FileExplanation(boolean isIntact, Facts facts) {
     }
     return switch (file.kind()) {
       case SUPERBLOCK -> superblock(file, superblocks.of(file), newest);
+      case BALLAST ->
+          throw new UserMistake(
+              "this file is ballast: it keeps room for the next snapshots, and holds nothing.",
+              "Name a superblock, a log file or a snapshot.");
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
       case PARKED -> parked(ParkedCheck.of(newest, files, file));
       case SNAPSHOT -> {

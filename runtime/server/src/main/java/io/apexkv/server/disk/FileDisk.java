@@ -153,7 +153,8 @@ public final class FileDisk implements AsyncDisk {
     if (Superblock.SECOND_FILE.equals(file)) {
       return secondSuperblock;
     }
-    return file != null && file.kind() == FileId.Kind.SNAPSHOT ? snapshots : log;
+    FileId.Kind kind = file == null ? FileId.Kind.WAL : file.kind();
+    return kind == FileId.Kind.SNAPSHOT || kind == FileId.Kind.BALLAST ? snapshots : log;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.apexkv.server.loop;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Timing;
@@ -40,6 +42,7 @@ public final class EventLoop {
 
   private volatile boolean stopAsked;
   private boolean skipsDowntime;
+  private @Nullable FreeSpaceWatch freeSpace;
   private boolean draining;
   private boolean wasDrained;
   private long drainUntilNanos;
@@ -69,6 +72,11 @@ public final class EventLoop {
     skipsDowntime = true;
   }
 
+  /** Before {@link #run}: the kernel gets the readings of this watch, which ends with the loop. */
+  public void tell(FreeSpaceWatch watch) {
+    freeSpace = watch;
+  }
+
   /** Asks for a clean stop; from any thread. */
   public void stop() {
     stopAsked = true;
@@ -89,10 +97,16 @@ public final class EventLoop {
       // The process ends; the system closes what is left.
     }
     disk.close();
+    if (freeSpace != null) {
+      freeSpace.close();
+    }
     return ending;
   }
 
   private Ending runBatches() throws IOException {
+    if (freeSpace != null) {
+      freeSpace.start();
+    }
     kernel.booted(clock.nowNanos(), clock.wallMillis());
     if (skipsDowntime) {
       kernel.admin(clock.nowNanos(), AdminOrder.SKIP_DOWNTIME);
@@ -110,6 +124,9 @@ public final class EventLoop {
         drain(now);
       }
       transport.deliver(kernel, now);
+      if (freeSpace != null) {
+        freeSpace.tell(kernel, now);
+      }
       disk.complete(kernel, now);
       flush(now);
       if (draining && !wasDrained && isDrained()) {

@@ -100,6 +100,11 @@ public final class MeteredInputs implements Inputs {
   }
 
   @Override
+  public void diskRoom(long nowNanos, long freeBytes) {
+    kernel.diskRoom(nowNanos, freeBytes);
+  }
+
+  @Override
   public void admin(long nowNanos, AdminOrder order) {
     kernel.admin(nowNanos, order);
   }

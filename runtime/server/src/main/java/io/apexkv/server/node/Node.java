@@ -1,5 +1,6 @@
 package io.apexkv.server.node;
 
+import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
@@ -215,6 +216,7 @@ public final class Node {
     transport.startPulse(config.timing(), clock::nowNanos, "pulse-" + config.node());
     EventLoop loop =
         new EventLoop(metered, host, transport, disk, clock, config.timing(), drainNanos);
+    loop.tell(new FreeSpaceWatch(directory.path(), threadName + "-room"));
     return new Node(gossip, bounds, directory, counters, meters, disk, loop, file, recorder);
   }
 

@@ -204,7 +204,7 @@ final class PlantedBugs {
           new Edit(
               KERNEL + "replica.Budgets", "full = usedBytes >= budgetBytes &&", "full = false &&"),
           new Edit(KERNEL + "replica.LogPace", "nowNanos < nextWriteNanos &&", "false &&"),
-          new Edit(KERNEL + "node.DiskWatch", "wal.usedBytes() >= limits.fullLogBytes()", "false"));
+          new Edit(KERNEL + "node.DiskWatch", "wal.usedBytes() >= plan.fullLogBytes()", "false"));
 
   /** A hand-over waits for the answers too, so both waits must go. */
   static final List<Edit> ENDS_WITHOUT_ANSWERING =

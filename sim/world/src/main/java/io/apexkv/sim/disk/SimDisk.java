@@ -50,6 +50,9 @@ public final class SimDisk implements DurableImage {
 
   private boolean full;
 
+  /** What all files may take; 0 if that has no bound. */
+  private long capacityBytes;
+
   /** Nothing completes before this moment: a stalled device. */
   private long stalledUntilNanos;
 
@@ -80,6 +83,25 @@ public final class SimDisk implements DurableImage {
   /** From now on there is no room for another file, until {@link #makeRoom}. */
   public void fill() {
     full = true;
+  }
+
+  /** From now on it has this size, also when it is healed. */
+  public void resize(long bytes) {
+    capacityBytes = bytes;
+  }
+
+  /** Whether it has a size, so that its host can tell the {@link #freeBytes}. */
+  public boolean hasSize() {
+    return capacityBytes > 0;
+  }
+
+  /** What further files may take. */
+  public long freeBytes() {
+    long bytes = capacityBytes;
+    for (SimFile file : files.values()) {
+      bytes -= file.sizeBytes();
+    }
+    return full ? 0 : Math.max(0, bytes);
   }
 
   /** There is room again. */
@@ -370,6 +392,9 @@ public final class SimDisk implements DurableImage {
   private DiskStatus created(SimDiskOperation operation) {
     if (named(operation.file) != null) {
       return DiskStatus.NO_SUCH_FILE;
+    }
+    if (hasSize() && !full && operation.argument > freeBytes()) {
+      return DiskStatus.NO_SPACE;
     }
     SimFile made = new SimFile(operation.argument);
     if (full && luck.chance(ONE_IN_TWO, Purpose.TORN_FILE, node, operation.ticket, -5)) {

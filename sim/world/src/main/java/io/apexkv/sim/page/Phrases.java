@@ -100,7 +100,12 @@ final class Phrases {
               + (fault.magnitude() == 0
                   ? (plural ? " complete" : " completes") + " nothing for " + lasts
                   : (plural ? " are " : " is ") + fault.magnitude() + " times slower");
-      case DISK_FULL -> who + (plural ? " have" : " has") + " a full disk for " + lasts;
+      case DISK_FULL ->
+          who
+              + (plural ? " have" : " has")
+              + (fault.magnitude() > 0
+                  ? " a disk of " + fault.magnitude() + " KiB"
+                  : " a full disk for " + lasts);
       case TRANSFER -> who + (plural ? " are" : " is") + " asked to take the lead, for " + lasts;
       case RESTORE -> "a backup begins, which is restored after the run";
       case HOARD_SESSIONS ->

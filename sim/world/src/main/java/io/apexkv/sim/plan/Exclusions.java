@@ -24,6 +24,8 @@ public final class Exclusions {
       case UNEVEN_MEMORY -> !movesCopies(recipe) && !recipe.has(Ingredient.FULL_MEMORY);
       // A small memory is full before a page of its table is.
       case CHOSEN_KEYS -> !recipe.hasFewChunks();
+      // The usual clients alone must not fill a disk, or no service were owed to them.
+      case SMALL_DISKS -> !recipe.hasFewChunks() && !recipe.has(Ingredient.CHOSEN_KEYS);
       default -> true;
     };
   }

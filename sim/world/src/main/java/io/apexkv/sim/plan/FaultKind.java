@@ -68,7 +68,7 @@ public enum FaultKind {
    * what those take does not fit into it. In the end it restarts with as much as they have.
    */
   UNEVEN_MEMORY,
-  /** A disk has no room for another file. */
+  /** A disk has no room for another file. With a magnitude, it has so many KiB from then on. */
   DISK_FULL,
   /**
    * A machine comes back with an older copy of its disk, which the others must notice. In the end

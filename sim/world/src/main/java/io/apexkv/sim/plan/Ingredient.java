@@ -35,7 +35,9 @@ public enum Ingredient {
    */
   RUSH(5),
   /** Sectors and files go bad. */
-  DAMAGE(46);
+  DAMAGE(46),
+  /** Disks have a fixed size, and run full. */
+  SMALL_DISKS(10);
 
   private final int percent;
 

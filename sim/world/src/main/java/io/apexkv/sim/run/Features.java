@@ -1,5 +1,6 @@
 package io.apexkv.sim.run;
 
+import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
@@ -35,6 +36,7 @@ public final class Features {
   private static final List<FeatureKind> ALL =
       List.of(
           PlainFeature.KIND,
+          RoomFeature.KIND,
           TransactionFeature.KIND,
           LockFeature.KIND,
           ScanFeature.KIND,

@@ -145,6 +145,10 @@ public final class FaultDirector {
           each(
               struck,
               node -> {
+                if (fault.magnitude() > 0) {
+                  node.disk().resize((long) fault.magnitude() << 10);
+                  return;
+                }
                 if (!node.needsRoom) {
                   node.disk().fill();
                 }

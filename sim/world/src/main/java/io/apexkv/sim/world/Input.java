@@ -43,6 +43,7 @@ record Input(
   static final int GREETED = 15;
 
   static final int MISSED = 16;
+  static final int DISK_ROOM = 17;
 
   static final byte[] NO_BYTES = {};
 }

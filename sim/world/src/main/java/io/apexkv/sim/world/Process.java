@@ -38,6 +38,9 @@ final class Process implements DiskListener, Lateness {
 
   private static final int LARGE_BATCH_INPUTS = 16;
 
+  /** How often the kernel is told the free space of a disk that has a size. */
+  private static final long ROOM_NANOS = 100_000_000;
+
   private static final BatchShape[] MOODS = {
     BatchShape.SINGLE, BatchShape.ALL, BatchShape.DRAWN, BatchShape.DRAWN
   };
@@ -62,6 +65,7 @@ final class Process implements DiskListener, Lateness {
   private long lastBatchNanos;
   private long busyUntilNanos;
   private long nextBatchNanos = Long.MAX_VALUE;
+  private long tellsRoomAtNanos = Long.MIN_VALUE;
   private long lastNowNanos = Long.MIN_VALUE;
   private long freezeNanos;
   private boolean booted;
@@ -274,6 +278,11 @@ final class Process implements DiskListener, Lateness {
       hash.fold(Input.MISSED, node.id(), now, missedNanos);
       world.stalls().missed(subject, missedNanos);
       kernel.missed(now, missedNanos);
+    }
+    if (node.disk().hasSize() && now >= tellsRoomAtNanos) {
+      tellsRoomAtNanos = now + ROOM_NANOS;
+      hash.fold(Input.DISK_ROOM, node.id(), now, node.disk().freeBytes());
+      kernel.diskRoom(now, node.disk().freeBytes());
     }
     long size = batchInputs(worldNow);
     long left = size;

@@ -1,0 +1,251 @@
+package io.apexkv.kernel.node;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.raft.GroupView;
+import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.snapshot.FileRoom;
+import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.snapshot.SnapshotSpace;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.DiskSpace;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.LogLimit;
+import io.apexkv.kernel.store.wal.Superblock;
+import io.apexkv.kernel.store.wal.Wal;
+import java.util.ArrayDeque;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the node's files to the {@link DiskPlan}: it limits the log, holds the {@link Ballast}, and
+ * clears room for new snapshot files. It makes or deletes one file at a time.
+ */
+final class DiskKeeper implements FileRoom {
+  /** The data is measured so often; in every flush if it may outgrow the disk sooner. */
+  private static final long MEASURE_NANOS = 20_000_000;
+
+  private static final long FAR_FROM_FULL_BYTES = 256L << 20;
+  private static final long RETRY_NANOS = 1_000_000_000L;
+
+  /** A node that has written less has next to no data to keep room for. */
+  private static final long FIRST_BALLAST_AT_BYTES = 1 << 20;
+
+  /** After a boot it waits so many election timeouts to hear what is committed. */
+  private static final int REPLAY_TIMEOUTS = 16;
+
+  /** A snapshot file that waits for its room. */
+  private record Wish(long bytes, Runnable then) {}
+
+  private final Lifecycle life;
+  private final DiskPlan plan;
+  private final DiskSpace space;
+  private final Wal wal;
+  private final SnapshotSpace snapshots;
+  private final Ballast ballast;
+  private final Supplier<Groups> groups;
+  private final Halt halt;
+  private final long segmentBytes;
+  private final long electionTimeoutNanos;
+  private final ArrayDeque<Wish> wishes = new ArrayDeque<>();
+  private final Runnable done = this::done;
+  private final Runnable refused = this::refused;
+
+  private long nowNanos;
+  private long measureAtNanos = Long.MIN_VALUE;
+  private long sessionsAtNanos = Long.MIN_VALUE;
+  private long ballastAtNanos = Long.MIN_VALUE;
+  private boolean isBusy;
+
+  /** Whether the log may hold more data than is applied since the boot. */
+  private boolean isReplaying = true;
+
+  /**
+   * @param groups are made later, on top of this
+   */
+  DiskKeeper(
+      Config config,
+      Lifecycle life,
+      DiskPlan plan,
+      Disk disk,
+      Wal wal,
+      SnapshotSpace snapshots,
+      Supplier<Groups> groups,
+      Halt halt) {
+    this.life = life;
+    this.plan = plan;
+    this.wal = wal;
+    this.snapshots = snapshots;
+    this.groups = groups;
+    this.halt = halt;
+    space = disk.space();
+    ballast = new Ballast(disk, halt);
+    segmentBytes = config.limits().walSegmentBytes();
+    electionTimeoutNanos = config.timing().electionTimeoutNanos();
+    limitLog();
+  }
+
+  /** Part of every flush, after entries were applied. */
+  void flush(long newNowNanos) {
+    nowNanos = newNowNanos;
+    boolean isDue = nowNanos >= measureAtNanos || plan.valueRoomBytes() < FAR_FROM_FULL_BYTES;
+    if (!space.isKnown() || (!isDue && life.isRecovered())) {
+      return;
+    }
+    measureAtNanos = nowNanos + MEASURE_NANOS;
+    if (nowNanos >= sessionsAtNanos) {
+      sessionsAtNanos = nowNanos + electionTimeoutNanos;
+      snapshots.measureSessions();
+    }
+    divide();
+    isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
+    limitLog();
+    if (logBytes() == 0 && plan.isFull()) {
+      refuseDisk();
+    } else if (!isBusy && !isReplaying) {
+      tidy();
+    }
+  }
+
+  private void divide() {
+    snapshots.measure();
+    long otherBytes = space.bytes() - logBytes() - heldBytes();
+    long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
+    long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
+    plan.divide(roomBytes, logBytes(), snapshots);
+  }
+
+  private long logBytes() {
+    return space.bytes(FileId.Kind.WAL);
+  }
+
+  /** The room that snapshots have for certain. */
+  private long heldBytes() {
+    return space.bytes(FileId.Kind.SNAPSHOT) + ballast.bytes();
+  }
+
+  private boolean mayReplay() {
+    boolean isYoung = life.uptimeNanos(nowNanos) < REPLAY_TIMEOUTS * electionTimeoutNanos;
+    return groups.get().isAny(isYoung ? DiskKeeper::hasUnapplied : DiskKeeper::isApplying);
+  }
+
+  private static boolean hasUnapplied(GroupView group) {
+    return group.appliedIndex() < group.lastIndex();
+  }
+
+  private static boolean isApplying(GroupView group) {
+    return group.appliedIndex() < group.commitIndex() && !group.isStalled();
+  }
+
+  /** While the log is replayed it gets a new file only if all of it could be data. */
+  private void limitLog() {
+    int mostFiles = plan.mostFiles(0);
+    if (isReplaying) {
+      int files = (int) (logBytes() / segmentBytes);
+      mostFiles = Math.clamp(files, plan.mostFiles(logBytes()), mostFiles);
+    }
+    LogLimit limit = wal.limit();
+    if (limit.budgetBytes() != plan.budgetBytes()
+        || limit.wantedFiles() != plan.wantedFiles()
+        || limit.mostFiles() != mostFiles) {
+      wal.limit(new LogLimit(plan.budgetBytes(), plan.wantedFiles(), mostFiles));
+    }
+  }
+
+  /** A node that has a log starts on any disk, because deletions may be what it needs. */
+  private void refuseDisk() {
+    halt.halt(
+        HaltReason.DISK_FAILURE,
+        "the disk is too small: it has "
+            + space.freeBytes()
+            + " bytes free, but a node needs "
+            + (space.freeBytes() + plan.missingBytes())
+            + " for two log segments and empty snapshots. Make room, or lower --segment-bytes");
+  }
+
+  private void tidy() {
+    long spareBytes = plan.restBytes() - logBytes();
+    boolean isInTheWay =
+        spareBytes >= segmentBytes && space.freeBytes() < Math.max(segmentBytes, spareBytes / 2);
+    if (isInTheWay) {
+      isBusy = ballast.release(done) || snapshots.deleteIdle(done);
+    } else if (heldBytes() > 2 * snapshots.usualBytes()) {
+      isBusy = ballast.release(done);
+    } else if (mayAddBallast()) {
+      addBallast();
+    }
+  }
+
+  private boolean mayAddBallast() {
+    return wal.notes().isDurablyAtLevel2()
+        && wal.writtenBytes() >= FIRST_BALLAST_AT_BYTES
+        && nowNanos >= ballastAtNanos
+        && life.isServing();
+  }
+
+  /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
+  private void addBallast() {
+    long neededBytes = snapshots.leastBytes();
+    long freeBytes = space.freeBytes() - Math.max(0, plan.leastLogBytes() - logBytes());
+    long bytes = Math.min(snapshots.usualBytes() - heldBytes(), freeBytes);
+    if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
+      isBusy = true;
+      ballast.add(bytes, done, refused);
+    }
+  }
+
+  private void refused() {
+    ballastAtNanos = nowNanos + RETRY_NANOS;
+    done();
+  }
+
+  private void done() {
+    isBusy = false;
+    grantWishes();
+  }
+
+  @Override
+  public long mostBytes(long group, long payloadBytes) {
+    if (!space.isKnown()) {
+      return Long.MAX_VALUE;
+    }
+    divide();
+    long spareBytes = plan.restBytes() - Math.max(logBytes(), plan.leastLogBytes());
+    long plannedBytes =
+        spareBytes < 0
+            ? SnapshotFiles.leastFileBytes(payloadBytes)
+            : SnapshotFiles.newFileBytes(payloadBytes) + spareBytes / 4;
+    long clearedBytes = space.freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
+    long replaceableBytes =
+        snapshots.replaceableBytes(group, plan.roomBytes() - plan.leastLogBytes());
+    return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
+  }
+
+  @Override
+  public void clear(long bytes, Runnable then) {
+    wishes.addLast(new Wish(bytes, then));
+    grantWishes();
+  }
+
+  /** A new snapshot file takes the place of ballast also if the disk has room for both. */
+  private void grantWishes() {
+    while (!isBusy && !wishes.isEmpty()) {
+      long bytes = wishes.getFirst().bytes();
+      boolean lacksRoom = space.isKnown() && space.freeBytes() < bytes;
+      boolean holdsTooMuch = heldBytes() + bytes > snapshots.usualBytes();
+      isBusy =
+          ((lacksRoom || holdsTooMuch) && ballast.release(done))
+              || (lacksRoom && snapshots.deleteIdle(done));
+      if (!isBusy) {
+        wishes.removeFirst().then().run();
+      }
+    }
+  }
+
+  @Override
+  public boolean isScarce() {
+    return plan.isScarce();
+  }
+}

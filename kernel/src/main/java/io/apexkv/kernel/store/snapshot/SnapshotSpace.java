@@ -1,0 +1,144 @@
+package io.apexkv.kernel.store.snapshot;
+
+import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/**
+ * How much of the disk the snapshots of all groups need, and which of their files can go.
+ *
+ * <p>A group needs only the file of its newest snapshot. The other one is <em>idle</em> unless it
+ * is being written. Groups are saved in turn, so the node needs room for one file of each group,
+ * and for one more.
+ */
+public final class SnapshotSpace {
+  private final List<GroupState> groups;
+  private final SnapshotFiles files;
+  private final LongPredicate isWritten;
+
+  /** By group. To count them takes a walk through all sessions. */
+  private final LongLongMap sessionBytes = new LongLongMap(-1);
+
+  private long usualBytes;
+  private long leastBytes;
+  private long roundBytes;
+
+  /**
+   * @param isWritten whether a group's next file is in use
+   */
+  SnapshotSpace(List<GroupState> groups, SnapshotFiles files, LongPredicate isWritten) {
+    this.groups = groups;
+    this.files = files;
+    this.isWritten = isWritten;
+  }
+
+  /** Counts the sessions anew, for the next {@link #measure}. */
+  public void measureSessions() {
+    for (int i = 0; i < groups.size(); i++) {
+      GroupState state = groups.get(i);
+      if (!state.isChanging()) {
+        sessionBytes.put(state.group(), state.sessions().mostSavedBytes());
+      }
+    }
+  }
+
+  /** Looks at the data of all groups. */
+  public void measure() {
+    usualBytes = 0;
+    long newestBytes = 0;
+    long largestUsual = 0;
+    long largestLeast = 0;
+    long largestTwice = 0;
+    for (int i = 0; i < groups.size(); i++) {
+      GroupState state = groups.get(i);
+      long payloadBytes = payloadBytes(state);
+      long newest = files.newestBytes(state.group());
+      long usual = SnapshotFiles.newFileBytes(payloadBytes);
+      long least = SnapshotFiles.leastFileBytes(payloadBytes);
+      usualBytes += Math.max(newest, usual);
+      newestBytes += Math.max(newest, least);
+      largestUsual = Math.max(largestUsual, usual);
+      largestLeast = Math.max(largestLeast, least);
+      largestTwice = Math.max(largestTwice, Math.min(newest, least));
+    }
+    usualBytes += largestUsual;
+    leastBytes = newestBytes + largestLeast;
+    roundBytes = newestBytes + largestTwice;
+  }
+
+  /** The room in which all groups can be saved again and again. */
+  public long usualBytes() {
+    return usualBytes;
+  }
+
+  /** The same with files in which the data can hardly grow. */
+  public long leastBytes() {
+    return leastBytes;
+  }
+
+  /** The room in which each group can be saved once more, in such files. */
+  public long roundBytes() {
+    return roundBytes;
+  }
+
+  /** A group that is still to be loaded will have what its snapshot has. */
+  private long payloadBytes(GroupState state) {
+    SnapshotHeader newest = files.newest(state.group());
+    return newest != null && state.appliedIndex() < newest.index()
+        ? newest.payloadBytes()
+        : SnapshotSave.itemBytes(state) + Math.max(0, sessionBytes.get(state.group()));
+  }
+
+  /**
+   * The largest file of a group beside which any group's snapshot can still be replaced by one of
+   * its size. A larger one could stay for ever.
+   *
+   * @param roomBytes for all snapshots
+   */
+  public long replaceableBytes(long group, long roomBytes) {
+    long leftBytes = roomBytes;
+    long largestOther = 0;
+    for (GroupState state : groups) {
+      long newest = state.group() == group ? 0 : files.newestBytes(state.group());
+      leftBytes -= newest;
+      largestOther = Math.max(largestOther, newest);
+    }
+    return Math.max(files.newestBytes(group), Math.min(leftBytes / 2, leftBytes - largestOther));
+  }
+
+  /** Bytes of the files that a new file of this group may take the place of. */
+  public long idleBytes(long group) {
+    long bytes = 0;
+    for (GroupState state : groups) {
+      if (state.group() == group || !isWritten.test(state.group())) {
+        bytes += files.nextBytes(state.group());
+      }
+    }
+    return bytes;
+  }
+
+  /** Begins to delete an idle file; false if there is none. */
+  public boolean deleteIdle(Runnable then) {
+    for (int i = 0; i < groups.size(); i++) {
+      long group = groups.get(i).group();
+      if (!isWritten.test(group) && files.deleteNext(group, then)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A group whose data has shrunk, so that a new snapshot would give room back; or null. */
+  @Nullable
+  GroupState shrunk(LongPredicate maySave) {
+    for (int i = 0; i < groups.size(); i++) {
+      GroupState state = groups.get(i);
+      long group = state.group();
+      if (files.wouldShrink(group, payloadBytes(state)) && maySave.test(group)) {
+        return state;
+      }
+    }
+    return null;
+  }
+}

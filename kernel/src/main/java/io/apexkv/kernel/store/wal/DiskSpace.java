@@ -1,0 +1,146 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Host;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * How large the node's files are, and how large they may become together: the <em>capacity</em>.
+ * That is their size and the free space, so it changes only when somebody else takes or gives room.
+ *
+ * <p>The host reads the free space while files are being made and deleted. So a reading gives only
+ * a range for the capacity, which moves just as far as it must to lie in that range.
+ */
+public final class DiskSpace {
+  private static final long UNKNOWN = -1;
+
+  /** A file counts from the beginning of its creation to the end of its deletion. */
+  private final TreeMap<FileId, Long> sizes = new TreeMap<>();
+
+  private final long[] kindBytes = new long[FileId.Kind.values().length];
+  private long ownBytes;
+  private long capacityBytes = UNKNOWN;
+  private long toldFreeBytes = UNKNOWN;
+  private boolean isListed;
+
+  /** Of the files that are being made or deleted. */
+  private long changingBytes;
+
+  /** Of the files that were made since the last reading, and of those that went. */
+  private long madeBytes;
+
+  private long goneBytes;
+
+  DiskSpace() {}
+
+  /** The host has read how much of the disk is free. */
+  public void read(long freeBytes) {
+    toldFreeBytes = freeBytes;
+    if (isListed) {
+      long least = Math.max(0, freeBytes + ownBytes - changingBytes - madeBytes);
+      capacityBytes = Math.clamp(capacityBytes, least, freeBytes + ownBytes + goneBytes);
+      madeBytes = 0;
+      goneBytes = 0;
+    }
+  }
+
+  /** Whether the capacity is known. A host need not tell the free space. */
+  public boolean isKnown() {
+    return capacityBytes != UNKNOWN;
+  }
+
+  /** What all files may take together, if that {@link #isKnown}. */
+  public long capacityBytes() {
+    return capacityBytes;
+  }
+
+  /** What further files may take, if that {@link #isKnown}. */
+  public long freeBytes() {
+    return Math.max(0, capacityBytes - ownBytes);
+  }
+
+  /** Bytes of all files. */
+  public long bytes() {
+    return ownBytes;
+  }
+
+  /** Bytes of all files of a kind. */
+  public long bytes(FileId.Kind kind) {
+    return kindBytes[kind.ordinal()];
+  }
+
+  /** Bytes of a file; 0 if there is none. */
+  public long bytes(FileId file) {
+    return sizes.getOrDefault(file, 0L);
+  }
+
+  /** The files of a kind, in ascending order. */
+  public List<FileId> files(FileId.Kind kind) {
+    return sizes.keySet().stream().filter(file -> file.kind() == kind).toList();
+  }
+
+  /** The first list, which comes before any file is made or deleted, tells what is there. */
+  void listed(ByteBuffer rows, int offset, int length) {
+    if (isListed) {
+      return;
+    }
+    isListed = true;
+    for (int row = offset; row < offset + length; row += Host.LIST_ROW_BYTES) {
+      for (FileId.Kind kind : FileId.Kind.values()) {
+        if (kind.code() == rows.get(row)) {
+          add(new FileId(kind, rows.getLong(row + 8)), rows.getLong(row + 16));
+        }
+      }
+    }
+    if (toldFreeBytes != UNKNOWN) {
+      read(toldFreeBytes);
+    }
+  }
+
+  void creating(FileId file, long bytes) {
+    remove(file);
+    add(file, bytes);
+    changingBytes += bytes;
+  }
+
+  void created(FileId file, long bytes, DiskStatus status) {
+    changingBytes -= bytes;
+    if (status == DiskStatus.OK) {
+      madeBytes += bytes;
+      return;
+    }
+    if (status == DiskStatus.NO_SPACE && isKnown()) {
+      capacityBytes = Math.min(capacityBytes, ownBytes - 1);
+    }
+    goneBytes += remove(file);
+  }
+
+  /** Returns the bytes of the file, for {@link #deleted}. */
+  long deleting(FileId file) {
+    long bytes = bytes(file);
+    changingBytes += bytes;
+    return bytes;
+  }
+
+  void deleted(FileId file, long bytes) {
+    changingBytes -= bytes;
+    goneBytes += remove(file);
+  }
+
+  private void add(FileId file, long bytes) {
+    sizes.put(file, bytes);
+    kindBytes[file.kind().ordinal()] += bytes;
+    ownBytes += bytes;
+  }
+
+  private long remove(FileId file) {
+    Long known = sizes.remove(file);
+    long bytes = known == null ? 0 : known;
+    kindBytes[file.kind().ordinal()] -= bytes;
+    ownBytes -= bytes;
+    return bytes;
+  }
+}
