@@ -134,5 +134,9 @@ public enum Trace {
   /** A repair waits for a peer or an operator: the code of its {@link DamagePlace}, offset. */
   REPAIR_STUCK,
   /** A scrub has read all files: bytes, milliseconds that it took. */
-  SCRUBBED
+  SCRUBBED,
+  /** Writes are limited for a peer that falls behind: peer, bytes a second; 0 when that ends. */
+  PEER_LAGS,
+  /** A peer falls behind even at the lowest limit: peer, bytes a second that it takes. */
+  PEER_TOO_SLOW
 }

@@ -4,11 +4,11 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * Answers GET_REPAIRS and SCRUB. The first works while the node recovers, and finds most damage.
@@ -18,13 +18,16 @@ public final class RepairRequests implements CommandHandler {
   private final Lifecycle life;
   private final Answers answers;
   private final Repairs repairs;
+  private final LaggingPeers lags;
   private final Runnable beginScrub;
 
-  public RepairRequests(Lifecycle life, Answers answers, Repairs repairs, Runnable beginScrub) {
+  public RepairRequests(
+      Lifecycle life, Answers answers, LaggingPeers lags, Repairs repairs, Runnable beginScrub) {
     this.life = life;
     this.beginScrub = beginScrub;
     this.answers = answers;
     this.repairs = repairs;
+    this.lags = lags;
   }
 
   @Override
@@ -38,7 +41,7 @@ public final class RepairRequests implements CommandHandler {
     } else if (isScrub && !life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      answers.whole(request, ClientAnswer.REPAIRS, repairs.report(List.of()).encode());
+      answers.whole(request, ClientAnswer.REPAIRS, repairs.report(lags.tooSlow()).encode());
       if (isScrub) {
         beginScrub.run();
       }

@@ -168,7 +168,9 @@ final class DiskWatch implements DiskRoom {
       boolean isFull = newLevel != RoomLevel.ENOUGH;
       level = newLevel;
       if (isFull != wasFull) {
-        trace(isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM, plan.isFull() ? plan.missingBytes() : 8 * eighth);
+        trace(
+            isFull ? Trace.DISK_FULL : Trace.DISK_HAS_ROOM,
+            plan.isFull() ? plan.missingBytes() : 8 * eighth);
       }
       tellGroups(nowNanos);
     }

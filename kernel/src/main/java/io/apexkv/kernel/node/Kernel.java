@@ -46,6 +46,7 @@ import io.apexkv.kernel.peer.PeerRouter;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.raft.RaftListener;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.replica.Appliers;
@@ -126,6 +127,7 @@ public final class Kernel implements Inputs {
   private final Transfers transfers;
   private final Gossip gossip;
   private final Groups groups;
+  private final LaggingPeers lags;
 
   // The way of requests.
   private final ReplyQueue replies;
@@ -189,10 +191,12 @@ public final class Kernel implements Inputs {
     wal = new Wal(config, disk, news, repairs, news);
     snapshots = new Snapshots(config, disk, wal, traces, repairs, news, news);
     DiskPlan plan = new DiskPlan(config.limits());
-    diskKeeper = new DiskKeeper(config, life, plan, disk, wal, snapshots.space(), this::groups, news);
+    diskKeeper =
+        new DiskKeeper(config, life, plan, disk, wal, snapshots.space(), this::groups, news);
     snapshots.files().getRoomFrom(diskKeeper);
     diskWatch = new DiskWatch(config.limits(), plan, life, traces, wal, snapshots, this::groups);
-    SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, this::groups);
+    lags = new LaggingPeers(config, outbox, traces, wal::bytesBehind);
+    SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, lags, this::groups);
     transfers = new Transfers(config, disk, wal, snapshots.files(), outbox, traces, news, exchange);
     log = new LogAccess(config, clock, traces, wal, diskWatch, this::groups);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, news);
@@ -215,7 +219,7 @@ public final class Kernel implements Inputs {
     forwards = new Forwards(config, clock, groups, link, kept, scratch, admission, answers);
 
     // Replicas.
-    Budgets budgets = new Budgets(limits, pools, traces, log, snapshots);
+    Budgets budgets = new Budgets(limits, pools, traces, log, snapshots, lags);
     pace = budgets.pace();
     Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
     replayOrder = new ReplayOrder(slabs, config.timing());
@@ -266,7 +270,7 @@ public final class Kernel implements Inputs {
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
             new SessionRequests(limits, admission, answers, routes),
             watches,
-            new RepairRequests(life, answers, repairs, scrubs::demand),
+            new RepairRequests(life, answers, lags, repairs, scrubs::demand),
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
             new BackupRequests(clock, life, answers, routes, snapshots, transfers),
             new ClusterRequests(
@@ -474,6 +478,7 @@ public final class Kernel implements Inputs {
     }
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
+    lags.flush(nowNanos, groups, wal.mostKeptBytes());
     hasMore = serve();
     diskKeeper.flush(nowNanos);
     slabs.expect(groups.unpromisedBytes());

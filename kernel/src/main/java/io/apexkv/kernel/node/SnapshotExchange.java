@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
@@ -15,15 +16,18 @@ final class SnapshotExchange implements TransferOwner {
   private final KernelClock clock;
   private final Wal wal;
   private final Snapshots snapshots;
+  private final LaggingPeers lags;
   private final Supplier<Groups> groups;
 
   /**
    * @param groups are made later, on top of this
    */
-  SnapshotExchange(KernelClock clock, Wal wal, Snapshots snapshots, Supplier<Groups> groups) {
+  SnapshotExchange(
+      KernelClock clock, Wal wal, Snapshots snapshots, LaggingPeers lags, Supplier<Groups> groups) {
     this.clock = clock;
     this.wal = wal;
     this.snapshots = snapshots;
+    this.lags = lags;
     this.groups = groups;
   }
 
@@ -41,6 +45,11 @@ final class SnapshotExchange implements TransferOwner {
   @Override
   public boolean hasBeyond(long group, long index) {
     return snapshots.coversMoreThan(group, index);
+  }
+
+  @Override
+  public void fetches(int peer, long group, long sequence, long offset, int bytes) {
+    lags.fetches(peer, group, sequence, offset, bytes);
   }
 
   @Override

@@ -34,6 +34,9 @@ final class Replica {
   /** The last index that it holds: see {@link CommitRule#heldIndex}. */
   long heldIndex;
 
+  /** What it had at the last look of {@link LaggingPeers}; 0 if that is not known. */
+  long lookedIndex;
+
   /** When it last answered in this term. */
   long heardNanos;
 

@@ -40,6 +40,7 @@ final class Replication {
       follower.ledInTerm = term;
       follower.progress.begin(log.lastIndex() + 1);
       follower.heldIndex = 0;
+      follower.lookedIndex = 0;
       follower.canTakeOver = false;
       follower.isOfferOwed = false;
       follower.unfitNanos = nowNanos;

@@ -1,11 +1,11 @@
 package io.apexkv.kernel.replica;
 
-import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.map.ClusterMap;
+import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 
 /**
@@ -31,13 +31,14 @@ public final class Budgets {
       MemoryPools pools,
       TraceQueue traces,
       LogView log,
-      Snapshots snapshots) {
+      Snapshots snapshots,
+      LaggingPeers lags) {
     this.limits = limits;
     this.pools = pools;
     this.traces = traces;
     this.log = log;
     this.snapshots = snapshots;
-    pace = new LogPace(log, snapshots);
+    pace = new LogPace(log, snapshots, lags);
   }
 
   public LogPace pace() {
@@ -45,9 +46,9 @@ public final class Budgets {
   }
 
   /**
-   * Whether the log's budget is used up, and its {@link LogView#graceBytes} too, so that no client may add to it. Entries without a value
-   * have a segment more. The map has no budget, because a change of it may be the only way to free
-   * the log.
+   * Whether the log's budget is used up, and its {@link LogView#graceBytes} too, so that no client
+   * may add to it. Entries without a value have a segment more. The map has no budget, because a
+   * change of it may be the only way to free the log.
    */
   boolean isLogFull(long group, boolean hasValue) {
     long usedBytes = log.usedBytes();
@@ -88,8 +89,10 @@ public final class Budgets {
     return acceptedBytes + bytes <= pools.acceptedBytes();
   }
 
-  /** The same for a request of so many bytes, which may also make a stored value longer. They
-   * must also fit the disk, so that the data outgrows it by one value at most. */
+  /**
+   * The same for a request of so many bytes, which may also make a stored value longer. They must
+   * also fit the disk, so that the data outgrows it by one value at most.
+   */
   boolean mayAcceptAny(int requestBytes) {
     long growthBytes = Math.min(limits.maxValueBytes(), pools.acceptedBytes() / 2);
     return acceptedBytes == 0

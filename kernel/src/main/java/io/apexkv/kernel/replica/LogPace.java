@@ -1,10 +1,11 @@
 package io.apexkv.kernel.replica;
 
+import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 
 /**
  * Slows writes down while a snapshot is written, so that it is done before the log is full. Clients
- * then see a lower rate, and no long stop.
+ * then see a lower rate, and no long stop. It also keeps the limit of {@link LaggingPeers}.
  *
  * <p>It acts in the second half of the log's budget. If a part <i>p</i> of that half is left, the
  * log may grow by <i>p</i>² halves in a second. So the rest lasts for a long time. But each write
@@ -33,6 +34,7 @@ public final class LogPace {
 
   private final LogView log;
   private final Snapshots snapshots;
+  private final LaggingPeers lags;
   private long nextWriteNanos = Long.MIN_VALUE;
 
   private long givesWayUntilNanos = Long.MIN_VALUE;
@@ -40,14 +42,19 @@ public final class LogPace {
   /** The same without the longest pause, for the writes of those clients alone. */
   private long paidAtNanos = Long.MIN_VALUE;
 
-  LogPace(LogView log, Snapshots snapshots) {
+  LogPace(LogView log, Snapshots snapshots, LaggingPeers lags) {
     this.log = log;
     this.snapshots = snapshots;
+    this.lags = lags;
   }
 
   /** Whether the next write should wait. */
   public boolean isAhead(long nowNanos) {
-    return nowNanos < nextWriteNanos && nowNanos >= givesWayUntilNanos && snapshots.isSaving();
+    return nowNanos < nextWriteNanos && nowNanos >= givesWayUntilNanos && isPacing();
+  }
+
+  private boolean isPacing() {
+    return snapshots.isSaving() || lags.limit() != Long.MAX_VALUE;
   }
 
   /** Holds no write up for a moment, because a client could not wait any longer. */
@@ -64,7 +71,7 @@ public final class LogPace {
 
   /** Whether a write that came now would be let through too early, by the longest pause. */
   public boolean isInDebt(long nowNanos) {
-    return nowNanos + LONGEST_PAUSE_NANOS < paidAtNanos && snapshots.isSaving();
+    return nowNanos + LONGEST_PAUSE_NANOS < paidAtNanos && isPacing();
   }
 
   /**
@@ -75,15 +82,19 @@ public final class LogPace {
   void wrote(long nowNanos, int bytes, boolean canWait) {
     long halfBytes = log.budgetBytes() / 2;
     long leftBytes = snapshots.isSaving() ? 2 * halfBytes - log.usedBytes() : halfBytes;
-    if (leftBytes >= halfBytes) {
+    lags.wrote(bytes);
+    if (leftBytes >= halfBytes && lags.limit() == Long.MAX_VALUE) {
       nextWriteNanos = Long.MIN_VALUE;
       paidAtNanos = Long.MIN_VALUE;
       return;
     }
-    leftBytes = Math.max(leftBytes, halfBytes / LEAST_PART + 1);
-    long nanosForRest = SECOND_NANOS / LEAST_PART * (halfBytes * LEAST_PART / leftBytes);
     nextWriteNanos = Math.max(nextWriteNanos, nowNanos - BURST_NANOS);
-    long costNanos = nanosForRest * bytes / leftBytes;
+    long costNanos = SECOND_NANOS * bytes / lags.limit();
+    if (leftBytes < halfBytes) {
+      leftBytes = Math.max(leftBytes, halfBytes / LEAST_PART + 1);
+      long nanosForRest = SECOND_NANOS / LEAST_PART * (halfBytes * LEAST_PART / leftBytes);
+      costNanos = Math.max(costNanos, nanosForRest * bytes / leftBytes);
+    }
     if (canWait) {
       paidAtNanos = Math.max(paidAtNanos, nowNanos) + costNanos;
       paidAtNanos = Math.min(paidAtNanos, nowNanos + LONGEST_DEBT_NANOS);

@@ -114,6 +114,9 @@ final class SnapshotSource {
       if (leftBytes(request) > 0) {
         owner.servesPeer(group, leftBytes(request) <= request.bytes());
       }
+      if (leftBytes(request) > request.bytes()) {
+        owner.fetches(peer, group, sequence, offset, request.bytes());
+      }
     }
   }
 

@@ -19,6 +19,9 @@ public interface TransferOwner {
     return false;
   }
 
+  /** A peer asks for a piece before the last one, of the snapshot with this sequence. */
+  default void fetches(int peer, long group, long sequence, long offset, int bytes) {}
+
   /** Whether a replica here needs the state after an entry. */
   boolean lacks(long group, long index, long term);
 

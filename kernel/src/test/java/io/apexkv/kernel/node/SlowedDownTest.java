@@ -1,10 +1,10 @@
 package io.apexkv.kernel.node;
 
-import io.apexkv.kernel.FileId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.kit.Configs;

@@ -140,7 +140,7 @@ final class SmallDiskTest {
     client = connect();
     delete(8, 30);
     overwrite(70, 300);
-    assertTrue(only.bytesOf(FileId.Kind.WAL) <= logBytes - 3 * SEGMENT_BYTES);
+    assertTrue(only.bytesOf(FileId.Kind.WAL) <= logBytes - 3L * SEGMENT_BYTES);
     cluster.restart(only);
     assertEquals(VALUE, connect().read("k69"));
   }
@@ -149,7 +149,7 @@ final class SmallDiskTest {
   void aNewNodeRefusesADiskThatIsTooSmall() {
     only.files.clear();
     only.files.put(new FileId(FileId.Kind.SUPERBLOCK, 0), Configs.superblock(only.config));
-    only.diskBytes = 2 * SEGMENT_BYTES;
+    only.diskBytes = 2L * SEGMENT_BYTES;
     only.boot();
     cluster.run(10);
 

@@ -169,7 +169,10 @@ final class NodeScrape {
     gauge("servers", "Servers in this node's map of the cluster.", told.members().size());
     gauge("log_bytes", "Size of the log on disk.", told.logBytes());
     gauge("snapshot_bytes", "Size of the snapshots on disk.", told.snapshotBytes());
-    gauge("log_budget_bytes", "The log's budget: --log-budget, or less on a small disk.", told.logBudgetBytes());
+    gauge(
+        "log_budget_bytes",
+        "The log's budget: --log-budget, or less on a small disk.",
+        told.logBudgetBytes());
     gauge(
         "disk_full",
         "1 if the disk has no room for the log.",

@@ -97,7 +97,10 @@ final class SnapshotDemand {
    */
   @Nullable
   GroupState next(long nowNanos, List<GroupState> groups, SnapshotFiles files, long reservedGroup) {
-    long newMostBytes = wal.usedBytes() < Math.min(limits.logBudgetBytes(), wal.limit().budgetBytes()) ? wal.mostBytes() : 0;
+    long newMostBytes =
+        wal.usedBytes() < Math.min(limits.logBudgetBytes(), wal.limit().budgetBytes())
+            ? wal.mostBytes()
+            : 0;
     if (newMostBytes != mostLogBytes) {
       mostLogBytes = newMostBytes;
       nextAtBytes = 0;

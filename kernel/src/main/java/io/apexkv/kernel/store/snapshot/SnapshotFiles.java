@@ -461,7 +461,8 @@ public final class SnapshotFiles {
     if (pair.isNextUnused && pair.bytes[place(file)] < exactBytes) {
       pair.spare.outgrown();
     }
-    long pairBytes = Math.max(newFileBytes(payloadBytes), PAIR_TIMES * exactBytes - newestBytes(group));
+    long pairBytes =
+        Math.max(newFileBytes(payloadBytes), PAIR_TIMES * exactBytes - newestBytes(group));
     long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
     Runnable create = () -> room.clear(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {
@@ -480,7 +481,9 @@ public final class SnapshotFiles {
     return room.isScarce();
   }
 
-  /** Whether a new snapshot with this payload finds room, and takes clearly less than the newest. */
+  /**
+   * Whether a new snapshot with this payload finds room, and takes clearly less than the newest.
+   */
   boolean wouldShrink(long group, long payloadBytes) {
     return !isLost(group)
         && isOversized(newestBytes(group), payloadBytes)

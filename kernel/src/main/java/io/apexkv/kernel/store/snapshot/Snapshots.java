@@ -267,9 +267,7 @@ public final class Snapshots {
     return retryAtNanos != TimerQueue.NONE;
   }
 
-  /**
-   * Whether saving advances, however slowly, and will shorten the log.
-   */
+  /** Whether saving advances, however slowly, and will shorten the log. */
   public boolean willFreeLog(long nowNanos) {
     return nowNanos < hangsAtNanos && !waitsForRoom() && !demand.isLogHeld();
   }

@@ -167,15 +167,17 @@ final class Segments {
   }
 
   /**
-   * How long the log may be as far as the disk is concerned: one of the files that it can have is for
-   * the next segment. If that has none, or if files must go, the log should give up all that it can.
+   * How long the log may be as far as the disk is concerned: one of the files that it can have is
+   * for the next segment. If that has none, or if files must go, the log should give up all that it
+   * can.
    */
   long mostBytes() {
     int count = files.files().size();
     if (full || count > limit.mostFiles()) {
       return 0;
     }
-    return Math.min(limit.budgetBytes(), ((cramped ? count : limit.mostFiles()) - 1L) * segmentBytes);
+    return Math.min(
+        limit.budgetBytes(), ((cramped ? count : limit.mostFiles()) - 1L) * segmentBytes);
   }
 
   /** From now on the log gets so much of the disk. */

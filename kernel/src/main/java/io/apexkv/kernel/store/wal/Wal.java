@@ -388,7 +388,8 @@ public final class Wal implements LogGauge {
 
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */
   public void submit() {
-    boolean leaves = last.end() > 0 && segments().shouldLeave(segment) && segments().hasNext(segment);
+    boolean leaves =
+        last.end() > 0 && segments().shouldLeave(segment) && segments().hasNext(segment);
     if (leaves && writer.isEmpty()) {
       GroupLog any = group(1); // only a batch moves the log on
       writer.hardState(any.group, any.term, any.votedFor, any.life);

@@ -54,7 +54,7 @@ public final class NodeOptions {
       converter = ByteSize.class,
       description =
           "Disk space for the log, like 512m. A small disk lowers it, and a slow snapshot"
- + " may double it."
+              + " may double it."
               + " Snapshots keep the log shorter, and need room besides."
               + " Default: ${DEFAULT-VALUE}.")
   private long logBudgetBytes;

@@ -1,11 +1,11 @@
 package io.apexkv.server.loop;
 
-import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.disk.AsyncDisk;
+import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.server.net.ServerTransport;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;

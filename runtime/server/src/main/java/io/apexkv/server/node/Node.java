@@ -1,6 +1,5 @@
 package io.apexkv.server.node;
 
-import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
@@ -21,6 +20,7 @@ import io.apexkv.server.disk.AsyncDisk;
 import io.apexkv.server.disk.DirectMemory;
 import io.apexkv.server.disk.DiskCounters;
 import io.apexkv.server.disk.FileDisk;
+import io.apexkv.server.disk.FreeSpaceWatch;
 import io.apexkv.server.disk.MemoryFileSystem;
 import io.apexkv.server.loop.Clock;
 import io.apexkv.server.loop.Ending;

@@ -96,6 +96,9 @@ public final class TraceLog implements RuntimeHost.Traces {
       case SERVER_ALIVE -> say(Level.INFO, event, group, "server", first, "incarnation", second);
       case SUSPICION_REFUTED -> say(Level.INFO, event, group, "incarnation", first, "", second);
       case DATAGRAMS_UNANSWERED -> say(Level.WARN, event, group, "server", first, "probes", second);
+      case PEER_LAGS ->
+          say(second > 0 ? Level.WARN : Level.INFO, event, group, "peer", first, "limit", second);
+      case PEER_TOO_SLOW -> say(Level.WARN, event, group, "peer", first, "bytesPerSecond", second);
       case LONG_OUTAGE -> warnOfOutage(group, first);
       case DAMAGE_FOUND -> DamageLog.found(group, DamagePlace.of(first), second);
       case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamagePlace.of(first), second);

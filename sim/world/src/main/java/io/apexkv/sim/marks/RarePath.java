@@ -71,6 +71,8 @@ public enum RarePath implements Mark {
       Needs.SEVERAL_GROUPS.and(Needs.any(FaultKind.UNEVEN_MEMORY)),
       100),
   BUSY("a request was refused because a limit was reached", Needs.SMALL_PENDING),
+  PEER_LAGS("a leader limited its writes for a slow peer", Needs.PEERS, Integer.MAX_VALUE),
+  PEER_TOO_SLOW("a peer fell behind even at the lowest limit", Needs.PEERS, Integer.MAX_VALUE),
   WRITES_WAIT("a write waited at its leader for room in the log", Needs.SNAPSHOTS),
   FRAME_DROPPED(
       "a checksum found a damaged frame, and the frame was dropped",

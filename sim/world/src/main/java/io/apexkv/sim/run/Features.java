@@ -1,6 +1,5 @@
 package io.apexkv.sim.run;
 
-import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
@@ -13,6 +12,7 @@ import io.apexkv.sim.feature.membership.MembershipFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
+import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;

@@ -96,6 +96,7 @@ final class Tracer implements WorldObserver {
           LOG_FULL,
           MEMORY_FULL ->
           true;
+      case PEER_LAGS, PEER_TOO_SLOW -> true;
       case DISK_FULL, DISK_HAS_ROOM, DISK_HANGS, DISK_GOES_ON, MAP_CHANGED, SERVER_GONE -> true;
       case SERVER_SUSPECT, SERVER_DEAD, SERVER_ALIVE, SUSPICION_REFUTED, DATAGRAMS_UNANSWERED ->
           true;
@@ -152,6 +153,8 @@ final class Tracer implements WorldObserver {
       case SERVER_ALIVE -> "finds node " + first + " alive";
       case SUSPICION_REFUTED -> "refutes a suspicion";
       case DATAGRAMS_UNANSWERED -> "hears node " + first + ", but gets no datagrams from it";
+      case PEER_LAGS -> (second > 0 ? "limits" : "no longer limits") + " writes for node " + first;
+      case PEER_TOO_SLOW -> "finds node " + first + " too slow to catch up";
       case WRITES_WAIT -> "lets writes wait for room";
       case LONG_OUTAGE -> "warns that its keys have lost " + first / 1000 + " s to an outage";
       case ENTRIES_PARKED -> "parks " + second + " entries, from index " + first;

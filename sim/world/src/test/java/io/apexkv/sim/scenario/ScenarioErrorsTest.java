@@ -133,7 +133,8 @@ class ScenarioErrorsTest {
             + " server-suspect, server-dead, server-alive, suspicion-refuted, datagrams-unanswered,"
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
             + " entries-parked,"
-            + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed",
+            + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed,"
+            + " peer-lags, peer-too-slow",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {

@@ -2,11 +2,11 @@ package io.apexkv.sim.feature.room;
 
 import io.apexkv.client.core.ClientRequest;
 import io.apexkv.client.core.Outcome;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.client.CoreDriver;
 import io.apexkv.sim.client.SimClient;
 import io.apexkv.sim.world.World;
 import java.nio.charset.StandardCharsets;
-import io.apexkv.kernel.base.Nullable;
 import java.util.function.Supplier;
 
 /** Stores long values until one is refused, deletes them all, and stores one more. */

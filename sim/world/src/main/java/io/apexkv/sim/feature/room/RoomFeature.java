@@ -45,7 +45,8 @@ public final class RoomFeature implements Feature, WorldObserver {
     long files = node.disk().files().stream().filter(id -> id.kind() == FileId.Kind.WAL).count();
     if (files * limits.walSegmentBytes() > boundBytes) {
       throw new Violation(
-          NAME, "node " + node.id() + " has " + files + " log files, over " + boundBytes + " bytes");
+          NAME,
+          "node " + node.id() + " has " + files + " log files, over " + boundBytes + " bytes");
     }
   }
 
@@ -73,6 +74,7 @@ public final class RoomFeature implements Feature, WorldObserver {
     scene.await(
         FREE_NANOS,
         STEP_NANOS,
-        () -> filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()));
+        () ->
+            filler.refusal() == null ? null : new Violation(NAME, what + ": " + filler.refusal()));
   }
 }

@@ -50,7 +50,7 @@ final class SmallDisks {
         limits
             .but()
             .walSegmentBytes(SEGMENT_KIB << 10)
-            .logBudgetBytes(Math.max(limits.logBudgetBytes(), 4L * SEGMENT_KIB << 10))
+            .logBudgetBytes(Math.max(limits.logBudgetBytes(), 4L * (SEGMENT_KIB << 10)))
             .maxValueBytes(Math.max(limits.maxValueBytes(), VALUE_BYTES));
     return plan.with(cluster.with(larger.build()), plan.workload())
         .withFaults(faults, FaultKind.DISK_FULL);
