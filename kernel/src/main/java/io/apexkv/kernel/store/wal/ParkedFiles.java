@@ -264,10 +264,18 @@ public final class ParkedFiles {
 
   private void deleted(FileId file) {
     long group = ParkedHeader.group(file);
-    if (damaged.remove(file)
-        && damaged.stream().noneMatch(other -> ParkedHeader.group(other) == group)) {
+    if (damaged.remove(file) && !hasDamaged(group)) {
       news.parkedRepaired(group);
     }
+  }
+
+  private boolean hasDamaged(long group) {
+    for (FileId file : damaged) {
+      if (ParkedHeader.group(file) == group) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** After a failure nobody knows what the device has, so the node stops, as for its log. */

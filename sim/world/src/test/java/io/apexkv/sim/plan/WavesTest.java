@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.plan.FaultPlanner.Intensity;
+import io.apexkv.sim.run.Features;
 import io.apexkv.sim.scenario.ScenarioReader;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,6 +82,11 @@ class WavesTest {
     TreeSet<Cue> cues = new TreeSet<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
       blows(seed, Intensity.USUAL, FaultKind.CRASH).forEach(blow -> cues.add(blow.cue()));
+    }
+    for (long seed = 1; seed <= 400; seed++) {
+      Features.plan(seed)
+          .faults()
+          .forEach(fault -> cues.add(fault.cue())); // features have their own
     }
     assertEquals(List.of(Cue.values()), List.copyOf(cues));
   }
