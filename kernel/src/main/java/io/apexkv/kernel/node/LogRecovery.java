@@ -145,6 +145,11 @@ final class LogRecovery implements RecoverySink {
   }
 
   @Override
+  public void parkedHole(long group, long index) {
+    groups.group(group).recovery().parkedHole(index);
+  }
+
+  @Override
   public void batchLost(FileId file, long offset) {
     healing.holes().batchLost(file, offset);
   }

@@ -69,6 +69,11 @@ public final class GroupRecovery {
     log.recoverParkedEntry(index, entry);
   }
 
+  /** A parked entry is a hole. */
+  public void parkedHole(long index) {
+    log.holes().open(index, index);
+  }
+
   /** Entries at and above an index are void. */
   public void truncate(long fromIndex) {
     if (fromIndex <= log.lastIndex()) {

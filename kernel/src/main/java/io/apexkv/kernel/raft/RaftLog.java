@@ -62,6 +62,9 @@ final class RaftLog {
   /** At least the log time of the last entry, and at most that of any entry ever in this log. */
   private long lastLogTimeMillis;
 
+  /** At a boot: the latest log time of the fills for entries that may turn out to be parked. */
+  private long parkedFillMillis;
+
   RaftLog(long group, EntryTail tail, DurabilityMode durability) {
     this.durability = durability;
     this.group = group;
@@ -380,6 +383,8 @@ final class RaftLog {
     for (long entryIndex = first; entryIndex < first + count; entryIndex++) {
       if (holes.has(entryIndex)) {
         covers(EntryCodec.logTimeMillis(buffer, at));
+      } else if (entryIndex < firstIndex) {
+        parkedFillMillis = Math.max(parkedFillMillis, EntryCodec.logTimeMillis(buffer, at));
       }
       at += EntryCodec.bytes(buffer, at);
     }
@@ -471,7 +476,7 @@ final class RaftLog {
   void recoverParkedFile(long bytes, long logTime) {
     index.prepend(firstIndex, bytes);
     if (lastLogTimeMillis == 0) {
-      covers(logTime);
+      covers(Math.max(logTime, parkedFillMillis));
     }
   }
 

@@ -150,6 +150,36 @@ class LogHolesTest {
     assertEquals(0, cluster.server(1).traced("IN_DOUBT"));
   }
 
+  @Test
+  @Tag("full")
+  void aParkedHoleIsFilledWhenItsOnlyCopyComesBack() {
+    write(1, "a", "b", "c");
+    damage(1, "b");
+    damage(2, "b");
+    cluster.lose(PeerFrame.WANTED_ENTRIES);
+    restartAll();
+    cluster.kill(cluster.server(3));
+    MiniServer server = cluster.server(1);
+    cluster.run(500);
+    MiniClient client = operator.client(1);
+    for (int i = 0; i < 300; i++) {
+      client.write(cluster.keyOf(2, "large"), LARGE);
+    }
+    assertTrue(server.traced("ENTRIES_PARKED 1") > 0);
+    long hole = server.kernel.view(1).firstHole();
+    cluster.healAll();
+    all.forEach(each -> each.snapshotsHeld = true);
+    cluster.restart(server);
+    assertEquals(hole, server.kernel.view(1).firstHole());
+
+    cluster.restart(cluster.server(3));
+    assertHas(1, "a", "b", "c");
+    cluster.lose(PeerFrame.WANTED_ENTRIES);
+    restartAll();
+    assertEquals(0, server.kernel.view(1).firstHole());
+    assertHas(1, "a", "b", "c");
+  }
+
   private void write(int group, String... names) {
     for (String name : names) {
       operator.client(cluster.elect(group).node).write(cluster.keyOf(group, name), value(name));

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.IndexRanges;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import java.util.ArrayList;
@@ -138,6 +139,7 @@ final class GroupLog {
    */
   boolean forgetBefore(long segment) {
     parked.forgetTo(coveredIndex);
+    index.holes().forgetBefore(segment);
     return index.forgetBefore(segment, parked.isEmpty() ? Long.MAX_VALUE : coveredIndex + 1);
   }
 
@@ -177,7 +179,12 @@ final class GroupLog {
    * none.
    */
   long oldestNeededSegment() {
-    return segmentBehind(coveredIndex);
+    long oldest = segmentBehind(coveredIndex);
+    for (int place = 0; place < parked.runs().size(); place++) {
+      IndexRanges placeholders = parked.runs().get(place).placeholders();
+      oldest = Math.min(oldest, index.holes().oldestFillOf(placeholders, coveredIndex));
+    }
+    return oldest;
   }
 
   /** The segment of {@link #positionBehind}; {@link Long#MAX_VALUE} if there is none. */
@@ -203,12 +210,9 @@ final class GroupLog {
     return otherTerm < term || otherVote == 0 || otherVote == votedFor;
   }
 
-  /** A FILL record at a position has these entries. The log may have forgotten some of them. */
+  /** A FILL record at a position has these entries. They may be parked or forgotten. */
   void filled(long firstIndex, int count, long position) {
-    long first = Math.max(firstIndex, index.firstIndex());
-    if (first < firstIndex + count) {
-      index.holes().filled(first, firstIndex + count - 1, position);
-    }
+    index.holes().filled(firstIndex, firstIndex + count - 1, position);
   }
 
   /** The staged batch is durable at a position, and its entries are in the index. */

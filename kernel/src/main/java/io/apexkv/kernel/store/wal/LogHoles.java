@@ -6,6 +6,7 @@ import io.apexkv.kernel.IndexRanges;
 import io.apexkv.kernel.IndexRanges.Range;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * The entries of one group that are not where its {@link LogIndex} says, because their batch is
@@ -33,6 +34,50 @@ final class LogHoles {
   /** The log has these entries no more. */
   void remove(long firstIndex, long lastIndex) {
     ranges.remove(firstIndex, lastIndex);
+  }
+
+  /** Opens and shows those of some parked placeholders that have no fill. */
+  void openUnfilled(IndexRanges placeholders, LongConsumer opened) {
+    for (Range run = placeholders.from(1); run != null; run = placeholders.from(run.last() + 1)) {
+      for (long index = run.first(); index <= run.last(); index++) {
+        if (positionOf(index) == USUAL) {
+          open(index, index);
+          opened.accept(index);
+        }
+      }
+    }
+  }
+
+  /** Takes over what another one knows of the entries before an index, which may be parked. */
+  void inherit(LogHoles other, long endIndex) {
+    for (Range run = other.ranges.from(1); run != null; run = other.ranges.from(run.last() + 1)) {
+      ranges.put(run.first(), run.last(), run.value());
+    }
+    ranges.remove(endIndex, Long.MAX_VALUE);
+  }
+
+  /**
+   * The oldest segment with a fill for a parked placeholder behind an index; {@link Long#MAX_VALUE}
+   * if there is none.
+   */
+  long oldestFillOf(IndexRanges placeholders, long index) {
+    long oldest = Long.MAX_VALUE;
+    for (Range run = ranges.from(index + 1); run != null; run = ranges.from(run.last() + 1)) {
+      Range placeholder = placeholders.from(Math.max(run.first(), index + 1));
+      if (run.value() != OPEN && placeholder != null && placeholder.first() <= run.last()) {
+        oldest = Math.min(oldest, LogIndex.segmentOf(run.value()));
+      }
+    }
+    return oldest;
+  }
+
+  /** The fills in earlier segments are gone. Their entries are covered, or parked whole. */
+  void forgetBefore(long segment) {
+    for (Range run = ranges.from(1); run != null; run = ranges.from(run.last() + 1)) {
+      if (run.value() != OPEN && LogIndex.segmentOf(run.value()) < segment) {
+        ranges.remove(run.first(), run.last());
+      }
+    }
   }
 
   /** The position of the batch that fills an entry, or {@link #OPEN} or {@link #USUAL}. */

@@ -209,8 +209,12 @@ final class LogReader implements ParkedReader.Owner {
   public void gathered(int count, int length) {
     Request request = waiting.element();
     if (group(request).parked.runs().contains(parkedRun) && count > 0) {
-      gathered = count;
-      gatheredBytes = length;
+      long lastIndex = group(request).index.holes().lastLike(request.index);
+      gathered = (int) Math.min(count - 1, lastIndex - request.index) + 1;
+      gatheredBytes = gathered == count ? length : 0;
+      for (int i = 0; gathered < count && i < gathered; i++) { // those before a hole
+        gatheredBytes += (int) BatchFormat.entryBytes(window, gatheredBytes);
+      }
       finish(request);
     } else {
       restart();

@@ -195,7 +195,9 @@ final class LogReplay {
       return "a truncation from index " + from + ", but the log ends at " + group.index.lastIndex();
     }
     if (from < group.index.firstIndex()) {
+      LogHoles holes = group.index.holes();
       begin(group, from, termBefore);
+      group.index.holes().inherit(holes, from);
       return null;
     }
     if (termBefore != group.index.termBefore(from)) {

@@ -62,6 +62,7 @@ final class ParkedChain {
       runs.addFirst(run);
       run.backwards(log.index::prepend);
       sink.parked(log.group, run);
+      log.index.holes().openUnfilled(run.placeholders(), hole -> sink.parkedHole(log.group, hole));
     }
     found.forEach(run -> unused(run.header().file()));
     found.clear();

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.IndexRanges;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -40,6 +41,7 @@ public final class ParkedRun {
 
   private final LongQueue markOffsets = new LongQueue();
   private final List<Notable> notables = new ArrayList<>();
+  private final IndexRanges placeholders = new IndexRanges();
   private long lastIndex;
   private long logTimeMillis;
 
@@ -68,7 +70,11 @@ public final class ParkedRun {
 
   private void add(ByteBuffer entries, int at) {
     lastIndex++;
-    logTimeMillis = EntryCodec.logTimeMillis(entries, at);
+    if (EntryCodec.kind(entries, at) == EntryCodec.PLACEHOLDER) {
+      placeholders.put(lastIndex, lastIndex, 0);
+    } else {
+      logTimeMillis = EntryCodec.logTimeMillis(entries, at);
+    }
     if (terms.isEmpty() || terms.last() != EntryCodec.term(entries, at)) {
       termIndexes.addLast(lastIndex);
       terms.addLast(EntryCodec.term(entries, at));
@@ -126,6 +132,12 @@ public final class ParkedRun {
   void truncate(long fromIndex) {
     lastIndex = Math.min(lastIndex, fromIndex - 1);
     notables.removeIf(notable -> notable.index() >= fromIndex);
+    placeholders.remove(fromIndex, Long.MAX_VALUE);
+  }
+
+  /** The entries that were holes when they were parked. */
+  IndexRanges placeholders() {
+    return placeholders;
   }
 
   /** The last mark that is not behind an entry. */

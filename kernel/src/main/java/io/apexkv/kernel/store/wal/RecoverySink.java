@@ -67,6 +67,9 @@ public interface RecoverySink {
    */
   default void parked(long group, ParkedRun run) {}
 
+  /** An entry of the last {@link #parked} file is a placeholder, and the log has no fill for it. */
+  default void parkedHole(long group, long index) {}
+
   /** The hard state of a group (Raft, figure 2); {@code votedFor} is 0 for none. */
   void hardState(long group, long term, long votedFor);
 

@@ -51,6 +51,10 @@ class ScenarioTeethTest {
 
   static List<Tooth> teeth() {
     return List.of(
+        told(
+            "holes-on-all-nodes",
+            List.of(new Edit("io.apexkv.kernel.store.wal.BatchWriter", "tellsPlain = true;", "")),
+            "nobody leads"),
         told("split-vote", HALF_IS_A_MAJORITY, "leads"),
         checked("vote-waits-for-the-disk", ofMutant(1), "one-leader-a-term"),
         told("vote-survives-power-loss", ofMutant(104), "node 2 voted for 3"),
