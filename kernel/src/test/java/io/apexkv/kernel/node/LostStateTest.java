@@ -14,6 +14,9 @@ import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.util.List;
@@ -147,15 +150,13 @@ final class LostStateTest {
   void aReplicaThatCannotLeadGivesItsStateToThoseWithLongerLogs() {
     MiniCluster cluster = forgetful(1);
     MiniServer healthy = cluster.follower(1);
-    healthy.largestFileBytes = 100 << 10; // enough for the log, but not for a snapshot
-    removeOlder(healthy, 1);
-    cluster.restart(healthy);
+    healthy.snapshotsHeld = true;
     write(cluster, 1, 60);
-    cluster.assertEqualReplicas(1);
+    cluster.run(50);
     cluster.kill(healthy);
     write(cluster, 1, 1);
     long digest = Objects.requireNonNull(cluster.leader(1)).digest(1);
-    healthy.largestFileBytes = Long.MAX_VALUE;
+    healthy.snapshotsHeld = false;
     for (MiniServer server : cluster.servers) {
       if (server != healthy) {
         SnapshotHarm.FLIPPED.strike(server, 1);
@@ -199,6 +200,29 @@ final class LostStateTest {
     awaitHealed(cluster);
     assertEquals(1, leader.traced("SNAPSHOT_FETCHED 1"));
     assertTrue(view.firstIndex() > applied, "the log has forgotten the damaged entries");
+  }
+
+  @Test
+  void aBackupThatMeetsDamageGetsASnapshotThatIsSavedAnew() {
+    MiniCluster cluster = MiniCluster.elected(1, 1, Configs.SMALL);
+    MiniServer server = cluster.server(1);
+    write(cluster, 1, 2);
+    save(cluster, server, 1);
+    FileId file = SnapshotHarm.FLIPPED.strike(server, 1);
+    assertEquals(ClientAnswer.NOT_FOUND, fetchAll(cluster, server));
+    awaitHealed(cluster);
+    assertEquals(ClientAnswer.PIECE, fetchAll(cluster, server));
+    assertFalse(server.files.containsKey(file));
+  }
+
+  /** Asks for all of the newest snapshot; returns the kind of the answer. */
+  private static int fetchAll(MiniCluster cluster, MiniServer server) {
+    MiniClient client = new MiniClient(cluster, server, cluster.now);
+    long sequence = server.kernel.snapshots().files().newestSequence(1);
+    client.send(
+        ClientCommand.FETCH_SNAPSHOT,
+        new MiniClient.Payload().u64(1).u64(sequence).u64(0).u64(1 << 20));
+    return ClientFrame.command(client.frame(), 0);
   }
 
   @Test
