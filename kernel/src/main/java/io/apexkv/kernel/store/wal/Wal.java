@@ -40,6 +40,7 @@ public final class Wal implements LogGauge {
   private final SuperblockPair superblockFiles;
   private final Sectors sectors;
   private final BatchWriter writer;
+  private final Wipe wipe;
 
   /** The last durable batch. */
   private BatchRef last = new BatchRef();
@@ -103,6 +104,7 @@ public final class Wal implements LogGauge {
     this.superblockFiles = new SuperblockPair(disk, take(memory), repairs, halt);
     this.sectors = Sectors.ofLog(config.cluster(), config.node());
     this.writer = new BatchWriter(batch, maxBatchBytes, config.groups());
+    this.wipe = new Wipe(disk, batch, segmentBytes, halt);
   }
 
   /** Begins recovery; its end is {@link RecoverySink#recovered} or a halt. */
@@ -112,7 +114,7 @@ public final class Wal implements LogGauge {
     LogReplay replay =
         new LogReplay(config.groups(), sink, new ParkedScan(disk, sectors, window, halt));
     Settling settling =
-        new Settling(disk, replay, segmentBytes, superblockFiles, newWipe(), repairs, this, halt);
+        new Settling(disk, replay, segmentBytes, superblockFiles, wipe, repairs, this, halt);
     new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, repairs, halt)
         .begin();
   }
@@ -120,10 +122,6 @@ public final class Wal implements LogGauge {
   /** True if a batch may be staged and submitted now. */
   public boolean idle() {
     return serving && !owesHardStates && !notes().isClosing() && isIdle();
-  }
-
-  private Wipe newWipe() {
-    return new Wipe(disk, batch, segmentBytes, halt);
   }
 
   /** Whether the log has a {@link #loss}, and is not cut yet. Nobody else may change its files. */
@@ -171,6 +169,7 @@ public final class Wal implements LogGauge {
 
   /** Does what is due; part of every flush. */
   public void time(long nowNanos) {
+    wipe.time(nowNanos);
     if (segments != null) {
       segments.time(nowNanos);
       if ((isFull() || (isLimitNew && serving && !isHeld())) && !underWay) {
@@ -200,7 +199,8 @@ public final class Wal implements LogGauge {
 
   /** When {@link #time} has something to do. */
   public long nextDeadlineNanos() {
-    return segments == null ? TimerQueue.NONE : segments.nextDeadlineNanos();
+    long deadline = segments == null ? TimerQueue.NONE : segments.nextDeadlineNanos();
+    return Math.min(deadline, wipe.nextDeadlineNanos());
   }
 
   /**
@@ -581,7 +581,7 @@ public final class Wal implements LogGauge {
     if (end.loss() == null) {
       goOn();
     } else {
-      cut = new LogCut(end, store, newWipe(), this::goOn);
+      cut = new LogCut(end, store, wipe, this::goOn);
       serve();
     }
   }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store.wal;
 
+import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
@@ -10,9 +11,11 @@ import java.util.List;
 
 /**
  * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
- * writes zeros over blocks. One operation is under way at a time.
+ * writes zeros over blocks. One operation is under way at a time. On a full disk it waits for room.
  */
 final class Wipe {
+
+  private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final Disk disk;
   private final ByteBuffer buffer;
@@ -21,6 +24,8 @@ final class Wipe {
 
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
   private Runnable ended = () -> {};
+  private long nowNanos;
+  private long retryAtNanos = TimerQueue.NONE;
 
   /**
    * @param buffer is its own until it has ended
@@ -40,10 +45,7 @@ final class Wipe {
    */
   void begin(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
     ended = then;
-    for (FileId file : lostFiles) {
-      steps.add(() -> disk.delete(file, (status, none, length) -> deleted(file, status)));
-      steps.add(() -> disk.create(file, segmentBytes, handler("creating", file)));
-    }
+    lostFiles.reversed().forEach(this::remake);
     for (DamagedRange range : blocks) {
       for (long at = range.offset(); at < range.end(); at += buffer.capacity()) {
         long offset = at;
@@ -52,6 +54,35 @@ final class Wipe {
       }
     }
     next();
+  }
+
+  /** Tells the time before each flush. */
+  void time(long nanos) {
+    nowNanos = nanos;
+    if (retryAtNanos != TimerQueue.NONE && nanos >= retryAtNanos) {
+      retryAtNanos = TimerQueue.NONE;
+      next();
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return retryAtNanos;
+  }
+
+  /** A creation that was refused may have left a part of the file. */
+  private void remake(FileId file) {
+    steps.addFirst(
+        () -> disk.create(file, segmentBytes, (status, none, length) -> created(file, status)));
+    steps.addFirst(() -> disk.delete(file, (status, none, length) -> deleted(file, status)));
+  }
+
+  private void created(FileId file, DiskStatus status) {
+    if (status == DiskStatus.NO_SPACE) {
+      remake(file);
+      retryAtNanos = nowNanos + RETRY_NANOS;
+    } else {
+      done("creating", file, status);
+    }
   }
 
   private void writeZeros(FileId file, long offset, int bytes) {
