@@ -134,6 +134,9 @@ final class ChainScan {
         if (!isFirst && !reader.follows(replay.last())) {
           yield Found.NONE; // the tail scan says what that means
         }
+        if (replay.last().sequence == 0 && reader.segment() < expectedSegment) {
+          yield Found.NONE; // the first batch is damaged, and this is left from the file's last use
+        }
         boolean placed =
             reader.startsSegment() == (fileOffset == 0) && reader.segment() == expectedSegment;
         yield placed ? Found.SUCCESSOR : refuse(fileOffset, "a header of another place");

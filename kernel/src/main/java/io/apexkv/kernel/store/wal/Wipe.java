@@ -1,10 +1,10 @@
 package io.apexkv.kernel.store.wal;
 
-import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;

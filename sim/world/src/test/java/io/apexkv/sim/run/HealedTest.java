@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the check {@code healed} can fail. */
 @Tag("full")
@@ -60,6 +62,12 @@ class HealedTest {
     assertNull(result.failure());
     assertTrue(result.marks().containsKey("stopped by damage"));
     assertFails(run(2, ALL, Sabotage.reporting(NOT_STUCK)), "no node says");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lost-log-file-on-a-full-disk", "first-batch-damaged"})
+  void whatOnceHaltedANodeHeals(String name) {
+    assertNull(new Run(SavedPlans.read(name), KernelSubject.FACTORY, Set.of()).run().failure());
   }
 
   @Test
