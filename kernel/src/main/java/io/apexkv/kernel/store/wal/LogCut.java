@@ -27,14 +27,14 @@ final class LogCut {
 
   private final LogEnd end;
   private final SuperblockStore superblocks;
-  private final Wipe wipe;
+  private final LogWipe wipe;
   private final Runnable wiped;
 
   private Step step = Step.WAITS;
   private long notedVersion;
 
   /** {@code wiped} runs when the log may write its next batch. */
-  LogCut(LogEnd end, SuperblockStore superblocks, Wipe wipe, Runnable wiped) {
+  LogCut(LogEnd end, SuperblockStore superblocks, LogWipe wipe, Runnable wiped) {
     this.end = end;
     this.superblocks = superblocks;
     this.wipe = wipe;

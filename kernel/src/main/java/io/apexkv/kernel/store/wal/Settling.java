@@ -18,7 +18,7 @@ final class Settling {
   private final LogReplay replay;
   private final int segmentBytes;
   private final SuperblockPair superblockFiles;
-  private final Wipe wipe;
+  private final LogWipe wipe;
   private final Repairs repairs;
   private final Wal wal;
   private final Halt halt;
@@ -34,7 +34,7 @@ final class Settling {
       LogReplay replay,
       int segmentBytes,
       SuperblockPair superblockFiles,
-      Wipe wipe,
+      LogWipe wipe,
       Repairs repairs,
       Wal wal,
       Halt halt) {

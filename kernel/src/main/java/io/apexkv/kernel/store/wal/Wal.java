@@ -40,7 +40,7 @@ public final class Wal implements LogGauge {
   private final SuperblockPair superblockFiles;
   private final Sectors sectors;
   private final BatchWriter writer;
-  private final Wipe wipe;
+  private final LogWipe wipe;
 
   /** The last durable batch. */
   private BatchRef last = new BatchRef();
@@ -104,7 +104,7 @@ public final class Wal implements LogGauge {
     this.superblockFiles = new SuperblockPair(disk, take(memory), repairs, halt);
     this.sectors = Sectors.ofLog(config.cluster(), config.node());
     this.writer = new BatchWriter(batch, maxBatchBytes, config.groups());
-    this.wipe = new Wipe(disk, batch, segmentBytes, halt);
+    this.wipe = new LogWipe(disk, batch, segmentBytes, halt);
   }
 
   /** Begins recovery; its end is {@link RecoverySink#recovered} or a halt. */

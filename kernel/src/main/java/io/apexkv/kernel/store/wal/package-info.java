@@ -20,7 +20,7 @@
  *       {@code SuperblockNotes} has what tells a later boot of a loss.
  *   <li><em>torn</em>: left by a crash, never acknowledged, cut. <em>damaged</em>: left by no
  *       crash. {@code TailRule} is the table that tells them apart. Damage of unused space gets a
- *       {@code Wipe}. After a {@code Loss} the log is <em>held</em> until its {@code LogCut}.
+ *       {@code LogWipe}. After a {@code Loss} the log is <em>held</em> until its {@code LogCut}.
  *   <li>recovery: {@code Recovery} reads the directory, {@code StartScan} finds where to begin,
  *       {@code LogScan} reads the log with {@code ChainScan} and {@code TailScan}, {@code
  *       LogReplay} applies its records, {@code Settling} makes the disk ready to go on.

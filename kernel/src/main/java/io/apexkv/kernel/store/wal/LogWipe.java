@@ -13,7 +13,7 @@ import java.util.List;
  * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
  * writes zeros over blocks. One operation is under way at a time. On a full disk it waits for room.
  */
-final class Wipe {
+final class LogWipe {
 
   private static final long RETRY_NANOS = 1_000_000_000L;
 
@@ -30,7 +30,7 @@ final class Wipe {
   /**
    * @param buffer is its own until it has ended
    */
-  Wipe(Disk disk, ByteBuffer buffer, int segmentBytes, Halt halt) {
+  LogWipe(Disk disk, ByteBuffer buffer, int segmentBytes, Halt halt) {
     this.disk = disk;
     this.buffer = buffer;
     this.segmentBytes = segmentBytes;
