@@ -659,6 +659,11 @@ public final class Kernel implements Inputs {
     return wal.loss();
   }
 
+  /** Bytes of the log that count against its budget. */
+  public long logBytes() {
+    return wal.usedBytes();
+  }
+
   /** What the node is doing. */
   public NodeState state() {
     return life.state();

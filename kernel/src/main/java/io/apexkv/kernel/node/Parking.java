@@ -104,7 +104,8 @@ final class Parking implements ParkedFiles.Listener {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
-      long bytes = wal.pinnedBytes(view.group(), view.appliedIndex());
+      // A replica that has stalled within an entry can't be saved either.
+      long bytes = wal.pinnedBytes(view.group(), view.isStalled() ? 0 : view.appliedIndex());
       if (bytes > mostBytes) {
         furthest = view.group();
         mostBytes = bytes;

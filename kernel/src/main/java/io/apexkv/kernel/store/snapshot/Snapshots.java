@@ -88,6 +88,9 @@ public final class Snapshots {
 
   private long retryAtNanos = TimerQueue.NONE;
 
+  /** When a load that found no memory is tried again. Others are saved meanwhile. */
+  private long loadAtNanos = TimerQueue.NONE;
+
   /** When saving counts as hanging, unless it takes another step. */
   private long hangsAtNanos = Long.MIN_VALUE;
 
@@ -243,6 +246,9 @@ public final class Snapshots {
     if (nowNanos >= retryAtNanos) {
       retryAtNanos = TimerQueue.NONE;
     }
+    if (nowNanos >= loadAtNanos) {
+      loadAtNanos = TimerQueue.NONE;
+    }
     if (savedOnRequest != NONE && save == null) {
       keep(nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
       savedOnRequest = NONE;
@@ -253,16 +259,16 @@ public final class Snapshots {
     } else if (save != null) {
       goOnSaving(save, nowNanos);
     } else if (!waitsForRoom() && !isBusy()) {
-      if (!unloaded.isEmpty()) {
+      if (!unloaded.isEmpty() && loadAtNanos == TimerQueue.NONE) {
         beginLoading();
-      } else if (!beginDeleting()) {
+      } else if (!unloaded.isEmpty() || !beginDeleting()) {
         beginSaving(nowNanos);
       }
     }
     requestedGroup = NONE;
   }
 
-  /** Whether disk or memory had no room for the last job, so that no snapshot is on its way. */
+  /** Whether the disk had no room for the last job, so that no snapshot is on its way. */
   public boolean waitsForRoom() {
     return retryAtNanos != TimerQueue.NONE;
   }
@@ -284,7 +290,7 @@ public final class Snapshots {
 
   /** When {@link #flush} has something to do though nothing happens until then. */
   public long nextDeadlineNanos(long nowNanos) {
-    return hasMore ? nowNanos : retryAtNanos;
+    return hasMore ? nowNanos : Math.min(retryAtNanos, loadAtNanos);
   }
 
   // Snapshots of other servers.
@@ -441,7 +447,7 @@ public final class Snapshots {
         unloaded.remove(job.state());
         unloaded.addLast(job.state()); // others may find room meanwhile
         job.state().stalled();
-        retryAtNanos = nowNanos + RETRY_NANOS;
+        loadAtNanos = nowNanos + RETRY_NANOS;
       }
     }
   }
@@ -510,7 +516,7 @@ public final class Snapshots {
     GroupState due = files.isRoomScarce() ? shrunk(nowNanos) : null;
     due = due != null ? due : demand.next(nowNanos, groups, files, reservedGroup);
     GroupState state = due != null ? due : requested(nowNanos);
-    if (state == null || state.isChanging()) {
+    if (state == null || state.isChanging() || unloaded.contains(state)) {
       return;
     }
     hangsAtNanos = nowNanos + HANG_NANOS;

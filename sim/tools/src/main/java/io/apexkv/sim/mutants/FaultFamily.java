@@ -13,7 +13,8 @@ public enum FaultFamily {
       FaultKind.ONE_WAY_PARTITION,
       FaultKind.DEPOSE,
       FaultKind.SWIZZLE,
-      FaultKind.RING),
+      FaultKind.RING,
+      FaultKind.GROUP_CUT),
   /** Changes of the cluster belong here too, because leaders hand over in them. */
   CRASH(
       "C",

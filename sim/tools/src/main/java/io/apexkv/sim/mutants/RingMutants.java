@@ -8,6 +8,8 @@ final class RingMutants {
 
   private static final String CHAIN_SCAN = "io.apexkv.kernel.store.wal.ChainScan";
 
+  private static final String GROUP_LOG = "io.apexkv.kernel.store.wal.GroupLog";
+
   private static final Set<FaultFamily> WHAT_ENDS_PROCESSES =
       Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS, FaultFamily.MEMORY);
 
@@ -88,8 +90,42 @@ final class RingMutants {
           WHAT_ENDS_PROCESSES,
           Checker.DURABILITY);
 
+  private static final Mutant PARKED_OUTLIVES_TRUNCATION =
+      new Mutant(
+              210,
+              "parked-outlives-truncation",
+              "Parked entries still count when the log has cut them, or their replica is dropped.",
+              "A truncation, a LOG_START and a new life void parked entries (disk-format.md, Parked"
+                  + " files).",
+              List.of(
+                  new Edit(GROUP_LOG, "    parked.truncate(fromIndex);\n", ""),
+                  new Edit(GROUP_LOG, "    parked.truncate(1);\n", "")),
+              Set.of(FaultFamily.PARTITION, FaultFamily.POWER_LOSS),
+              Checker.DURABILITY)
+          .alsoIn("parked-entries-are-cut");
+
+  private static final Mutant NOTHING_IS_PARKED =
+      new Mutant(
+              211,
+              "nothing-is-parked",
+              "Entries that no snapshot covers stay in the shared log.",
+              "No group holds up the log (healing.md, Parked entries).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.node.Parking",
+                      "    if (group >= 0) {",
+                      "    if (group < -1) {")),
+              Set.of(FaultFamily.PARTITION, FaultFamily.CRASH),
+              Checker.LOG_MOVES)
+          .alsoIn("one-group-commits-nothing");
+
   static final List<Mutant> ALL =
-      List.of(FORGETS_BEFORE_SNAPSHOT, GROUP_FORGOTTEN, OLD_BATCH_REPLAYED);
+      List.of(
+          FORGETS_BEFORE_SNAPSHOT,
+          GROUP_FORGOTTEN,
+          OLD_BATCH_REPLAYED,
+          PARKED_OUTLIVES_TRUNCATION,
+          NOTHING_IS_PARKED);
 
   private RingMutants() {}
 }

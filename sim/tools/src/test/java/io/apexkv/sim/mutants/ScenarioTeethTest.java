@@ -101,6 +101,8 @@ class ScenarioTeethTest {
         checked("copy-of-a-running-node-is-refused", ofMutant(71), "leader-completeness"),
         told("unsafe-cluster-loses-power", ofMutant(72), "leads"),
         checked("read-does-not-see-a-later-write", CONFIRMS_READS_LATE, "connection-order"),
+        checked("one-group-commits-nothing", ofMutant(211), "log-moves"),
+        checked("parked-entries-are-cut", ofMutant(210), "durability"),
         told("full-log-refuses-writes", LOG_HAS_NO_BUDGET, "never reported writes-wait"),
         told("full-disk-refuses-writes", ofMutant(47), "was told failed (LOG_FULL), expected ok"),
         told("full-disk-refuses-writes", REFUSES_DELETIONS_TOO, "was told failed (LOG_FULL)"),

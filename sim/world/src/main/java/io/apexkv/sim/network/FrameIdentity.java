@@ -65,6 +65,11 @@ final class FrameIdentity {
     return frame[KIND] == 40 || frame[KIND] == 41;
   }
 
+  /** Whether a frame is about the votes or the entries of one group. */
+  static boolean isRaftOf(long group, byte[] frame) {
+    return frame[KIND] >= 10 && frame[KIND] < 30 && (long) LONG.get(frame, GROUP) == group;
+  }
+
   private static long of(byte[] frame) {
     if (frame.length < BODY) {
       return frame.length;

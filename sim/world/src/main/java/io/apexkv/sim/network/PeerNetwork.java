@@ -10,6 +10,7 @@ import io.apexkv.sim.network.FrameListener.Fate;
 import io.apexkv.sim.network.SimPeerLink.Attempt;
 import io.apexkv.sim.network.SimPeerLink.Delivery;
 import io.apexkv.sim.network.SimPeerLink.SideDown;
+import io.apexkv.sim.plan.Fault;
 import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.plan.LuckRecord;
 import io.apexkv.sim.plan.Shapes;
@@ -41,6 +42,7 @@ public final class PeerNetwork {
   private final PeerPort[] ports;
   private final List<SimPeerLink> links = new ArrayList<>();
   private final List<Delivery> held = new ArrayList<>();
+  private final List<Fault> groupCuts = new ArrayList<>();
   private FrameRule rule = FrameRule.NONE;
   private @Nullable FrameListener listener;
   private long attempts;
@@ -103,6 +105,26 @@ public final class PeerNetwork {
     }
   }
 
+  /** See {@link FaultKind#GROUP_CUT}; the fault names its nodes. */
+  public void beginGroupCut(Fault cut) {
+    groupCuts.add(cut);
+  }
+
+  public void endGroupCut(Fault cut) {
+    groupCuts.remove(cut);
+  }
+
+  private FrameRule.Fate fate(int from, int to, byte[] frame) {
+    for (int i = 0; i < groupCuts.size(); i++) {
+      Fault cut = groupCuts.get(i);
+      if ((cut.nodes() & (1 << (from - 1) | 1 << (to - 1))) != 0
+          && FrameIdentity.isRaftOf(cut.group(), frame)) {
+        return FrameRule.Fate.DROP;
+      }
+    }
+    return FrameIdentity.isForward(frame) ? FrameRule.Fate.PASS : rule.fate(from, to, frame);
+  }
+
   /** Puts whole frames on their way; the sender's side of the link spends its credit. */
   public void send(long startNanos, int from, int to, ByteBuffer frames, int offset, int length) {
     SimPeerLink link = link(from, to);
@@ -128,8 +150,7 @@ public final class PeerNetwork {
     long identity = link.identities[side].next(frame);
     long usual = shapes.peerLink().nanos(luck.draw(Purpose.TRAVEL, path, identity, 0));
     long travel = link.distance[side] * usual;
-    FrameRule.Fate fate =
-        FrameIdentity.isForward(frame) ? FrameRule.Fate.PASS : rule.fate(from, to, frame);
+    FrameRule.Fate fate = fate(from, to, frame);
     if (fate != FrameRule.Fate.PASS) {
       long inOrder = inOrder(link, side, startNanos + travel);
       meet(fate, link, side, startNanos, inOrder, frame, identity);

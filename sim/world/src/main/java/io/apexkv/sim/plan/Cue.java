@@ -31,7 +31,9 @@ public enum Cue {
   /** A node has found damage. */
   REPAIRING,
   /** A node has dropped a replica. That is so rare that a fault waits for it without a limit. */
-  DROPPING;
+  DROPPING,
+  /** A parked file is on its way to a disk. A fault waits for that without a limit, too. */
+  PARKING;
 
   /** How many election timeouts a fault waits at most. */
   public static final int PATIENCE_TIMEOUTS = 4;

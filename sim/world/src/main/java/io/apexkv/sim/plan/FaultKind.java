@@ -121,7 +121,12 @@ public enum FaultKind {
    * A part of a disk goes bad: see {@link PlannedDamage}. If the fault lasts, the node crashes
    * before and is down until its end. If not, the node runs on.
    */
-  DAMAGE;
+  DAMAGE,
+  /**
+   * These nodes neither send nor get the votes and the entries of one group. Heartbeats pass, so a
+   * leader goes on appending what it can't commit.
+   */
+  GROUP_CUT;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {

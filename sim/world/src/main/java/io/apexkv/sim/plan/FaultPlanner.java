@@ -226,6 +226,7 @@ final class FaultPlanner {
           COPIES,
           DEAD_AFTER -> {} // see ChangePlanner
       case DAMAGE -> {} // see DamagePlanner
+      case GROUP_CUT -> {} // see ParkingFeature
       case UPGRADE -> {
         for (int founder = 0; founder < cluster.founders(); founder++) {
           long at = moment() * 3 / 4;

@@ -109,6 +109,8 @@ public final class Planner {
       boolean isOn = swarm.chance(onOfFour, 4) || (cluster.isUnsafe() && losesWrites(kind));
       if (kind == FaultKind.DOWNTIME) {
         isOn = section(luck, 41).chance(1, 4);
+      } else if (kind == FaultKind.GROUP_CUT) {
+        isOn = false; // its feature plans it
       } else if (kind == FaultKind.UPGRADE) {
         isOn = recipe.has(Ingredient.UPGRADE);
       }

@@ -9,6 +9,7 @@ import io.apexkv.sim.feature.inspections.InspectionFeature;
 import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
 import io.apexkv.sim.feature.locks.LockFeature;
 import io.apexkv.sim.feature.membership.MembershipFeature;
+import io.apexkv.sim.feature.parking.ParkingFeature;
 import io.apexkv.sim.feature.plain.PlainFeature;
 import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
@@ -43,6 +44,7 @@ public final class Features {
           DowntimeFeature.KIND,
           KeyspaceFeature.KIND,
           InspectionFeature.KIND,
+          ParkingFeature.KIND,
           HealingFeature.KIND,
           RaftFeature.KIND,
           WatchFeature.KIND,

@@ -133,6 +133,11 @@ public final class KernelSubject implements Subject {
     return kernel.mapVersion();
   }
 
+  @Override
+  public long logBytes() {
+    return kernel.logBytes();
+  }
+
   /** A group as oracles see it. */
   private record Replica(Kernel kernel, GroupView view, DigestingEngines engines)
       implements ReplicaView {

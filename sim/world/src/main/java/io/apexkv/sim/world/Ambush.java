@@ -53,7 +53,7 @@ final class Ambush {
   void await(Fault fault) {
     Waiting one = new Waiting(fault, world.size(), groups);
     waiting.add(one);
-    if (fault.cue() == Cue.DROPPING) {
+    if (fault.cue() == Cue.DROPPING || fault.cue() == Cue.PARKING) {
       return;
     }
     long timeoutNanos = world.plan().cluster().timing().electionTimeoutNanos();
@@ -109,6 +109,7 @@ final class Ambush {
     return switch (one.fault.cue()) {
       case SYNCING -> node.disk().writesInFlight() > 0 ? 0 : NO_GROUP;
       case SNAPSHOTTING -> node.disk().isWriting(FileId.Kind.SNAPSHOT) ? 0 : NO_GROUP;
+      case PARKING -> node.disk().isWriting(FileId.Kind.PARKED) ? 0 : NO_GROUP;
       case REPLICATING, COMMITTING -> ledGroup(one, node, subject);
       default -> NO_GROUP;
     };

@@ -118,6 +118,11 @@ public final class FaultDirector {
       case DEPOSE -> depose(fault, struck);
       case SWIZZLE -> swizzle(fault, struck);
       case RING -> ring(fault);
+      case GROUP_CUT -> {
+        Fault cut = fault.on(struck);
+        world.peers().beginGroupCut(cut);
+        agenda.untilLiveness(fault.untilNanos(), () -> world.peers().endGroupCut(cut));
+      }
       case CLIENT_PARTITION -> {
         cuts.clients(fault.clients(), struck, true);
         agenda.untilLiveness(

@@ -59,4 +59,9 @@ public interface Subject {
   default long mapVersion() {
     return 0;
   }
+
+  /** Bytes of the log that count against its budget. */
+  default long logBytes() {
+    return 0;
+  }
 }

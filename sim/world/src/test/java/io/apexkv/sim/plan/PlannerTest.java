@@ -40,6 +40,9 @@ class PlannerTest {
       for (long seed = 0; seed < SEEDS; seed++) {
         on += unchanging(seed).enabled().contains(kind) ? 1 : 0;
       }
+      if (kind == FaultKind.GROUP_CUT) {
+        continue; // only with a small log at level 2; ParkingFeature plans it
+      }
       // Half of the seeds stay below level 2, for a while or for good.
       boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
       int count = needsLevel ? 2 * on : on;
