@@ -102,7 +102,8 @@ final class RingMutants {
                   new Edit(GROUP_LOG, "    parked.truncate(1);\n", "")),
               Set.of(FaultFamily.PARTITION, FaultFamily.POWER_LOSS),
               Checker.DURABILITY)
-          .alsoIn("parked-entries-are-cut");
+          .alsoIn("parked-entries-are-cut")
+          .rareSince("Entries must be parked, then replaced by a leader, and then read again.");
 
   private static final Mutant NOTHING_IS_PARKED =
       new Mutant(
@@ -117,7 +118,8 @@ final class RingMutants {
                       "    if (group < -1) {")),
               Set.of(FaultFamily.PARTITION, FaultFamily.CRASH),
               Checker.LOG_MOVES)
-          .alsoIn("one-group-commits-nothing");
+          .alsoIn("one-group-commits-nothing")
+          .rareSince("A small log must fill up while one of several groups commits nothing.");
 
   static final List<Mutant> ALL =
       List.of(
