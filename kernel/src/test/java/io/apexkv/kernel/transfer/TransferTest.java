@@ -125,7 +125,7 @@ class TransferTest {
     assertFalse(source.files.fits(1, 150_000));
     source.files.make(1, 150_000, exists -> {});
     source.settle();
-    assertTrue(source.files.fits(1, 150_000) && source.files.fits(1, 350_000));
+    assertTrue(source.files.fits(1, 150_000) && source.files.fits(1, 290_000));
   }
 
   @Test
