@@ -53,7 +53,13 @@ public final class LaggingPeers {
 
   /** The peers that fall behind even at the lowest limit. */
   public List<Integer> tooSlow() {
-    return lags.stream().filter(Lag::isTooSlow).map(lag -> lag.node).toList();
+    List<Integer> nodes = new ArrayList<>();
+    for (Lag lag : lags) {
+      if (lag.isTooSlow()) {
+        nodes.add(lag.node);
+      }
+    }
+    return nodes;
   }
 
   /** A leader here has appended a client's entry. */

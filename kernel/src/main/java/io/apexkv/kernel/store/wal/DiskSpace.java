@@ -4,6 +4,7 @@ import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -79,7 +80,9 @@ public final class DiskSpace {
 
   /** The files of a kind, in ascending order. */
   public List<FileId> files(FileId.Kind kind) {
-    return sizes.keySet().stream().filter(file -> file.kind() == kind).toList();
+    List<FileId> files = new ArrayList<>(sizes.keySet());
+    files.removeIf(file -> file.kind() != kind);
+    return files;
   }
 
   /** The first list, which comes before any file is made or deleted, tells what is there. */

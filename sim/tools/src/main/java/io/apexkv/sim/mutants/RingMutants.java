@@ -40,10 +40,10 @@ final class RingMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.store.wal.GroupLog",
-                  "    return segmentBehind(coveredIndex);",
+                  "    long oldest = segmentBehind(coveredIndex);",
                   "    long covered = group > 1 ? Math.max(coveredIndex, index.lastIndex() - 200) :"
                       + " coveredIndex;\n"
-                      + "    return segmentBehind(covered);")),
+                      + "    long oldest = segmentBehind(covered);")),
           WHAT_ENDS_PROCESSES,
           Checker.DURABILITY);
 

@@ -89,7 +89,7 @@ class RunTest {
   @Tag("full")
   @ParameterizedTest
   @ValueSource(
-      strings = {"snapshot-of-a-lost-server", "restore-after-downtime", "crash-while-refounding"})
+      strings = {"snapshot-of-a-lost-server", "restore-after-downtime", "death-while-refounding"})
   void aRefoundingRaisesNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }
