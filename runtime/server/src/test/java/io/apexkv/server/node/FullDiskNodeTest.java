@@ -55,11 +55,11 @@ class FullDiskNodeTest {
     try (RunningNode node = RunningNode.start(settings);
         KeyValueClient client = KeyValueClient.await(settings.port())) {
       client.put("k", "v");
-      assertTrue(writeUntilRefused(client) > 8, "a segment at least was filled");
+      int written = writeUntilRefused(client);
+      assertTrue(written > 0 && written < 4, "values leave room for their snapshots: " + written);
       assertEquals("v", client.get("k"));
       assertTrue(node.node.diskCounters().durableWrites() > 0);
     }
-    Files.write(disk.resolve("others"), new byte[4096]);
     while (Files.getFileStore(disk).getUsableSpace() > 0) {
       Path other = Files.createTempFile(disk, "other", "");
       long left = Files.getFileStore(disk).getUsableSpace();
