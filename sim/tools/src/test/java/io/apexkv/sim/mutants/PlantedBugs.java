@@ -236,7 +236,7 @@ final class PlantedBugs {
       edit(
           "store.wal.TailRule",
           "case INVALID -> Verdict.DAMAGED;",
-          "case INVALID -> Verdict.TORN;");
+          "case INVALID -> Verdict.NEVER_WRITTEN;");
 
   static final List<Edit> KEEPS_NO_POSITION =
       edit("store.wal.LogCut", "skipping(skippedBlocks)", "skipping(0)");
