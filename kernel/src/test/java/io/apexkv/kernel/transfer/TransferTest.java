@@ -216,6 +216,24 @@ class TransferTest {
     assertNull(lagging.files.newest(1));
   }
 
+  /** The write could land on the node's own next snapshot, which uses the same file. */
+  @Test
+  void aDroppedFetchKeepsItsFileUntilItsLastWriteHasEnded() {
+    source.save(1, LARGE);
+    source.offer(1, lagging);
+    exchange(9);
+    for (int round = 0; round < 10 && lagging.device.pending.isEmpty(); round++) {
+      source.settle();
+      source.flush().forEach(lagging::deliver);
+      lagging.flush().forEach(source::deliver);
+    }
+    lagging.hasIndex = LARGE;
+    lagging.flush();
+    assertEquals(1, lagging.reservedGroup);
+    exchange(2);
+    assertEquals(0, lagging.reservedGroup);
+  }
+
   @Test
   void oneSnapshotIsFetchedAtATime() {
     SnapshotHeader one = source.save(1, LARGE);

@@ -303,9 +303,6 @@ final class PlantedBugs {
   static final List<Edit> DROPS_WITH_AN_UNSAVED_TERM =
       List.of(new Edit(KERNEL + "node.Hosting", "isSaved && ", ""));
 
-  static final List<Edit> RELEASES_WHILE_IT_WRITES =
-      edit("transfer.SnapshotFetch", "owesRelease && !writer.isWriting()", "owesRelease");
-
   static final List<Edit> HEARS_GONE_SERVERS =
       List.of(
           new Edit(

@@ -112,7 +112,8 @@ class ScenarioTeethTest {
         checked("damaged-snapshot-is-fetched", DAMAGED_SNAPSHOT_COUNTS, "linearizable"),
         told("follower-fetches-a-snapshot", GIVES_NO_PIECES, "node 3 has applied 0"),
         checked("read-back-entries-are-replaced", APPLIES_WHATEVER_IT_READ_BACK, "state-digest"),
-        checked("dropped-fetch-keeps-its-file", RELEASES_WHILE_IT_WRITES, "snapshot-image"),
+        // Its own bug needs luck in a plan; TransferTest finds that one.
+        checked("dropped-fetch-keeps-its-file", ofMutant(63), "snapshot-image"),
         checked("full-memory-stops-nobody", EACH_PROMISES_THE_SAME_SLOTS, "kernel-halt"),
         checked("value-finds-room-in-pieces", TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY, "convergence"),
         checked("reserve-is-not-spent-on-one-slab", SPENDS_THE_RESERVE_ON_ONE_SLAB, "convergence"),
