@@ -36,6 +36,8 @@ class RunDeterminismTest {
           .filter(plan -> plan.enabled().size() >= 12 && plan.cluster().nodes() == 3)
           .filter(plan -> plan.cluster().groups() <= 2 && !plan.cluster().hasFewChunks())
           .filter(plan -> plan.keyspaces().isEmpty() && !plan.changesCluster())
+          // In a fifth of the time, damage leaves no traffic for the other faults.
+          .filter(plan -> !plan.enabled().contains(FaultKind.DAMAGE))
           .findFirst()
           .orElseThrow()
           .seed();
