@@ -62,6 +62,11 @@ public final class NodeOrigin {
     return own == 0 || own != other.lineage.getAsLong();
   }
 
+  /** Whether the same address told this before, when its cluster had no incarnation yet. */
+  public boolean precedes(NodeOrigin later) {
+    return address.equals(later.address) && identity.incarnation() == 0 && hasIdOf(later);
+  }
+
   private boolean hasIdOf(NodeOrigin other) {
     return ClusterView.idOf(told).equals(ClusterView.idOf(other.told));
   }
