@@ -31,8 +31,8 @@ public interface Memory {
   void give(ByteBuffer chunk);
 
   /**
-   * Raises the budget, for the messages of a server that has joined. A host whose cluster can grow
-   * must implement this.
+   * Raises the budget, for a server that has joined. A host whose cluster can grow must implement
+   * this.
    */
   default void extend(int chunks) {
     Check.that(chunks == 0, "the memory of a cluster that grows can be extended", chunks);

@@ -1,9 +1,9 @@
 package io.apexkv.kernel;
 
 /**
- * How a node's memory is divided: into three pools, whose sizes do not change. A server that joins
- * takes nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its
- * part.
+ * How a node's memory is divided: into three pools, which never shrink. A server that joins takes
+ * nothing from them, because they may be full: the host {@linkplain Memory#extend adds} its part of
+ * the messages and of the reserve.
  *
  * <ul>
  *   <li>The <b>log</b> has {@link Limits#tailBytes} for its newest entries, and {@value
@@ -65,7 +65,9 @@ public final class MemoryPools {
   private final int chunkBytes;
   private final int tailChunks;
   private final int keptChunks;
-  private final int valueChunks;
+  private final int reserveChunks;
+  private int valueChunks;
+  private int sharedChunks;
   private long acceptedBytes;
 
   private MemoryPools(int groups, int members, Limits limits, Memory all) {
@@ -81,19 +83,25 @@ public final class MemoryPools {
     int keptLimit = Math.ceilDiv(limits.pendingBytes(), chunkBytes);
     keptChunks = Math.clamp(keptLimit, LEAST_KEPT, LEAST_KEPT + spare / 16);
     valueChunks = chunks - LOG_BUFFERS - tailChunks - messageChunks(others) - keptChunks;
+    reserveChunks = 1 + valueChunks / RESERVE_PARTS;
+    sharedChunks = sharedChunks(others, limits, chunkBytes);
     acceptedBytes = acceptedBytes(others, limits);
   }
 
   /**
    * So many other servers are connected at once.
    *
-   * @return the chunks that their messages need besides, if that is more servers than ever
+   * @return the chunks that their messages and the reserve need besides, if that is more servers
+   *     than ever
    */
   public int connect(int servers) {
     int more = Math.max(0, servers - others);
     others += more;
     acceptedBytes = acceptedBytes(others, limits);
-    return chunksOfServers(more);
+    int moreShared = Math.max(0, sharedChunks(others, limits, chunkBytes) - sharedChunks);
+    sharedChunks += moreShared;
+    valueChunks += moreShared;
+    return chunksOfServers(more) + moreShared;
   }
 
   /** The chunks for the messages of some other servers. */
@@ -181,8 +189,7 @@ public final class MemoryPools {
 
   /** Bytes of the {@link #valueChunks} that leaders leave free. Committed entries may use them. */
   public long reservedBytes() {
-    int shared = sharedChunks(others, limits, chunkBytes);
-    return (long) (1 + valueChunks / RESERVE_PARTS + shared) * chunkBytes;
+    return (long) (reserveChunks + sharedChunks) * chunkBytes;
   }
 
   /**

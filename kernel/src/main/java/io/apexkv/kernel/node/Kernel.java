@@ -354,7 +354,7 @@ public final class Kernel implements Inputs {
     rollbackGuard.peerUp(peer, bootId);
     outbox.peerUp(peer);
     config.memory().extend(pools.connect(outbox.connected().size()));
-    slabs.reserve(pools.reservedBytes());
+    slabs.growTo(pools.valueChunks(), pools.reservedBytes());
     groups.peerUp(peer, bootId);
     link.peerUp(peer, BootId.counter(bootId));
     gossip.peerUp(peer);

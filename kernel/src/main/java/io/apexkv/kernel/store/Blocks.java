@@ -33,7 +33,7 @@ final class Blocks {
   private static final byte NOT_FREE = -1;
 
   private final Memory memory;
-  private final int mostChunks;
+  private int mostChunks;
   private final int topOrder;
 
   /** By number; number 0 is never used. */
@@ -63,6 +63,11 @@ final class Blocks {
     topOrder = Integer.numberOfTrailingZeros(chunkBytes) - BLOCK_SHIFT;
     freeHead = new int[topOrder + 1];
     freeCount = new int[topOrder + 1];
+  }
+
+  /** It may take so many chunks from now on, which is no fewer than before. */
+  void growTo(int chunks) {
+    mostChunks = chunks;
   }
 
   static int offset(long address) {

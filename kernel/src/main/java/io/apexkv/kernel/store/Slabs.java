@@ -93,6 +93,12 @@ public final class Slabs {
     demand = new long[blocks.topOrder() + 1];
   }
 
+  /** Raises its share, and what {@link #promise} leaves free. */
+  public void growTo(int mostChunks, long reservedBytes) {
+    blocks.growTo(mostChunks);
+    reserve(reservedBytes);
+  }
+
   /** Sets what {@link #promise} leaves free, in bytes. */
   public void reserve(long bytes) {
     reservedBytes = bytes;

@@ -263,7 +263,7 @@ final class DiskLog {
     if (parked != null) {
       begin(group, parked.firstIndex - 1, parked.termBefore);
       if (logs[group].last() == parked.firstIndex - 1) {
-        parked.appendTo(logs[group], index);
+        parked.appendTo(logs[group], index, group, histories);
       }
     }
   }

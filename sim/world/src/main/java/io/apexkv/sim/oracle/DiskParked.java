@@ -15,11 +15,15 @@ final class DiskParked {
 
   private static final int MAGIC = 0x4150584C; // "APXL"
   private static final int ENTRY_HEADER_BYTES = 24;
+  private static final int PLACEHOLDER = 9;
+  private static final long HOLE = -1;
 
   final long life;
   final long firstIndex;
   final long termBefore;
   private final long[] terms;
+
+  /** Of each entry; {@link #HOLE} for a placeholder. */
   private final long[] checksums;
 
   private DiskParked(ByteBuffer header, ByteBuffer entries) {
@@ -35,7 +39,7 @@ final class DiskParked {
       crc.reset();
       crc.update(entries.slice(at, bytes));
       terms[i] = entries.getLong(at + 8);
-      checksums[i] = crc.getValue();
+      checksums[i] = entries.get(at + 4) == PLACEHOLDER ? HOLE : crc.getValue();
       at += bytes;
     }
   }
@@ -78,10 +82,21 @@ final class DiskParked {
     return firstIndex + terms.length - 1;
   }
 
-  /** Adds its entries up to an index to a log that ends before the first one. */
-  void appendTo(LogChain log, long lastIndex) {
+  /**
+   * Adds its entries up to an index to a log that ends before the first one. A placeholder stands
+   * for the entry that another log has at its index and term. It stops at one that no log has.
+   */
+  void appendTo(LogChain log, long lastIndex, int group, DiskLog.Histories histories) {
     for (int i = 0; firstIndex + i <= lastIndex; i++) {
-      log.append(terms[i], checksums[i]);
+      if (checksums[i] != HOLE) {
+        log.append(terms[i], checksums[i]);
+        continue;
+      }
+      LogChain other = histories.with(group, firstIndex + i, terms[i]);
+      if (other == null || !other.agrees(log, log.last())) {
+        return;
+      }
+      log.appendFrom(other);
     }
   }
 }

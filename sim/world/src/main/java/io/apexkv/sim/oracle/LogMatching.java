@@ -48,8 +48,12 @@ public final class LogMatching extends Oracle {
     if (log.has(parked.firstIndex - 1, parked.termBefore)) {
       LogChain withParked = new LogChain();
       withParked.copy(log, parked.firstIndex - 1);
-      parked.appendTo(withParked, parked.lastIndex());
-      holds(node, group, withParked, parked.lastIndex());
+      parked.appendTo(
+          withParked,
+          parked.lastIndex(),
+          group,
+          (same, index, term) -> log.has(index, term) ? log : null);
+      holds(node, group, withParked, withParked.last());
     }
   }
 

@@ -96,6 +96,18 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aParkedHoleStandsForItsEntry() {
+    assertNull(run(SavedPlans.read("parked-hole")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aJoinerLeavesTheReserveOfAFullNodeFree() {
+    assertNull(run(SavedPlans.read("full-single-node-gets-a-joiner")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aNodeWithFullMemorySurvivesTheRiseOfTheLevel() {
     assertNull(run(SavedPlans.read("upgrade-with-full-memory")).failure());
   }

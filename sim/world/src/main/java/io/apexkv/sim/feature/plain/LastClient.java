@@ -24,6 +24,9 @@ final class LastClient extends SimClient {
 
   private static final int MOST_ATTEMPTS = 5;
 
+  /** The first pause; each next one is twice as long. A node tries a full disk once a second. */
+  private static final long PAUSE_NANOS = 100_000_000;
+
   /** Keys that are read or deleted at once. */
   private static final int AT_ONCE = 8;
 
@@ -34,6 +37,7 @@ final class LastClient extends SimClient {
   private final ArrayDeque<SimRequest> waiting = new ArrayDeque<>();
   private long writes;
   private int unserved;
+  private int pausing;
 
   /** A client with a number of its own, from 0. */
   LastClient(
@@ -47,6 +51,11 @@ final class LastClient extends SimClient {
 
   @Override
   public void start() {}
+
+  @Override
+  public int pending() {
+    return super.pending() + pausing;
+  }
 
   @Override
   public void readAll() {
@@ -107,7 +116,13 @@ final class LastClient extends SimClient {
     reply.enter(journal, operation, request);
     if (!reply.served()) {
       if (attempt < MOST_ATTEMPTS) {
-        attempt(slot, request, attempt + 1);
+        pausing++;
+        world.after(
+            PAUSE_NANOS << (attempt - 1),
+            () -> {
+              pausing--;
+              attempt(slot, request, attempt + 1);
+            });
         return;
       }
       unserved += 1 + waiting.size();
