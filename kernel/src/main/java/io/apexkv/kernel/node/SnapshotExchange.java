@@ -63,6 +63,11 @@ final class SnapshotExchange implements TransferOwner {
   }
 
   @Override
+  public boolean isLogFull() {
+    return wal.isFull() || wal.usedBytes() >= wal.budgetBytes();
+  }
+
+  @Override
   public boolean isAtLevel2() {
     return wal.notes().isAtLevel2();
   }

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
  *
  * <p>Leaders repeat their offers, so a fetch may end at any time without a result. It goes on where
  * it was when its source is back, or was slow; whether that still leads does not matter. After a
- * long silence it gives way to another offer. Nothing of it outlives this process: without a header
+ * long silence it gives way to another offer, or to a full log. Nothing of it outlives this process: without a header
  * a file counts for nothing.
  */
 final class SnapshotFetch {
@@ -202,6 +202,12 @@ final class SnapshotFetch {
     }
     if (!isEnding && !owner.lacks(fetched.group(), fetched.index(), fetched.term())) {
       drop(); // some leader had the entries after all
+      return;
+    }
+    if (!isBusy(nowNanos) && receivedBytes < fetched.payloadBytes() && owner.isLogFull()) {
+      // Without room in the log this node can't vote, so no other leader might ever come.
+      traces.add(Trace.FETCH_ABANDONED, fetched.group(), source, receivedBytes);
+      drop();
       return;
     }
     if (!isEnding && receivedBytes == fetched.payloadBytes()) {

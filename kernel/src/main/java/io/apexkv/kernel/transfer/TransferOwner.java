@@ -25,6 +25,11 @@ public interface TransferOwner {
   /** Whether a replica here needs the state after an entry. */
   boolean lacks(long group, long index, long term);
 
+  /** Whether the log waits for snapshots. A group can't be saved while its file is reserved. */
+  default boolean isLogFull() {
+    return false;
+  }
+
   /** Whether this node's snapshots may have data of level 2. */
   boolean isAtLevel2();
 

@@ -119,8 +119,12 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
     return Math.min(STEP_BYTES, writer.capacityBytes() / 2 - writer.waitingBytes());
   }
 
-  /** Goes on as far as memory has room, a step at most. */
-  void walk() {
+  /**
+   * Goes on as far as memory has room, a step at most.
+   *
+   * @param isLogStuck whether the log can write nothing until snapshots give it room
+   */
+  void walk(boolean isLogStuck) {
     if (!hasSessions) {
       hasSessions = sessions.sweep(this);
       if (hasSessions) {
@@ -129,17 +133,17 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
     } else if (hasMore()) {
       isSwept = state.engine().sweep(sweepBytes());
     }
-    if (isSwept && !isEnded && isLogDurable()) {
+    if (isSwept && !isEnded && (isLogDurable() || isLogStuck)) {
       Check.that(items == begun.items(), "a sweep gives each item once", items);
       Check.that(itemBytes == begun.itemBytes(), "a sweep gives items as they were", itemBytes);
       isEnded = true;
-      writer.end(header(), whenDurable);
+      writer.end(isLogDurable() ? header() : header().fetched(), whenDurable);
     }
   }
 
   /**
-   * An entry may be applied before this node's disk has it. No header may count before it does:
-   * else the log could end before a snapshot.
+   * An entry may be applied before this node's disk has it. The header waits for that, unless
+   * the log waits for the header. Then it says, as a fetched one does, that the log may end earlier.
    */
   private boolean isLogDurable() {
     return state.durableIndex() >= begun.index();

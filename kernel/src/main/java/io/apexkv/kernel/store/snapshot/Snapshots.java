@@ -544,7 +544,7 @@ public final class Snapshots {
   }
 
   private void goOnSaving(SnapshotSave job, long nowNanos) {
-    job.walk();
+    job.walk(wal.isFull() && !wal.isWriting());
     boolean mayWrite = pace.allows(job.leftBytes()) || !job.mayChange();
     if (writer.canWrite() && mayWrite) {
       pace.used(writer.write());

@@ -96,6 +96,12 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aSnapshotDoesNotWaitForALogThatWaitsForIt() {
+    assertNull(run(SavedPlans.read("burst-fills-the-last-segment")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aParkedHoleStandsForItsEntry() {
     assertNull(run(SavedPlans.read("parked-hole")).failure());
   }
