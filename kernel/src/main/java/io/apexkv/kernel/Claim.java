@@ -65,16 +65,23 @@ public record Claim(
     return mine.isEmpty() ? other.objectionTo(this) : mine;
   }
 
+  private boolean bothKnowLineage(Claim other) {
+    return lineage() != 0 && other.lineage() != 0;
+  }
+
+  private boolean differsOnLineage(Claim other) {
+    return bothKnowLineage(other) && lineage() != other.lineage();
+  }
+
   private String objectionTo(Claim other) {
-    boolean bothKnow = lineage() != 0 && other.lineage() != 0;
-    if (bothKnow && lineage() != other.lineage()) {
+    if (differsOnLineage(other)) {
       return "nodes "
           + node
           + " and "
           + other.node
           + " belong to different clusters that have the same id";
     }
-    if (bothKnow
+    if (bothKnowLineage(other)
         && identity.incarnation() != other.identity.incarnation()
         && !identity.succeeds(other.identity, other.node)
         && !other.identity.succeeds(identity, node)) {
@@ -161,13 +168,12 @@ public record Claim(
    * not show that, because this server may have heard a stranger that it could not tell apart.
    */
   public boolean isWitnessOf(Claim other) {
-    boolean bothKnow = lineage() != 0 && other.lineage() != 0;
-    if (bothKnow && lineage() != other.lineage()) {
+    if (differsOnLineage(other)) {
       return false;
     }
     long heard = heard(other.node);
     return heard == 0
-        ? bothKnow || !differsOnDirectory(other)
+        ? bothKnowLineage(other) || !differsOnDirectory(other)
         : BootId.isOfSameDirectory(heard, other.bootId);
   }
 

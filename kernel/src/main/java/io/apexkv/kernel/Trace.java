@@ -77,7 +77,10 @@ public enum Trace {
   IN_DOUBT,
   /** The replica has all committed entries again: term, last index that it holds. */
   DOUBT_ENDED,
-  /** The source has replaced its snapshot, or is silent while the log is full: its node, bytes that had come. */
+  /**
+   * The source has replaced its snapshot, or is silent while the log is full: its node, bytes that
+   * had come.
+   */
   FETCH_ABANDONED,
   /** A leader begins to hand its group over: term, the target's node. */
   HANDS_OVER,

@@ -299,7 +299,8 @@ public final class Kernel implements Inputs {
     membership =
         new Membership(config, groups, wal, maps, gossip, rollbackGuard, levels, hosting, keeper);
     logDoubt = new LogDoubt(config, groups, wal, repairs, healing::refill);
-    parking = new Parking(config, clock, traces, groups, wal, snapshots, healing, repairs);
+    parking =
+        new Parking(config, clock, traces, groups, wal, snapshots, healing, repairs, diskKeeper);
     router =
         new PeerRouter(
             config,

@@ -10,6 +10,7 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
+import io.apexkv.kernel.store.snapshot.FileRoom;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.ParkedFiles;
@@ -41,6 +42,7 @@ final class Parking implements ParkedFiles.Listener {
   private final Snapshots snapshots;
   private final Healing healing;
   private final Repairs repairs;
+  private final FileRoom room;
   private final long pauseNanos;
   private final long pauseBytes;
 
@@ -57,7 +59,9 @@ final class Parking implements ParkedFiles.Listener {
       Wal wal,
       Snapshots snapshots,
       Healing healing,
-      Repairs repairs) {
+      Repairs repairs,
+      FileRoom room) {
+    this.room = room;
     this.clock = clock;
     this.traces = traces;
     this.groups = groups;
@@ -143,6 +147,16 @@ final class Parking implements ParkedFiles.Listener {
   public void parked(long group, long firstIndex, int count) {
     traces.add(Trace.ENTRIES_PARKED, group, firstIndex, count);
     lookAtNanos = clock.nowNanos();
+  }
+
+  /** With a full log the node can't vote, so these entries may never be committed otherwise. */
+  @Override
+  public void needs(long fileBytes, Runnable then) {
+    if (wal.isFull()) {
+      room.clear(fileBytes, then);
+    } else {
+      then.run();
+    }
   }
 
   @Override

@@ -23,8 +23,8 @@ import java.nio.ByteBuffer;
  *
  * <p>Leaders repeat their offers, so a fetch may end at any time without a result. It goes on where
  * it was when its source is back, or was slow; whether that still leads does not matter. After a
- * long silence it gives way to another offer, or to a full log. Nothing of it outlives this process: without a header
- * a file counts for nothing.
+ * long silence it gives way to another offer, or to a full log. Nothing of it outlives this
+ * process: without a header a file counts for nothing.
  */
 final class SnapshotFetch {
 

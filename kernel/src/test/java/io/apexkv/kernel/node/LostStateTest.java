@@ -125,7 +125,7 @@ final class LostStateTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"FLIPPED", "HEADER_FLIPPED"})
+  @EnumSource(names = {"FLIPPED", "HEADER_FLIPPED", "TRUNCATED"})
   void theOnlyVoterUsesItsOlderSnapshotOrItsWholeLog(SnapshotHarm harm) {
     MiniCluster cluster = MiniCluster.elected(1, 1, Configs.SMALL);
     MiniServer server = cluster.server(1);

@@ -342,7 +342,7 @@ public final class SnapshotFiles {
       return;
     }
     FileId file = files.get(from);
-    if (pair(group(file)).bytes[place(file)] < LEAST_BYTES) {
+    if (pair(group(file)).bytes[place(file)] < Sectors.BLOCK_BYTES) {
       pair(group(file)).bytes[place(file)] = UNKNOWN;
       readHeaders(files, from + 1, then);
       return;

@@ -19,7 +19,8 @@ import java.nio.ByteBuffer;
  * @param sessions open sessions
  * @param sessionBytes of all sessions, which come before the items
  * @param crc CRC32C of sessions and items, as they follow one another
- * @param isFetched whether this node's log may end before its index: another server made it, or the log had no room
+ * @param isFetched whether this node's log may end before its index: another server made it, or the
+ *     log had no room
  * @param configuration that holds at that index; {@link Configuration#FIRST} if no entry has set
  *     one
  * @param versionOffset how far the group's versions are above the indexes of their entries

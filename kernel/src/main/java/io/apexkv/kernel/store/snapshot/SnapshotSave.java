@@ -142,8 +142,8 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
   }
 
   /**
-   * An entry may be applied before this node's disk has it. The header waits for that, unless
-   * the log waits for the header. Then it says, as a fetched one does, that the log may end earlier.
+   * An entry may be applied before this node's disk has it. The header waits for that, unless the
+   * log waits for the header. Then it says, as a fetched one does, that the log may end earlier.
    */
   private boolean isLogDurable() {
     return state.durableIndex() >= begun.index();

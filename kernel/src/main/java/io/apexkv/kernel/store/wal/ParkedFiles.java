@@ -31,6 +31,11 @@ public final class ParkedFiles {
 
     /** The disk has no room for a file of this size. */
     void refused(long fileBytes);
+
+    /** A file of this size will be made by {@code then}, which may have to wait for its room. */
+    default void needs(long fileBytes, Runnable then) {
+      then.run();
+    }
   }
 
   private final Disk disk;
@@ -170,9 +175,7 @@ public final class ParkedFiles {
     }
     FileId file = ParkedHeader.file(draft.log().group, ++lastNumber);
     ParkedHeader header = draft.header(file, nextSequence++);
-    disk.create(
-        file,
-        header.fileBytes(),
+    Disk.Handler created =
         (status, buffer, length) -> {
           if (status == DiskStatus.NO_SPACE) {
             isWriting = false;
@@ -181,7 +184,8 @@ public final class ParkedFiles {
           } else if (succeeded(status, "creating", file, halt)) {
             reader.borrow(() -> writeEntries(draft, header, listener));
           }
-        });
+        };
+    listener.needs(header.fileBytes(), () -> disk.create(file, header.fileBytes(), created));
   }
 
   private void writeEntries(ParkedDraft draft, ParkedHeader header, Listener listener) {

@@ -59,6 +59,7 @@ public final class Oracles implements WorldObserver {
   /** What is known of one replica of a living process. */
   private static final class Replica {
     LogChain log = new LogChain();
+    final ReplacedEntries replaced = new ReplacedEntries();
     LastShown shown = new LastShown();
     long life;
     long id;
@@ -341,12 +342,18 @@ public final class Oracles implements WorldObserver {
     LogChain log = replica.log;
     long last = view.lastIndex();
     LogChain disk = durability.of(node.id(), view.group());
+    if (log.last() == 0 && node.wasDamaged()) {
+      disk = replica.replaced.orWritten(disk, last, view.termAt(last));
+    }
     long same = Math.min(last, log.last());
     while (same > 0 && !isSame(view, log, disk, same)) {
       same--;
     }
     if (same == last && same == log.last()) {
       return;
+    }
+    if (same < log.last()) {
+      replica.replaced.note(log);
     }
     log.truncate(same + 1);
     for (long index = same + 1; index <= last; index++) {

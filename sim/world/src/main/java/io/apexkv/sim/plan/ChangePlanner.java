@@ -21,6 +21,9 @@ final class ChangePlanner {
   /** So quick that the usual faults last long enough for a server to be taken for dead. */
   static final GossipTiming GOSSIP = GossipTiming.every(50 * MILLI);
 
+  private static final List<FaultKind> LOSSES =
+      List.of(FaultKind.DESTROY, FaultKind.REPLACE, FaultKind.WIPE);
+
   private enum Beginning {
     /** One founder becomes three servers. */
     GROWTH,
@@ -30,7 +33,7 @@ final class ChangePlanner {
     SLEEP,
     /** Servers drop replicas, and get those groups again. */
     RETURN,
-    /** A server dies for good. */
+    /** Servers die for good, one after another and each in another way. */
     LOSS,
     /** One server joins. */
     NEWCOMER,
@@ -61,7 +64,9 @@ final class ChangePlanner {
     this.usual = usual;
     this.safetyNanos = safetyNanos;
     boolean mayLose = Exclusions.allowDeathsForGood(recipe);
-    Beginning drawn = Beginning.values()[below(Beginning.values().length - 1)];
+    int stories = Beginning.values().length - 1;
+    int story = below(stories + 2); // losses are three times as likely
+    Beginning drawn = story < stories ? Beginning.values()[story] : Beginning.LOSS;
     if (recipe.has(Ingredient.LOST_MAJORITY)) {
       beginning = Beginning.DISASTER;
     } else {
@@ -88,6 +93,9 @@ final class ChangePlanner {
       wish(FaultKind.DEAD_AFTER, 0, 300 + below(2000));
     }
     begin();
+    if (hasZones) {
+      wish(FaultKind.ZONE, member(), 1 + below(ZONES));
+    }
     for (int left = below(5); left > 0; left--) {
       changeAtRandom();
     }
@@ -141,7 +149,12 @@ final class ChangePlanner {
           setCopies(3);
         }
       }
-      case LOSS -> lose();
+      case LOSS -> {
+        int first = below(LOSSES.size());
+        for (int i = 0; i < LOSSES.size(); i++) {
+          lose(LOSSES.get((first + i) % LOSSES.size()));
+        }
+      }
       case DISASTER -> loseMajority();
       case NEWCOMER -> {}
     }
@@ -151,7 +164,7 @@ final class ChangePlanner {
     switch (below(6)) {
       case 0 -> join();
       case 1 -> leave(member());
-      case 2 -> lose();
+      case 2 -> lose(LOSSES.get(below(LOSSES.size())));
       case 3 -> setCopies(hasLosses ? 3 + below(3) : 1 + below(5));
       case 4 -> wish(FaultKind.WEIGHT, member(), 50 + below(400));
       default -> {
@@ -183,12 +196,11 @@ final class ChangePlanner {
     }
   }
 
-  private void lose() {
+  private void lose(FaultKind kind) {
     if (!hasLosses || members.size() < 3 || nodes == MOST_NODES) {
       return;
     }
     int node = members.remove(/* index */ below(members.size()));
-    FaultKind kind = List.of(FaultKind.DESTROY, FaultKind.REPLACE, FaultKind.WIPE).get(below(3));
     wish(kind, node, 0);
     if (kind == FaultKind.WIPE) {
       members.add(++nodes);

@@ -102,6 +102,18 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aFullLogParksInTheRoomOfIdleSnapshots() {
+    assertNull(run(SavedPlans.read("no-room-to-vote")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void entriesComeBackIfDamageTakesTheirTruncation() {
+    assertNull(run(SavedPlans.read("truncation-is-damaged")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aParkedHoleStandsForItsEntry() {
     assertNull(run(SavedPlans.read("parked-hole")).failure());
   }
