@@ -206,6 +206,7 @@ public final class DataDirectory implements Closeable {
     }
     JoinFiles.refuseIfInterrupted(path);
     FoundingFile.refuseIfUnfinished(path);
+    SuperblockPaths.refuseIfLost(path);
     boolean isFormatted = SuperblockPaths.existIn(path);
     if (!isFormatted && Files.exists(path.resolve(FileNames.of(SnapshotFiles.file(1, 0))))) {
       throw new StartRefused(

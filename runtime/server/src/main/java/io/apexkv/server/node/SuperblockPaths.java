@@ -1,6 +1,7 @@
 package io.apexkv.server.node;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFile;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
@@ -20,6 +21,28 @@ public final class SuperblockPaths {
   public static boolean existIn(Path directory) {
     return Superblock.FILES.stream()
         .anyMatch(file -> Files.exists(directory.resolve(FileNames.of(file))));
+  }
+
+  /**
+   * Only a node writes a log, so a directory with a log and without a superblock is damaged.
+   *
+   * @throws StartRefused if it is such a directory
+   */
+  public static void refuseIfLost(Path directory) throws StartRefused {
+    if (!existIn(directory) && hasLog(directory)) {
+      throw new StartRefused(
+          "'" + directory + "' is damaged: it holds a log, but has lost its superblock.",
+          Damage.ADVICE);
+    }
+  }
+
+  private static boolean hasLog(Path directory) {
+    try {
+      return FileNames.sizes(directory).keySet().stream()
+          .anyMatch(file -> file.kind() == FileId.Kind.WAL);
+    } catch (IOException noDirectory) {
+      return false;
+    }
   }
 
   /**

@@ -64,6 +64,7 @@ public final class StoppedFiles implements FileImage, Closeable {
   /** The same with an opener: a test plays a device that can't read everything. */
   static StoppedFiles open(Path directory, Opener opener) throws StartRefused, IOException {
     JoinFiles.refuseIfInterrupted(directory);
+    SuperblockPaths.refuseIfLost(directory);
     if (!SuperblockPaths.existIn(directory)) {
       throw new StartRefused(
           "'"

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
+import io.apexkv.server.offline.StoppedFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -78,6 +79,14 @@ class StartTest {
     try (var entries = Files.list(directory)) {
       assertEquals(List.of(), entries.toList());
     }
+  }
+
+  @Test
+  void aLogWithoutASuperblockIsCalledDamaged() throws IOException {
+    Files.createDirectories(directory);
+    Files.createFile(directory.resolve("wal-0000000000000002"));
+    refused(() -> open(1), "has lost its superblock", "apex server replace");
+    refused(() -> StoppedFiles.open(directory).close(), "has lost its superblock");
   }
 
   @Test
