@@ -175,7 +175,7 @@ final class NodeScrape {
         told.logBudgetBytes());
     gauge(
         "disk_full",
-        "1 if the disk has no room for the log.",
+        "1 if the disk has no room for the log or for the next snapshot.",
         ClusterSurvey.isDiskFull(told) ? 1 : 0);
   }
 

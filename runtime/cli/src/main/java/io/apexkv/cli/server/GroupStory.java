@@ -51,7 +51,7 @@ record GroupStory(
             () -> sentences.add("Group " + said.group() + " has no leader. " + whyNoLeader()));
     trouble(sentences, GroupReport.STALLED, "no memory for the next entry; give more --memory");
     trouble(sentences, GroupReport.LOADING, "a snapshot is being loaded");
-    trouble(sentences, GroupReport.DISK_FULL, "the disk is full; make room");
+    trouble(sentences, GroupReport.DISK_FULL, "the disk is full; delete keys, or make room");
     trouble(sentences, GroupReport.DISK_HANGS, "the disk hangs");
     if (!damaged.isEmpty() && said.leader().isPresent()) {
       sentences.add("On " + Amounts.numbered("server", damaged) + ": a damage is being repaired.");

@@ -62,7 +62,8 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
           (fullDisks.size() == 1 ? "the disk of " : "the disks of ")
               + Amounts.numbered("node", fullDisks)
               + (fullDisks.size() == 1 ? " is" : " are")
-              + " full: delete other files there, or make it larger; no restart is needed");
+              + " full: delete keys, or make room outside the data directory; no restart is"
+              + " needed");
     }
     for (NodeView node : view.nodes()) {
       String trouble = trouble(node);
@@ -234,7 +235,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
               + Amounts.bytes(told.logBytes())
               + " of its log and holds writes back at "
               + Amounts.bytes(told.logBudgetBytes())
-              + " (--log-budget)");
+              + " (--log-budget, or less on a small disk)");
     }
     return remarks;
   }

@@ -241,7 +241,8 @@ class StatusTableTest {
     }
     List<String> lines = print(withFullDisks(2, 3), WIDE);
     assertTrue(
-        lines.getLast().startsWith("the disks of nodes 2 and 3 are full: "), lines::toString);
+        lines.getLast().startsWith("the disks of nodes 2 and 3 are full: delete keys"),
+        lines::toString);
 
     ClusterView one = withFullDisks(3);
     assertFalse(one.health().isHealthy());
