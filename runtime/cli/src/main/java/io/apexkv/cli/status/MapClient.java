@@ -88,9 +88,6 @@ public final class MapClient {
 
   private void requireOwn(String address, NodeConnection node) throws IOException {
     NodeOrigin origin = NodeOrigin.of(address, node.describe(), node.map().map());
-    if (own != null && own.precedes(origin) && origin.isSure()) {
-      own = origin; // the level may have risen meanwhile
-    }
     if (own != null && own.differsFrom(origin)) {
       throw new IOException("a node of another cluster answers there");
     }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Which cluster a node is of, for commands that talk to several nodes. Unlike for a client, a
@@ -22,24 +22,31 @@ public final class NodeOrigin {
   private final ClusterDescription told;
   private final ToldIdentity identity;
 
-  /** Asked only if the incarnations differ; 0 if it is not known. */
-  private final LongSupplier lineage;
+  private final ToLongFunction<String> lineageAt;
 
-  private NodeOrigin(String address, ClusterDescription told, LongSupplier lineage) {
+  /** 0 while it is not known. */
+  private long lineage;
+
+  /**
+   * @param lineageAt asks an address; 0 if no lineage is known there
+   */
+  NodeOrigin(
+      String address, ClusterDescription told, long lineage, ToLongFunction<String> lineageAt) {
     this.address = address;
     this.told = told;
     this.identity = ToldIdentity.of(told);
     this.lineage = lineage;
+    this.lineageAt = lineageAt;
   }
 
   /** That of a node which has described itself. */
   public static NodeOrigin of(String address, ClusterDescription told) {
-    return new NodeOrigin(address, told, () -> askForLineage(address));
+    return new NodeOrigin(address, told, 0, NodeOrigin::askForLineage);
   }
 
   /** That of a node which has also told its map. */
   public static NodeOrigin of(String address, ClusterDescription told, ClusterMap map) {
-    return new NodeOrigin(address, told, () -> map.identity().lineage());
+    return new NodeOrigin(address, told, map.identity().lineage(), NodeOrigin::askForLineage);
   }
 
   private static long askForLineage(String address) {
@@ -58,13 +65,16 @@ public final class NodeOrigin {
     if (identity.agreesWith(other.identity)) {
       return false;
     }
-    long own = hasIdOf(other) ? lineage.getAsLong() : 0;
-    return own == 0 || own != other.lineage.getAsLong();
+    long own = hasIdOf(other) ? lineage() : 0;
+    return own == 0 || own != other.lineage();
   }
 
-  /** Whether the same address told this before, when its cluster had no incarnation yet. */
-  public boolean precedes(NodeOrigin later) {
-    return address.equals(later.address) && identity.incarnation() == 0 && hasIdOf(later);
+  /** A node that had none is asked again, because its cluster gets one when the level rises. */
+  private long lineage() {
+    if (lineage == 0) {
+      lineage = lineageAt.applyAsLong(address);
+    }
+    return lineage;
   }
 
   private boolean hasIdOf(NodeOrigin other) {

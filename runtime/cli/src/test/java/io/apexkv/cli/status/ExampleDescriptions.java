@@ -20,17 +20,27 @@ public final class ExampleDescriptions {
   }
 
   static ClusterDescription of(int node, List<GroupStatus> groups, String diskMode, long logBytes) {
-    return of(node, groups, diskMode, logBytes, new NodeMetrics(10, 20, 30, 40));
+    return of(node, groups, diskMode, logBytes, new NodeMetrics(10, 20, 30, 40), 0);
+  }
+
+  /** Node 1 in an incarnation of its cluster. */
+  static ClusterDescription in(long incarnation, List<GroupStatus> groups) {
+    return of(1, groups, "O_DIRECT", 0, new NodeMetrics(0, 0, 0, 0), incarnation);
   }
 
   /** Node 1, which leads, after many GETs and as many PUTs. */
   static ClusterDescription busy(long requests) {
     List<GroupStatus> groups = List.of(group(1, Role.LEADER, 1, 4));
-    return of(1, groups, "O_DIRECT", 0, new NodeMetrics(requests, requests, 0, 0));
+    return of(1, groups, "O_DIRECT", 0, new NodeMetrics(requests, requests, 0, 0), 0);
   }
 
   private static ClusterDescription of(
-      int node, List<GroupStatus> groups, String diskMode, long logBytes, NodeMetrics metrics) {
+      int node,
+      List<GroupStatus> groups,
+      String diskMode,
+      long logBytes,
+      NodeMetrics metrics,
+      long incarnation) {
     return new ClusterDescription(
         State.SERVING,
         ClusterDescription.Durability.DURABLE,
@@ -44,7 +54,7 @@ public final class ExampleDescriptions {
         logBytes / 2,
         metrics,
         diskMode,
-        Placement.dealt(1),
+        new Placement(new long[] {1}, incarnation),
         List.of(
             new Member(1, "127.0.0.1:7001"),
             new Member(2, "127.0.0.1:7002"),
