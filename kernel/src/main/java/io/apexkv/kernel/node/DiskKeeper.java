@@ -24,10 +24,15 @@ import java.util.function.Supplier;
  * clears room for new snapshot files. It makes or deletes one file at a time.
  */
 final class DiskKeeper implements FileRoom {
-  /** The data is measured so often; in every flush if it may outgrow the disk sooner. */
+  /** The data is measured so often, and sooner if it may outgrow the disk. */
   private static final long MEASURE_NANOS = 20_000_000;
 
+  /** With less room for values, each flush fits the plan to the files. */
   private static final long FAR_FROM_FULL_BYTES = 256L << 20;
+
+  /** It measures again when the applied entries are this part of the distance to a full disk. */
+  private static final int PARTS_OF_ROOM = 16;
+
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   /** A node that has written less has next to no data to keep room for. */
@@ -59,6 +64,9 @@ final class DiskKeeper implements FileRoom {
   private long ballastAtNanos = Long.MIN_VALUE;
   private boolean isBusy;
 
+  /** Bytes of work since the last measurement. The data has grown by no more than that. */
+  private long unmeasuredBytes;
+
   /** Whether the log may hold more data than is applied since the boot. */
   private boolean isReplaying = true;
 
@@ -87,6 +95,11 @@ final class DiskKeeper implements FileRoom {
     limitLog();
   }
 
+  /** Entries were applied; the bytes may include answers. */
+  void applied(int bytes) {
+    unmeasuredBytes += bytes;
+  }
+
   /** Part of every flush, after entries were applied. */
   void flush(long newNowNanos) {
     nowNanos = newNowNanos;
@@ -94,10 +107,9 @@ final class DiskKeeper implements FileRoom {
     if (!space.isKnown() || (!isDue && life.isRecovered())) {
       return;
     }
-    measureAtNanos = nowNanos + MEASURE_NANOS;
-    if (nowNanos >= sessionsAtNanos) {
-      sessionsAtNanos = nowNanos + electionTimeoutNanos;
-      snapshots.measureSessions();
+    boolean mayHaveGrown = unmeasuredBytes > Math.abs(plan.valueRoomBytes()) / PARTS_OF_ROOM;
+    if (nowNanos >= measureAtNanos || mayHaveGrown || !life.isRecovered()) {
+      measure();
     }
     divide();
     isReplaying = isReplaying && (!life.isRecovered() || mayReplay());
@@ -109,8 +121,18 @@ final class DiskKeeper implements FileRoom {
     }
   }
 
-  private void divide() {
+  /** This looks at all groups. */
+  private void measure() {
+    measureAtNanos = nowNanos + MEASURE_NANOS;
+    unmeasuredBytes = 0;
+    if (nowNanos >= sessionsAtNanos) {
+      sessionsAtNanos = nowNanos + electionTimeoutNanos;
+      snapshots.measureSessions();
+    }
     snapshots.measure();
+  }
+
+  private void divide() {
     long otherBytes = space.bytes() - logBytes() - heldBytes();
     long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
     long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
@@ -211,6 +233,7 @@ final class DiskKeeper implements FileRoom {
     if (!space.isKnown()) {
       return Long.MAX_VALUE;
     }
+    snapshots.measure();
     divide();
     long spareBytes = plan.restBytes() - Math.max(logBytes(), plan.leastLogBytes());
     long plannedBytes =

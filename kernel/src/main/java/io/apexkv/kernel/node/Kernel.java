@@ -524,6 +524,7 @@ public final class Kernel implements Inputs {
     if (replicaReads.release()) {
       usedBytes += appliers.round(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
     }
+    diskKeeper.applied(usedBytes);
     watches.flush();
     maps.refresh();
     serveIfReady();

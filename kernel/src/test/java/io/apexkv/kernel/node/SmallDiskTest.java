@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.store.EngineFactory;
+import io.apexkv.kernel.store.ForwardingEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +82,44 @@ final class SmallDiskTest {
     assertTrue(put(0).startsWith(FULL));
     delete(keys - keys / 4, keys);
     overwrite(keys / 2, 200);
+  }
+
+  @Test
+  void aBurstOutgrowsTheDiskByNoMoreThanSingleWritesDo() {
+    only.diskBytes = DISK_BYTES;
+    int keys = fill();
+    delete(keys - 40, keys);
+    for (int key = keys - 40; key < keys + 60; key++) {
+      client.put("k" + key, VALUE);
+    }
+    int stored = 0;
+    for (int i = 0; i < 100; i++) {
+      stored += client.text().equals("OK") ? 1 : 0;
+    }
+    assertTrue(stored > 0 && stored <= 41, stored + " values");
+  }
+
+  @Test
+  void theDataIsNotMeasuredInEachFlush() {
+    int[] looks = new int[1];
+    EngineFactory counting =
+        (group, slabs, maxValueBytes, seed) ->
+            new ForwardingEngine(EngineFactory.MEMORY.create(group, slabs, maxValueBytes, seed)) {
+              @Override
+              public long bytes() {
+                looks[0] += group == 2 ? 1 : 0;
+                return super.bytes();
+              }
+            };
+    cluster = new MiniCluster(1, 2, LIMITS, counting);
+    cluster.server(1).diskBytes = 100 << 20;
+    client = connect();
+    long beganNanos = cluster.now;
+    looks[0] = 0;
+    while (cluster.now < beganNanos + 200 * MiniCluster.MILLI) {
+      client.write(cluster.keyOf(1, "k"), "v");
+    }
+    assertTrue(looks[0] <= 12, looks[0] + " looks in 200 flushes");
   }
 
   @Test
