@@ -192,7 +192,7 @@ final class LogRecovery implements RecoverySink {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
-      if (view.firstIndex() > 1 && snapshots.newest(view.group()) == null && !view.isStateLost()) {
+      if (needsSnapshot(view) && snapshots.newest(view.group()) == null && !view.isStateLost()) {
         lostBeginning(view.group(), view.firstIndex());
       }
     }
@@ -201,6 +201,12 @@ final class LogRecovery implements RecoverySink {
       healing.refill(); // no peer has the log of the local group
     }
     owner.recovered(bootCounter, entries);
+  }
+
+  /** The log of a restored group is empty until a boot has found its snapshot. */
+  private boolean needsSnapshot(GroupView view) {
+    boolean isFirst = view.replica() == config.firstReplica(view.group());
+    return view.firstIndex() > 1 || (isFirst && wal.notes().wasRestored(view.group()));
   }
 
   private void recovered(SnapshotHeader newest) {

@@ -132,6 +132,15 @@ final class Recovery {
         damage("the superblock has a row of group " + row.group() + " of " + config.groups());
         return;
       }
+      if (lacksSnapshotOfOldRestore(found, row)) {
+        halt.halt(
+            HaltReason.DAMAGE,
+            "the restored snapshot of group "
+                + row.group()
+                + " is missing or damaged; this node has never run, so restore its directory"
+                + " again");
+        return;
+      }
       GroupLog group = replay.groups()[place];
       group.mergeHardState(row.term(), row.votedFor());
       group.life = row.life();
@@ -142,6 +151,14 @@ final class Recovery {
     }
     LongConsumer start = segment -> readBatches(found.withLog(log.from(segment)));
     new StartScan(window, sectors, log, replay.groups(), start).goOn();
+  }
+
+  /** Only a restore writes terms before the first boot. Below level 2, no flag remembers it. */
+  private boolean lacksSnapshotOfOldRestore(Superblock found, Superblock.HardState row) {
+    return found.bootCounter() == 0
+        && !found.has(Superblock.AT_LEVEL_2)
+        && row.term() > 0
+        && replay.sink().coveredIndex(row.group()) == 0;
   }
 
   private void readBatches(Superblock found) {

@@ -124,6 +124,12 @@ public record Superblock(
   /** A flag: the local group may lack writes that it had acknowledged, until it is refilled. */
   public static final int LOST_COPIES = 512;
 
+  /** A flag: a restore has written a snapshot of each partition, so no log has its beginning. */
+  private static final int RESTORED = 1024;
+
+  /** A flag: the same holds for group 0 and the local group. */
+  private static final int RESTORED_KEYSPACES = 2048;
+
   /** A flag: the second file was there when this copy was written. */
   static final int IN_TWO_FILES = 128;
 
@@ -187,6 +193,23 @@ public record Superblock(
   /** The same for a server that joins a cluster. */
   public static Superblock joined(ClusterId cluster, int node, int groups) {
     return formatted(cluster, node, groups).with(JOINED);
+  }
+
+  /**
+   * The same for a directory that a restore makes.
+   *
+   * @param rows of the groups that get a snapshot
+   */
+  public static Superblock restored(ClusterId cluster, int node, int groups, List<HardState> rows) {
+    boolean hasKeyspaces = rows.getLast().group() == Config.LOCAL_GROUP;
+    return formatted(cluster, node, groups)
+        .withHardStates(rows)
+        .with(AT_LEVEL_2 | RESTORED | (hasKeyspaces ? RESTORED_KEYSPACES : 0));
+  }
+
+  /** Whether this server's first replica of a group began with a snapshot. */
+  boolean wasRestored(long group) {
+    return has(Config.isPartition(group) ? RESTORED : RESTORED_KEYSPACES);
   }
 
   /** The lowest version of the format that has all of this content. */
@@ -261,8 +284,8 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    return with(
-        newBootCounter, doubt | unsafe | (flags & (LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2)));
+    int kept = LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
+    return with(newBootCounter, doubt | unsafe | (flags & kept));
   }
 
   /** Whether a flag is set. */

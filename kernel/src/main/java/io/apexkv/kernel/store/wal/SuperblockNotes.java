@@ -196,6 +196,11 @@ public final class SuperblockNotes {
     store.write(store.current().without(Superblock.IN_DOUBT));
   }
 
+  /** Whether this server's first replica of a group began with the snapshot of a restore. */
+  public boolean wasRestored(long group) {
+    return store.current().wasRestored(group);
+  }
+
   /** Whether the local group may lack writes that it had acknowledged. */
   public boolean hasLostCopies() {
     return store.current().has(Superblock.LOST_COPIES);

@@ -83,10 +83,7 @@ public final class Restore {
     }
     // Terms never go down in a log, so elections go on from the term of the snapshot.
     List<Superblock.HardState> terms = snapshots().stream().map(this::hardState).toList();
-    Superblock first =
-        Superblock.formatted(cluster, node, backup.header().groups())
-            .withHardStates(terms)
-            .with(Superblock.AT_LEVEL_2);
+    Superblock first = Superblock.restored(cluster, node, backup.header().groups(), terms);
     DataDirectory.format(directory, first, () -> writeAll(directory, Sectors.ofLog(cluster, node)));
   }
 
