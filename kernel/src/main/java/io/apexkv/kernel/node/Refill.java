@@ -33,6 +33,9 @@ import java.util.Objects;
  * <p>What is left must go, because it may hold values whose tombstones are forgotten. A write that
  * this server had acknowledged may still be collecting its quorum, but not in a new epoch. After a
  * crash all steps begin again.
+ *
+ * <p>A keyspace with R or W of 1 has too few other copies. The local group notes it as lost, so
+ * this server stays away for it alone, and the damage stays open until the keyspace is dropped.
  */
 final class Refill implements PeerReceiver {
 
@@ -65,6 +68,9 @@ final class Refill implements PeerReceiver {
 
   private long stepAtNanos = TimerQueue.NONE;
   private long hopedNanos;
+
+  /** Whether the damage is reported as open, although there is no step. */
+  private boolean awaitsOperator;
 
   Refill(
       Config config,
@@ -112,12 +118,18 @@ final class Refill implements PeerReceiver {
   }
 
   void flush(long nowNanos) {
+    if (step == Step.NONE) {
+      reportLostKeyspaces();
+    }
     if (nowNanos < stepAtNanos) {
       return;
     }
     stepAtNanos = nowNanos + config.timing().heartbeatNanos();
     boolean isPossible =
-        maps.version() > 0 && !maps.isReplaying() && node().canRefill(lastKeyspace);
+        maps.version() > 0
+            && !maps.isReplaying()
+            && !(step == Step.WAITS && node().isRefillInVain())
+            && node().canRefill(lastKeyspace);
     if (isPossible) {
       hopedNanos = nowNanos;
     } else if (nowNanos - hopedNanos
@@ -126,6 +138,7 @@ final class Refill implements PeerReceiver {
     }
     if (step == Step.WAITS && isPossible && epochs.await(nowNanos, life.bootId())) {
       lastKeyspace = maps.map().keyspaces().highest();
+      node().willBeEmptied(lastKeyspace);
       step = Step.EMPTIES;
     }
     if (step == Step.EMPTIES && wal.notes().saveLostCopies(true) && isEmptied(nowNanos)) {
@@ -138,6 +151,23 @@ final class Refill implements PeerReceiver {
       step = Step.NONE;
       stepAtNanos = TimerQueue.NONE;
       node().endRefill();
+      report(node().hasLostKeyspace());
+    }
+  }
+
+  private void reportLostKeyspaces() {
+    QuorumNode node = keyspaces.node();
+    if (node != null && node.hasLostKeyspace() != awaitsOperator && !maps.isReplaying()) {
+      report(node.hasLostKeyspace());
+    }
+  }
+
+  private void report(boolean isAnyLost) {
+    awaitsOperator = isAnyLost;
+    if (isAnyLost) {
+      repairs.found(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP, null, 0);
+      repairs.stuck(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP);
+    } else {
       repairs.repaired(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP);
     }
   }

@@ -119,7 +119,7 @@ final class Copies {
     int keyspace = StoredKey.keyspace(buffer, RegisterOp.key(op));
     Note note = registers.note(keyspace);
     CopyAnswer atOnce;
-    if (!registers.counts() || !copyMap.placed().containsKey(keyspace)) {
+    if (!registers.counts(keyspace) || !copyMap.placed().containsKey(keyspace)) {
       atOnce = CopyAnswer.NOT_READY;
     } else if (kind.isRead()) {
       atOnce = read(server, id, note, buffer, op);

@@ -30,6 +30,9 @@ final class Inventory {
   /** The last note in the log. */
   private long lastIndex;
 
+  /** During a refill: this server has lost what it had of the keyspaces up to this id. */
+  private int lostUpTo;
+
   Inventory(
       Config config,
       KernelClock clock,
@@ -56,7 +59,8 @@ final class Inventory {
     }
     ServerRow self = copyMap.map().server(config.node());
     for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
-      Note note = new Note(keyspace.epoch(), keyspace.horizons(), self == null || !self.isMember());
+      boolean isLeaving = self == null || !self.isMember();
+      Note note = new Note(keyspace.epoch(), keyspace.horizons(), isLeaving, isLost(keyspace.id()));
       Shelf shelf = registers.shelf(keyspace.id());
       boolean isNews =
           shelf == null || (shelf.noteVersion < mapVersion && !shelf.note.equals(note));
@@ -65,6 +69,16 @@ final class Inventory {
         lastIndex = Math.max(lastIndex, log.append(scratch, 0));
       }
     }
+  }
+
+  private boolean isLost(int keyspace) {
+    PreferenceLists lists = copyMap.placed().get(keyspace);
+    return registers.note(keyspace).isLost()
+        || (keyspace <= lostUpTo && lists != null && lists.isBeyondRefill());
+  }
+
+  void setLostUpTo(int keyspace) {
+    lostUpTo = keyspace;
   }
 
   /** The highest {@link Shelf#newestTime} of the keyspaces that this server serves. */
@@ -91,7 +105,7 @@ final class Inventory {
     for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
       PreferenceLists lists = copyMap.placed().get(keyspace.id());
       Shelf shelf = registers.shelf(keyspace.id());
-      if (lists != null && shelf != null && registers.counts()) {
+      if (lists != null && shelf != null && registers.counts(keyspace.id())) {
         holdings.add(holding(lists, shelf, withDigests));
       }
     }

@@ -96,7 +96,7 @@ final class Lister {
 
   /** Null until there is a window for the question. */
   private Listing.@Nullable Answer list(Listing.Question question) {
-    if (!registers.counts()
+    if (!registers.counts(question.keyspace())
         || !copyMap.placed().containsKey(question.keyspace())
         || registers.note(question.keyspace()).epoch() != question.epoch()) {
       return new Listing.Answer(question.id(), false, KeyRange.NO_BOUND, List.of());

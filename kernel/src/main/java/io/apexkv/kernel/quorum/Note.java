@@ -11,12 +11,15 @@ import java.nio.ByteBuffer;
  *
  * @param epoch the server refuses operations of all others
  * @param isLeaving it takes no hints
+ * @param isLost it has lost its copies, and no others can vouch for them. It stays away for good
  */
-record Note(int epoch, Horizons horizons, boolean isLeaving) {
+record Note(int epoch, Horizons horizons, boolean isLeaving, boolean isLost) {
   /** Of a server that does not serve the keyspace. */
-  static final Note NONE = new Note(0, Horizons.NONE, false);
+  static final Note NONE = new Note(0, Horizons.NONE, false, false);
 
   private static final int BYTES = 29;
+  private static final int LEAVING = 1;
+  private static final int LOST = 2;
 
   /** Why a server with this note refuses an operation on a key; null if it does not. */
   @Nullable
@@ -47,7 +50,8 @@ record Note(int epoch, Horizons horizons, boolean isLeaving) {
     StoredKey.putPrefix(buffer, RegisterOp.key(0), keyspace, StoredKey.NOTE, 0);
     int at = RegisterOp.headBytes(buffer, 0);
     buffer.putInt(at, epoch).putLong(at + 4, horizons.sealed()).putLong(at + 12, horizons.closed());
-    buffer.putLong(at + 20, horizons.forgotten()).put(at + 28, (byte) (isLeaving ? 1 : 0));
+    buffer.putLong(at + 20, horizons.forgotten());
+    buffer.put(at + 28, (byte) ((isLeaving ? LEAVING : 0) | (isLost ? LOST : 0)));
   }
 
   /** Reads a stored value, which begins with an origin. */
@@ -55,6 +59,7 @@ record Note(int epoch, Horizons horizons, boolean isLeaving) {
     int at = value + RegisterOp.ORIGIN_BYTES;
     Horizons horizons =
         new Horizons(buffer.getLong(at + 4), buffer.getLong(at + 12), buffer.getLong(at + 20));
-    return new Note(buffer.getInt(at), horizons, buffer.get(at + 28) != 0);
+    int flags = buffer.get(at + 28);
+    return new Note(buffer.getInt(at), horizons, (flags & LEAVING) != 0, (flags & LOST) != 0);
   }
 }

@@ -56,6 +56,12 @@ final class PreferenceLists {
     return later.epoch() == keyspace.epoch() && laterServers.equals(servers);
   }
 
+  /** Whether this server holds copies that the others could never give back: R or W is 1. */
+  boolean isBeyondRefill() {
+    return (held & ~coming) != 0
+        && QuorumRule.sourcesOfRefill(keyspace.settings()) >= keyspace.settings().copies();
+  }
+
   private long setOf(List<Integer> ids) {
     long set = 0;
     for (int id : ids) {

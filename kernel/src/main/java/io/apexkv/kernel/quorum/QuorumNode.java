@@ -62,6 +62,9 @@ public final class QuorumNode {
   /** Whether a server may have come or gone since the last flush. */
   private boolean hasNews;
 
+  /** As of the last tick. */
+  private boolean hasLostKeyspace;
+
   /**
    * A node whose registers are empty.
    *
@@ -156,14 +159,44 @@ public final class QuorumNode {
     reportAtNanos = clock.nowNanos();
   }
 
-  /** Whether enough other copies answer, in all keyspaces up to an id. */
-  public boolean canRefill(int lastKeyspace) {
-    return areAll(lastKeyspace, antiEntropy::canRefill);
+  /** Whether no keyspace could be served after a refill, so that it would only destroy. */
+  public boolean isRefillInVain() {
+    return copyMap.placed().size() > 0
+        && areAll(Integer.MAX_VALUE, PreferenceLists::isBeyondRefill);
   }
 
-  /** Whether it has taken all from enough of them, in the present epochs. */
+  /** Whether enough other copies answer, in all keyspaces up to an id that have so many. */
+  public boolean canRefill(int lastKeyspace) {
+    return areAll(lastKeyspace, lists -> lists.isBeyondRefill() || antiEntropy.canRefill(lists));
+  }
+
+  /** The registers will be emptied. Keyspaces with higher ids came after the loss. */
+  public void willBeEmptied(int lastKeyspace) {
+    inventory.setLostUpTo(lastKeyspace);
+  }
+
+  /** Whether it has taken all from enough copies in the present epochs, or noted that it can't. */
   public boolean isRefilled(int lastKeyspace) {
-    return areAll(lastKeyspace, antiEntropy::isRefilled);
+    return areAll(
+        lastKeyspace,
+        lists -> lists.isBeyondRefill() ? isLost(lists) : antiEntropy.isRefilled(lists));
+  }
+
+  /** Whether a keyspace waits for an operator, because its copies here are lost for good. */
+  public boolean hasLostKeyspace() {
+    return hasLostKeyspace;
+  }
+
+  private void findLostKeyspaces() {
+    hasLostKeyspace = false;
+    LongMap<PreferenceLists> all = copyMap.placed();
+    for (int i = all.first(); i >= 0; i = all.next(i)) {
+      hasLostKeyspace |= isLost(all.valueAt(i));
+    }
+  }
+
+  private boolean isLost(PreferenceLists lists) {
+    return registers.note(lists.keyspace.id()).isLost();
   }
 
   private boolean areAll(int lastKeyspace, Predicate<PreferenceLists> test) {
@@ -178,6 +211,8 @@ public final class QuorumNode {
 
   public void endRefill() {
     registers.setRefilling(false);
+    inventory.setLostUpTo(0);
+    findLostKeyspaces();
     reportAtNanos = clock.nowNanos();
   }
 
@@ -359,6 +394,7 @@ public final class QuorumNode {
         clock.nowNanos()
             + (isIdle ? config.timing().electionTimeoutNanos() : config.timing().heartbeatNanos());
     inventory.note(mapVersion);
+    findLostKeyspaces();
     stamps.see(inventory.newestTime()); // it may have been too far ahead when it was stored
     if (clock.nowNanos() >= reportAtNanos && !isIdle) {
       reportAtNanos =

@@ -92,22 +92,27 @@ final class Registers {
     isRefilling = refills;
   }
 
-  /** Whether others may rely on what is here. If not, this server is away for them. */
-  boolean counts() {
-    return isReady.getAsBoolean() && !isRefilling;
+  /** Whether others may rely on a keyspace here. If not, this server is away for them. */
+  boolean counts(int keyspace) {
+    return !note(keyspace).isLost() && isReady.getAsBoolean() && !isRefilling;
   }
 
   /** A keyspace's shelf, if it has one and this server {@link #counts}; else null. */
   @Nullable
   Shelf served(int keyspace) {
-    return counts() ? shelf(keyspace) : null;
+    return counts(keyspace) ? shelf(keyspace) : null;
   }
 
-  /** The shelf for this server's own work: if the log is ready, and in the epoch of these lists. */
+  /**
+   * The shelf for this server's own work: if the log is ready, in the epoch of these lists, and not
+   * lost.
+   */
   @Nullable
   Shelf served(PreferenceLists lists) {
     Shelf shelf = isReady.getAsBoolean() ? shelf(lists.keyspace.id()) : null;
-    return shelf != null && shelf.note.epoch() == lists.keyspace.epoch() ? shelf : null;
+    return shelf == null || shelf.note.isLost() || shelf.note.epoch() != lists.keyspace.epoch()
+        ? null
+        : shelf;
   }
 
   /** Takes the hashes of the keys that will soon be read. */

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.KeyspaceSettings;
+import io.apexkv.kernel.map.MapChange;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.PeerFrame;
 import org.junit.jupiter.api.Tag;
@@ -105,8 +106,51 @@ final class RefillTest {
     assertEquals("-", carts.put(2, "needs all three", "v"));
   }
 
+  /** Server 1 has refilled "carts", and has lost its copies of the returned keyspace. */
+  private MiniKeyspace waitsBesideCarts(int read, int write) {
+    MiniKeyspace carts = filled(2, 2);
+    MiniKeyspace seen =
+        new MiniKeyspace(operator, new KeyspaceSettings("seen", 3, read, write, false, 100));
+    assertEquals("-", seen.put(2, "k", "v"));
+    seen.awaitEqualCopies();
+    LostStateTest.save(cluster, damaged, Config.LOCAL_GROUP);
+    damage();
+    carts.awaitEqualCopies();
+    assertEquals(20, carts.holding(1).keys());
+    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 1, "it says so");
+    return seen;
+  }
+
   @Test
-  void withWOfOneItKeepsItsFilesAndWaitsForAnOperator() {
+  void onlyTheKeyspaceWithWOfOneWaitsAlsoAfterARestartUntilTheServerIsReplaced() {
+    MiniKeyspace seen = waitsBesideCarts(3, 1);
+    cluster.restart(damaged);
+    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 2, "it says so");
+    cluster.await(() -> !damaged.kernel.keyspaceReport().holdings().isEmpty(), "it serves");
+    assertEquals(1, damaged.traced("SNAPSHOT_FETCHED " + Config.LOCAL_GROUP), "one refill");
+    assertEquals(1, damaged.kernel.keyspaceReport().holdings().size());
+    MiniClient.assertBegins("NO_QUORUM", seen.get(1, "k"));
+
+    cluster.kill(damaged);
+    cluster.run(400);
+    assertEquals("OK", operator.ask(2, new MapChange.Replace(1)));
+    cluster.levelOfNewcomers = 2;
+    operator.join(2);
+    cluster.await(() -> seen.row().partitionsHeldBy(4) != 0, "the move ends");
+    seen.awaitServed();
+    assertEquals("v", seen.get(2, "k"));
+  }
+
+  @Test
+  void theDamageEndsWhenTheKeyspaceWithROfOneIsDropped() {
+    MiniKeyspace seen = waitsBesideCarts(1, 3);
+    assertEquals("v", seen.get(1, "k"), "another copy answers");
+    assertEquals("OK", operator.ask(1, new MapChange.DropKeyspace(seen.row().id())));
+    cluster.await(() -> damaged.kernel.repairs().isWhole(), "the end of the damage");
+  }
+
+  @Test
+  void withOnlyWOfOneItKeepsItsFilesAndWaitsForAnOperator() {
     filled(3, 1);
     FileId file = damage();
     byte[] kept = damaged.copyOfFiles().get(file);

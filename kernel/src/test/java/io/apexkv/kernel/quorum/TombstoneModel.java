@@ -76,7 +76,7 @@ final class TombstoneModel {
   private static final class Server {
     final long skewMillis;
     boolean isAway;
-    Note note = new Note(EPOCH, Horizons.NONE, false);
+    Note note = new Note(EPOCH, Horizons.NONE, false, false);
     Write copy = Write.NONE;
     Write hint = Write.NONE;
     long drained;
@@ -281,7 +281,7 @@ final class TombstoneModel {
 
   /** The server catches up with the map, and its {@link Cleaner} follows. */
   private void note(Server server) {
-    server.note = new Note(EPOCH, row.horizons(), false);
+    server.note = new Note(EPOCH, row.horizons(), false, false);
     if (server.copy.isTombstone && server.copy.time <= server.note.horizons().forgotten()) {
       server.copy = Write.NONE;
     }

@@ -104,7 +104,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         + noun
         + "s that are down. If that does not help, "
         + (onlyCopies
-            ? "as with R or W of 1, stop it and run 'apex server replace'; "
+            ? "as with R or W of 1, stop it and run 'apex server replace', or drop the keyspace; "
             : "'apex refound' goes on, and may lose writes; ")
         + "see docs/guides/repair.md";
   }

@@ -49,7 +49,7 @@ final class DamageLog {
                 + ". Start those that are down, and see 'apex status'"
                 + (place.part() == DamagedPart.LOCAL_GROUP
                     ? ". If a keyspace has R or W of 1, stop this node and run 'apex server"
-                        + " replace'"
+                        + " replace', or drop that keyspace"
                     : ""));
   }
 

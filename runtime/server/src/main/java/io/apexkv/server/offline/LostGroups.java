@@ -94,7 +94,7 @@ public final class LostGroups {
     } else if (!lost.isEmpty()) {
       sentences.add("It would get the data from intact servers, and wait if there are too few.");
       if (lost.contains(Config.LOCAL_GROUP)) {
-        sentences.add("If a keyspace has R or W of 1, replace this server.");
+        sentences.add("If a keyspace has R or W of 1, replace this server, or drop the keyspace.");
       }
     }
     return String.join(" ", sentences);
