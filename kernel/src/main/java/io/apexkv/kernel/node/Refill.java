@@ -130,7 +130,7 @@ final class Refill implements PeerReceiver {
             && !maps.isReplaying()
             && !(step == Step.WAITS && node().isRefillInVain())
             && node().canRefill(lastKeyspace);
-    if (isPossible) {
+    if (isPossible && !node().isAnyBeyondRefill(lastKeyspace)) {
       hopedNanos = nowNanos;
     } else if (nowNanos - hopedNanos
         >= LostStates.STUCK_TIMEOUTS * config.timing().electionTimeoutNanos()) {

@@ -165,6 +165,11 @@ public final class QuorumNode {
         && areAll(Integer.MAX_VALUE, PreferenceLists::isBeyondRefill);
   }
 
+  /** Whether one up to an id will not be served after it. */
+  public boolean isAnyBeyondRefill(int lastKeyspace) {
+    return !areAll(lastKeyspace, lists -> !lists.isBeyondRefill());
+  }
+
   /** Whether enough other copies answer, in all keyspaces up to an id that have so many. */
   public boolean canRefill(int lastKeyspace) {
     return areAll(lastKeyspace, lists -> lists.isBeyondRefill() || antiEntropy.canRefill(lists));

@@ -117,7 +117,7 @@ final class RefillTest {
     damage();
     carts.awaitEqualCopies();
     assertEquals(20, carts.holding(1).keys());
-    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 1, "it says so");
+    assertEquals(1, damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP));
     return seen;
   }
 
