@@ -70,6 +70,11 @@ public final class LostMajority {
       List<Row> target = new ArrayList<>(assignment.target());
       if (!survives) {
         addReported(assignment.reported(), target);
+        target.removeIf(
+            row ->
+                giveUp
+                    .stateless()
+                    .contains(new MapChange.Stateless(assignment.group(), row.replica())));
       }
       target.removeIf(row -> lost.contains(row.server()) || before.isGone(row.server()));
       if (target.isEmpty()) {

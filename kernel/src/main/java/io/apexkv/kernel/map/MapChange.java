@@ -29,14 +29,25 @@ public sealed interface MapChange {
    * refounded afterwards: see {@link LostMajority}.
    *
    * @param stuck groups whose logs show that they need the lost servers. The map may not know
+   * @param stateless replicas of these groups that end, because they could never lead
    */
-  record GiveUp(List<Integer> servers, List<Integer> stuck) implements MapChange {
+  record GiveUp(List<Integer> servers, List<Integer> stuck, List<Stateless> stateless)
+      implements MapChange {
 
     public GiveUp {
       servers = List.copyOf(servers);
       stuck = List.copyOf(stuck);
+      stateless = List.copyOf(stateless);
+    }
+
+    /** All replicas of the other servers stay. */
+    public GiveUp(List<Integer> servers, List<Integer> stuck) {
+      this(servers, stuck, List.of());
     }
   }
+
+  /** A replica that has lost its state, which no other one can give back. */
+  record Stateless(long group, long replica) {}
 
   /** Gives a server another zone or weight. */
   record Relabel(int server, String zone, int virtualNodes) implements MapChange {}

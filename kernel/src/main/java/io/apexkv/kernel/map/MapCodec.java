@@ -60,8 +60,7 @@ public final class MapCodec {
                   .number(join.virtualNodes())
                   .number(join.token());
           case MapChange.Leave leave -> out.number(LEAVE).number(leave.server());
-          case MapChange.GiveUp giveUp ->
-              out.number(GIVE_UP).row(ids(giveUp.servers())).row(ids(giveUp.stuck()));
+          case MapChange.GiveUp giveUp -> put(giveUp, out.number(GIVE_UP));
           case MapChange.Stay stay -> out.number(STAY).number(stay.server());
           case MapChange.Replace replace -> out.number(REPLACE).number(replace.server());
           case MapChange.Relabel relabel ->
@@ -199,6 +198,14 @@ public final class MapCodec {
         .row(ids(opinion.accusers()));
   }
 
+  private static FieldWriter put(MapChange.GiveUp giveUp, FieldWriter out) {
+    out.row(ids(giveUp.servers())).row(ids(giveUp.stuck()));
+    for (MapChange.Stateless replica : giveUp.stateless()) {
+      out.number(replica.group()).number(replica.replica());
+    }
+    return out;
+  }
+
   private static FieldWriter ids(List<Integer> servers) {
     FieldWriter out = new FieldWriter();
     for (int server : servers) {
@@ -218,6 +225,15 @@ public final class MapCodec {
     return servers;
   }
 
+  private static List<MapChange.Stateless> stateless(FieldReader in) {
+    List<MapChange.Stateless> replicas = new ArrayList<>();
+    while (in.hasMore()) {
+      replicas.add(
+          new MapChange.Stateless(in.intUpTo(Config.MAX_GROUPS), in.longUpTo(Long.MAX_VALUE)));
+    }
+    return replicas;
+  }
+
   private static Opinion opinion(FieldReader in) {
     int server = in.intUpTo(Member.MAX_NODE);
     Opinion.State state = OPINIONS[in.intUpTo(OPINIONS.length - 1)];
@@ -229,7 +245,7 @@ public final class MapCodec {
     return switch (in.intUpTo(any)) {
       case JOIN -> new MapChange.Join(in.text(), in.text(), in.intUpTo(any), in.bits());
       case LEAVE -> new MapChange.Leave(in.intUpTo(any));
-      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()), ids(in.row()));
+      case GIVE_UP -> new MapChange.GiveUp(ids(in.row()), ids(in.row()), stateless(in));
       case STAY -> new MapChange.Stay(in.intUpTo(any));
       case REPLACE -> new MapChange.Replace(in.intUpTo(any));
       case RELABEL -> new MapChange.Relabel(in.intUpTo(any), in.text(), in.intUpTo(any));

@@ -109,7 +109,10 @@ final class LostStates implements PeerReceiver {
     for (Loss loss : losses) {
       if (isFetching || !loss.group.stateLoss().isOn() || loss.group.leaderNode() != 0) {
         loss.hopedNanos = nowNanos;
-      } else if (nowNanos - loss.hopedNanos >= STUCK_TIMEOUTS * timeoutNanos && !isLocal(loss)) {
+      }
+      boolean isStuck = nowNanos - loss.hopedNanos >= STUCK_TIMEOUTS * timeoutNanos;
+      loss.group.stateLoss().setStuck(isStuck);
+      if (isStuck && !isLocal(loss)) {
         repairs.stuck(loss.part, loss.group.view().group());
       }
     }

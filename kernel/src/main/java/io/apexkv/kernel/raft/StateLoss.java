@@ -22,6 +22,7 @@ public final class StateLoss {
   private long damagedIndex;
 
   private long stateBytes;
+  private boolean isStuck;
 
   StateLoss(
       HardState hardState,
@@ -59,6 +60,15 @@ public final class StateLoss {
       leader.heartbeatOwed = true; // it must not hand over to this replica
     }
     activity.happened();
+  }
+
+  /** Whether no other server has offered a state for long. */
+  boolean isStuck() {
+    return isStuck && isOn();
+  }
+
+  public void setStuck(boolean stuck) {
+    isStuck = stuck;
   }
 
   /** What other groups of this node must leave free. */

@@ -43,6 +43,9 @@ public record GroupReport(
    */
   public static final int DAMAGED = 32;
 
+  /** The replica has lost its state, and no other server has offered one for long. */
+  public static final int STATE_LOST = 64;
+
   /** Added to a server's id in REFOUND: it is not lost, but has reported {@link #DAMAGED}. */
   public static final long DAMAGED_SERVER = 1L << 32;
 

@@ -86,6 +86,7 @@ public final class RefoundCommand extends MapCommand {
                   + " replace'."));
       return;
     }
+    refuseLostMap(stuck.getFirst());
     if (!acceptsLoss || !isNamed(map)) {
       say(facts(stuck, map), warning(stuck, map, canJump(census)));
       String option =
@@ -105,8 +106,13 @@ public final class RefoundCommand extends MapCommand {
             any -> "refounding group 0 " + lastRefusal,
             TIMEOUT_SECONDS);
     List<Integer> ids = stuck.stream().map(said -> (int) said.group()).toList();
+    List<MapChange.Stateless> stateless =
+        stuck.stream().flatMap(said -> said.statelessReplicas().stream()).toList();
     now =
-        change(now, new MapChange.GiveUp(lost, ids), next -> lost.stream().allMatch(next::isGone));
+        change(
+            now,
+            new MapChange.GiveUp(lost, ids, stateless),
+            next -> lost.stream().allMatch(next::isGone));
     await(
         now,
         next -> partitionsLead(next, ids),
@@ -115,7 +121,9 @@ public final class RefoundCommand extends MapCommand {
     say(
         facts(stuck, map),
         List.of(
-            lost.isEmpty() && stuck.stream().anyMatch(said -> !said.damaged().isEmpty())
+            lost.isEmpty()
+                    && (!stateless.isEmpty()
+                        || stuck.stream().anyMatch(said -> !said.damaged().isEmpty()))
                 ? "Every group has a leader again."
                 : "Every group has a leader again. The cluster has fewer copies than before. "
                     + howToAddServer()));
@@ -135,6 +143,18 @@ public final class RefoundCommand extends MapCommand {
               "Give the addresses of all running servers with --servers.");
         }
       }
+    }
+  }
+
+  /** A partition can begin empty, but the map can't: it says what all servers hold. */
+  private static void refuseLostMap(Testimony said) {
+    if (said.group() == ClusterMap.GROUP && !said.stateless().isEmpty()) {
+      throw new UserMistake(
+          "the snapshot of the cluster's map is damaged on "
+              + Amounts.numbered("server", said.stateless())
+              + ", and no other server can give it back.",
+          "If another server runs, stop the damaged ones, and name them in --lost. Else restore a"
+              + " backup into a new cluster.");
     }
   }
 
@@ -182,6 +202,15 @@ public final class RefoundCommand extends MapCommand {
               + ", and counts only up to the damage. If the files can be read whole again, restart"
               + " with them instead: it loses nothing.");
     }
+    List<Integer> stateless =
+        stuck.stream().flatMap(said -> said.stateless().stream()).sorted().distinct().toList();
+    if (!stateless.isEmpty()) {
+      sentences.add(
+          "A snapshot is damaged on "
+              + Amounts.numbered("server", stateless)
+              + ". Such a replica is no survivor, and its files are deleted. If they can be read"
+              + " whole again, restart with them instead: it loses nothing.");
+    }
     if (partitions.stream().anyMatch(said -> !said.damaged().containsAll(said.inDoubt()))) {
       sentences.add(
           "Servers that crashed with unsafe durability do not count toward a majority, because"
@@ -212,7 +241,7 @@ public final class RefoundCommand extends MapCommand {
           "The versions and fencing tokens of lost writes will be given again, to other writes."
               + " To avoid that, first upgrade all survivors, without --hold-level.");
     }
-    if (!lost.isEmpty() || damaged.isEmpty()) {
+    if (!lost.isEmpty() || (damaged.isEmpty() && stateless.isEmpty())) {
       sentences.add(
           "Never start the lost servers again. The survivors refuse them, but among themselves they"
               + " could serve clients with other data.");

@@ -3,6 +3,7 @@ package io.apexkv.cli.server;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.LostMajority;
+import io.apexkv.kernel.map.MapChange.Stateless;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.Configuration.Row;
@@ -69,9 +70,16 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
                 .thenComparingLong(server -> of(server).lastIndex()));
   }
 
-  /** The server whose log goes on if the group is refounded; its replica must be in the map. */
+  /**
+   * The server whose log goes on if the group is refounded; its replica must be in the map, and
+   * have a state.
+   */
   Optional<Integer> bestSurvivor(ClusterMap map) {
-    return mostUpToDate(map.assignment(group)::hasReplica);
+    List<Stateless> ending = statelessReplicas();
+    return mostUpToDate(
+        replica ->
+            map.assignment(group).hasReplica(replica)
+                && !ending.contains(new Stateless(group, replica)));
   }
 
   /** The servers whose votes do not count toward a majority after a crash. */
@@ -79,17 +87,29 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
     return servers(report -> report.has(GroupReport.IN_DOUBT));
   }
 
-  /** The servers that do not vote at all, because their log is damaged. */
+  /**
+   * The servers with a damaged log. They never lead, and vote for nobody who lacks what is lost.
+   */
   List<Integer> damaged() {
     return servers(report -> report.has(GroupReport.DAMAGED));
+  }
+
+  /** The servers that have lost their state. The same holds for them. */
+  List<Integer> stateless() {
+    return servers(report -> report.has(GroupReport.STATE_LOST));
+  }
+
+  /** Their replicas. */
+  List<Stateless> statelessReplicas() {
+    return stateless().stream().map(server -> new Stateless(group, of(server).replica())).toList();
   }
 
   /** Whether the others can elect a leader: as a majority without doubt, or as all voters. */
   boolean canElectWithout(List<Integer> absent, ClusterMap map) {
     List<Row> rows = rows(map);
-    List<Integer> silent = Stream.concat(absent.stream(), damaged().stream()).toList();
+    List<Integer> silent = Stream.of(absent, damaged(), stateless()).flatMap(List::stream).toList();
     return rows.stream().noneMatch(row -> !row.isLearner() && silent.contains(row.server()))
-        || LostMajority.survives(rows, Stream.concat(absent.stream(), inDoubt().stream()).toList());
+        || LostMajority.survives(rows, Stream.concat(silent.stream(), inDoubt().stream()).toList());
   }
 
   /** The rows of the newest configuration that any server knows; else those of the map. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.wire.GroupReport;
 import io.apexkv.kernel.wire.LastCampaign;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,13 @@ final class GroupStoryTest {
     assertTrue(twoOfThreeHave(GroupReport.IN_DOUBT).canElectWithout(List.of(), MAP));
     int damaged = GroupReport.IN_DOUBT | GroupReport.DAMAGED;
     assertFalse(twoOfThreeHave(damaged).canElectWithout(List.of(), MAP));
+  }
+
+  @Test
+  void holesAndLostStatesLeaveNoMajority() {
+    assertFalse(twoOfThreeHave(GroupReport.DAMAGED).canElectWithout(List.of(), MAP));
+    assertFalse(twoOfThreeHave(GroupReport.STATE_LOST).canElectWithout(List.of(), MAP));
+    assertEquals(Optional.of(3), twoOfThreeHave(GroupReport.STATE_LOST).bestSurvivor(MAP));
   }
 
   private static Testimony twoOfThreeHave(int troubles) {
