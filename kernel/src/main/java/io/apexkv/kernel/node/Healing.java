@@ -2,11 +2,11 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
-import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
@@ -20,12 +20,20 @@ import java.nio.ByteBuffer;
  * for once the log is read.
  *
  * <pre>
- *   memory has the state           saveAnew, snapshotDamaged   Snapshots
- *   only other replicas have it    lose                        LostStates
- *   only other quorum copies do    refill                      Refill
+ *   memory has the state           cover         Snapshots
+ *   only other replicas have it    cover, lose   LostStates
+ *   only other quorum copies do    refill        Refill
  * </pre>
  */
 final class Healing implements PeerReceiver {
+
+  /** Where a snapshot comes from. */
+  enum Source {
+    MEMORY,
+    PEER,
+    /** Below level 2 no peer helps, and the caller has to halt. */
+    NONE
+  }
 
   private final KernelClock clock;
   private final Groups groups;
@@ -63,14 +71,18 @@ final class Healing implements PeerReceiver {
     }
   }
 
-  /** Saves a group from memory, unless its newest snapshot has all that is applied. */
-  void saveAnew(long group) {
-    snapshots.want(group, groups.group(group).view().appliedIndex());
-  }
-
-  /** A file of snapshots is damaged. It is deleted, once its group is saved into the other one. */
-  void snapshotDamaged(FileId file, long offset) {
-    snapshots.files().damaged(file, offset);
+  /**
+   * Gets a snapshot that covers damaged entries, up to an index: from memory if they are applied.
+   *
+   * @param part as for {@link #lose}
+   */
+  Source cover(DamagedPart part, long group, long index) {
+    GroupView view = groups.group(group).view();
+    if (index <= view.appliedIndex() && !view.isStateLost()) {
+      snapshots.want(group, index);
+      return Source.MEMORY;
+    }
+    return lose(part, group, index) ? Source.PEER : Source.NONE;
   }
 
   /**

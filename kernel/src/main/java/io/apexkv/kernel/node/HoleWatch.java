@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.RepairHope;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.LongMap;
@@ -33,16 +34,17 @@ final class HoleWatch {
 
   private static final class Watched {
     final Group group;
+    final RepairHope hope;
     long hole;
     long askAtNanos;
-    long hopedNanos;
 
-    Watched(Group group) {
+    Watched(Group group, Timing timing) {
       this.group = group;
+      hope = new RepairHope(timing);
     }
   }
 
-  private final long timeoutNanos;
+  private final Timing timing;
   private final Groups groups;
   private final Wal wal;
   private final Transfers transfers;
@@ -62,7 +64,7 @@ final class HoleWatch {
       Transfers transfers,
       LostStates states,
       Repairs repairs) {
-    timeoutNanos = timing.electionTimeoutNanos();
+    this.timing = timing;
     this.groups = groups;
     this.wal = wal;
     this.transfers = transfers;
@@ -92,7 +94,7 @@ final class HoleWatch {
         Place damage = places.get(view.group()); // none if the hole is parked
         FileId file = damage == null ? null : damage.file;
         repairs.found(DamagedPart.LOG, view.group(), file, damage == null ? 0 : damage.offset);
-        watched.add(new Watched(groups.at(place)));
+        watched.add(new Watched(groups.at(place), timing));
         isLocalHit |= view.group() == Config.LOCAL_GROUP;
       }
     }
@@ -117,19 +119,18 @@ final class HoleWatch {
   }
 
   private void follow(long nowNanos, Watched each, GroupView view) {
+    long timeoutNanos = timing.electionTimeoutNanos();
     if (view.firstHole() != each.hole) {
       each.hole = view.firstHole();
       each.askAtNanos = nowNanos + ENTRIES_TIMEOUTS * timeoutNanos;
-      each.hopedNanos = nowNanos;
+      each.hope.renew(nowNanos);
     }
     if (nowNanos < each.askAtNanos) {
       return;
     }
     each.askAtNanos = nowNanos + timeoutNanos / 2;
     states.ask(view, new StateWanted(view.group(), each.hole, view.termAt(each.hole), false));
-    if (transfers.isFetching(nowNanos)) {
-      each.hopedNanos = nowNanos;
-    } else if (nowNanos - each.hopedNanos >= LostStates.STUCK_TIMEOUTS * timeoutNanos) {
+    if (each.hope.isGone(nowNanos, transfers.isFetching(nowNanos))) {
       repairs.stuck(DamagedPart.LOG, view.group());
     }
   }

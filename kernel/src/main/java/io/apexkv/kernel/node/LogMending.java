@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.HaltReason;
+import io.apexkv.kernel.RepairHope;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.TimerQueue;
@@ -36,13 +37,13 @@ final class LogMending {
   private final Repairs repairs;
   private final Halt halt;
   private final long pauseNanos;
-  private final long stuckNanos;
+
+  /** There is hope while all groups can cover their part. */
+  private final RepairHope hope;
+
   private final EntryRef entry = new EntryRef();
 
   private long lookAtNanos = TimerQueue.NONE;
-
-  /** When all groups could last cover their part. */
-  private long hopedNanos;
 
   LogMending(
       Timing timing,
@@ -59,7 +60,7 @@ final class LogMending {
     this.repairs = repairs;
     this.halt = halt;
     pauseNanos = timing.heartbeatNanos();
-    stuckNanos = LostStates.STUCK_TIMEOUTS * timing.electionTimeoutNanos();
+    hope = new RepairHope(timing);
   }
 
   /** Entries were applied, and the log is not staged yet. */
@@ -70,7 +71,7 @@ final class LogMending {
     }
     wal.leaveSpoiledFile();
     if (lookAtNanos == TimerQueue.NONE) {
-      hopedNanos = nowNanos;
+      hope.renew(nowNanos);
     } else if (nowNanos < lookAtNanos) {
       return;
     }
@@ -82,9 +83,7 @@ final class LogMending {
       advances &= cover(groups.at(place));
     }
     wal.renewSpoiledFiles();
-    if (advances) {
-      hopedNanos = nowNanos;
-    } else if (nowNanos - hopedNanos >= stuckNanos && repairs.isOpen(DamagedPart.LOG, 0)) {
+    if (hope.isGone(nowNanos, advances) && repairs.isOpen(DamagedPart.LOG, 0)) {
       repairs.stuck(DamagedPart.LOG, 0);
     }
   }
@@ -118,11 +117,14 @@ final class LogMending {
         || group.entryInTail(index, entry)) {
       wal.salvage().settled(id);
       group.visitAgain();
-    } else if (index <= view.appliedIndex() && !view.isStateLost()) {
-      forget(group, index);
+      return;
+    }
+    Healing.Source source = healing.cover(DamagedPart.STATE, id, index);
+    if (source == Healing.Source.MEMORY) {
+      forgetIfSaved(group, index);
     } else {
       repairs.found(DamagedPart.STATE, id, null, 0);
-      if (!healing.lose(DamagedPart.STATE, id, index)) {
+      if (source == Healing.Source.NONE) {
         String what = "entry " + index + " of group " + id + " was durable, and can't be read";
         halt.halt(HaltReason.DAMAGE, what + " from the log any more. " + Damage.ADVICE);
       }
@@ -131,12 +133,10 @@ final class LogMending {
   }
 
   /** Raft forgets the entry before the log does, which other groups may delay. */
-  private void forget(Group group, long index) {
+  private void forgetIfSaved(Group group, long index) {
     GroupView view = group.view();
     SnapshotHeader newest = snapshots.newest(view.group());
-    if (newest == null || newest.index() < index) {
-      snapshots.want(view.group(), index);
-    } else {
+    if (newest != null && newest.index() >= index) {
       long last = Math.min(newest.index(), view.durableIndex());
       groups.forgetTo(view.group(), last, view.termAt(last));
       wal.salvage().settled(view.group());

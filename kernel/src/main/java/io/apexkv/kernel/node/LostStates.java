@@ -3,7 +3,9 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.RepairHope;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
@@ -36,24 +38,11 @@ final class LostStates implements PeerReceiver {
   /** A node fetches one snapshot at a time, so it need not ask for more in one round. */
   private static final int GROUPS_IN_ROUND = 16;
 
-  /** After so many election timeouts without a leader or a fetch, the repair counts as stuck. */
-  static final int STUCK_TIMEOUTS = 10;
-
   /** A damage that ends when its replica has loaded a peer's snapshot. */
-  private static final class Loss {
-    final DamagedPart part;
-    final Group group;
-    long hopedNanos;
-
-    Loss(DamagedPart part, Group group, long nowNanos) {
-      this.part = part;
-      this.group = group;
-      hopedNanos = nowNanos;
-    }
-  }
+  private record Loss(DamagedPart part, Group group, RepairHope hope) {}
 
   private final int node;
-  private final long timeoutNanos;
+  private final Timing timing;
   private final KernelClock clock;
   private final Groups groups;
   private final Snapshots snapshots;
@@ -76,7 +65,7 @@ final class LostStates implements PeerReceiver {
       Outbox outbox,
       Repairs repairs) {
     node = config.node();
-    timeoutNanos = config.timing().electionTimeoutNanos();
+    timing = config.timing();
     this.clock = clock;
     this.groups = groups;
     this.snapshots = snapshots;
@@ -89,7 +78,9 @@ final class LostStates implements PeerReceiver {
 
   void add(DamagedPart part, Group group) {
     losses.removeIf(loss -> loss.part == part && loss.group == group);
-    losses.add(new Loss(part, group, clock.nowNanos()));
+    RepairHope hope = new RepairHope(timing);
+    hope.renew(clock.nowNanos());
+    losses.add(new Loss(part, group, hope));
     roundAtNanos = clock.nowNanos();
   }
 
@@ -107,10 +98,9 @@ final class LostStates implements PeerReceiver {
   private void round(long nowNanos, boolean isFetching) {
     losses.removeIf(this::reportIfOver);
     for (Loss loss : losses) {
-      if (isFetching || !loss.group.stateLoss().isOn() || loss.group.leaderNode() != 0) {
-        loss.hopedNanos = nowNanos;
-      }
-      boolean isStuck = nowNanos - loss.hopedNanos >= STUCK_TIMEOUTS * timeoutNanos;
+      boolean canGoOn =
+          isFetching || !loss.group.stateLoss().isOn() || loss.group.leaderNode() != 0;
+      boolean isStuck = loss.hope.isGone(nowNanos, canGoOn);
       loss.group.stateLoss().setStuck(isStuck);
       if (isStuck && !isLocal(loss)) {
         repairs.stuck(loss.part, loss.group.view().group());
@@ -123,7 +113,8 @@ final class LostStates implements PeerReceiver {
         ask(loss.group);
       }
     }
-    roundAtNanos = losses.isEmpty() ? TimerQueue.NONE : nowNanos + timeoutNanos / ROUNDS_IN_TIMEOUT;
+    long pauseNanos = timing.electionTimeoutNanos() / ROUNDS_IN_TIMEOUT;
+    roundAtNanos = losses.isEmpty() ? TimerQueue.NONE : nowNanos + pauseNanos;
   }
 
   /** Its next state comes from {@link Refill}. */

@@ -122,14 +122,8 @@ final class Parking implements ParkedFiles.Listener {
   void damaged(FileId file, long offset, long lastIndex) {
     long group = ParkedHeader.group(file);
     repairs.found(DamagedPart.PARKED, group, file, offset);
-    GroupView view = groups.group(group).view();
-    if (!wal.parked().holds(group, lastIndex)) {
-      return; // the file is needed no more
-    }
-    if (view.appliedIndex() >= lastIndex && !view.isStateLost()) {
-      snapshots.want(group, lastIndex);
-    } else {
-      healing.lose(DamagedPart.PARKED, group, lastIndex);
+    if (wal.parked().holds(group, lastIndex)) {
+      healing.cover(DamagedPart.PARKED, group, lastIndex);
     }
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Lifecycle;
+import io.apexkv.kernel.RepairHope;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
@@ -56,6 +57,7 @@ final class Refill implements PeerReceiver {
   private final KeyspaceService keyspaces;
   private final NewEpochs epochs;
   private final Repairs repairs;
+  private final RepairHope hope;
 
   private Step step = Step.NONE;
   private @Nullable Group local;
@@ -67,7 +69,6 @@ final class Refill implements PeerReceiver {
   private int lastKeyspace;
 
   private long stepAtNanos = TimerQueue.NONE;
-  private long hopedNanos;
 
   /** Whether the damage is reported as open, although there is no step. */
   private boolean awaitsOperator;
@@ -91,6 +92,7 @@ final class Refill implements PeerReceiver {
     this.keyspaces = keyspaces;
     this.epochs = epochs;
     this.repairs = repairs;
+    hope = new RepairHope(config.timing());
   }
 
   /**
@@ -107,7 +109,7 @@ final class Refill implements PeerReceiver {
     step = Step.WAITS;
     lastKeyspace = Integer.MAX_VALUE;
     stepAtNanos = clock.nowNanos();
-    hopedNanos = clock.nowNanos();
+    hope.renew(clock.nowNanos());
     epochs.forget();
     node().beginRefill();
     repairs.found(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP, null, 0);
@@ -130,10 +132,7 @@ final class Refill implements PeerReceiver {
             && !maps.isReplaying()
             && !(step == Step.WAITS && node().isRefillInVain())
             && node().canRefill(lastKeyspace);
-    if (isPossible && !node().isAnyBeyondRefill(lastKeyspace)) {
-      hopedNanos = nowNanos;
-    } else if (nowNanos - hopedNanos
-        >= LostStates.STUCK_TIMEOUTS * config.timing().electionTimeoutNanos()) {
+    if (hope.isGone(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace))) {
       repairs.stuck(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP);
     }
     if (step == Step.WAITS && isPossible && epochs.await(nowNanos, life.bootId())) {

@@ -50,7 +50,7 @@ final class LostStateTest {
 
   static void save(MiniCluster cluster, MiniServer server, long group) {
     long applied = server.kernel.view(group).appliedIndex();
-    server.kernel.healing().saveAnew(group);
+    server.kernel.healing().cover(DamagedPart.STATE, group, applied);
     cluster.await(() -> server.traced("SNAPSHOT_WRITTEN " + group + " " + applied) > 0, "saved");
   }
 
