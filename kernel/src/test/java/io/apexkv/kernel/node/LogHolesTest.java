@@ -85,8 +85,7 @@ class LogHolesTest {
     cluster.kill(cluster.server(3));
     damage(1, "a");
     cluster.lose(PeerFrame.WANTED_ENTRIES);
-    cluster.server(2).kernel.healing().saveAnew(1);
-    cluster.run(20);
+    LostStateTest.save(cluster, cluster.server(2), 1);
     cluster.fate =
         (from, to, frame) ->
             List.of(PeerFrame.WANTED_ENTRIES, PeerFrame.PRE_VOTE, PeerFrame.APPEND)
@@ -178,6 +177,35 @@ class LogHolesTest {
     restartAll();
     assertEquals(0, server.kernel.view(1).firstHole());
     assertHas(1, "a", "b", "c");
+  }
+
+  @Test
+  @Tag("full")
+  void aParkedHoleThatWasFilledDoesNotHoldUpTheLog() {
+    write(1, "a", "b", "c", "d");
+    damage(1, "a");
+    all.forEach(server -> damage(server.node, "c"));
+    cluster.lose(PeerFrame.WANTED_ENTRIES);
+    restartAll();
+    MiniServer server = cluster.server(1);
+    long hole = server.kernel.view(1).firstHole();
+    writeLargeValues(150);
+    assertTrue(server.traced("ENTRIES_PARKED 1") > 0);
+    cluster.healAll();
+    cluster.await(() -> server.kernel.view(1).firstHole() == hole + 2, "the first hole closes");
+    writeLargeValues(300);
+    cluster.assertEqualReplicas(2);
+    assertTrue(server.bytesOf(FileId.Kind.WAL) <= 3 << 20);
+    cluster.lose(PeerFrame.WANTED_ENTRIES);
+    cluster.restart(server);
+    assertEquals(hole + 2, server.kernel.view(1).firstHole());
+  }
+
+  private void writeLargeValues(int count) {
+    MiniClient client = operator.client(cluster.elect(2).node);
+    for (int i = 0; i < count; i++) {
+      client.write(cluster.keyOf(2, "large"), LARGE);
+    }
   }
 
   private void write(int group, String... names) {

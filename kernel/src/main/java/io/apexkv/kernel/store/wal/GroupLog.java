@@ -1,9 +1,9 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.IndexRanges;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -180,11 +180,34 @@ final class GroupLog {
    */
   long oldestNeededSegment() {
     long oldest = segmentBehind(coveredIndex);
+    ParkedRun filled = runWithOldestFill();
+    return filled == null ? oldest : Math.min(oldest, LogIndex.segmentOf(oldestFillOf(filled)));
+  }
+
+  /** The parked file whose hole has the oldest fill in the shared log; null if none has a fill. */
+  private @Nullable ParkedRun runWithOldestFill() {
+    ParkedRun filled = null;
+    long oldest = Long.MAX_VALUE;
     for (int place = 0; place < parked.runs().size(); place++) {
-      IndexRanges placeholders = parked.runs().get(place).placeholders();
-      oldest = Math.min(oldest, index.holes().oldestFillOf(placeholders, coveredIndex));
+      long position = oldestFillOf(parked.runs().get(place));
+      if (position < oldest) {
+        filled = parked.runs().get(place);
+        oldest = position;
+      }
     }
-    return oldest;
+    return filled;
+  }
+
+  /** That file, if it can be made anew with its fills. A damaged one waits for a snapshot. */
+  @Nullable
+  ParkedRun outdatedRun() {
+    ParkedRun filled = runWithOldestFill();
+    return filled == null || filled.isDamaged ? null : filled;
+  }
+
+  /** The position of that fill. */
+  long oldestFillOf(ParkedRun run) {
+    return index.holes().oldestFillOf(run.placeholders(), coveredIndex);
   }
 
   /** The segment of {@link #positionBehind}; {@link Long#MAX_VALUE} if there is none. */

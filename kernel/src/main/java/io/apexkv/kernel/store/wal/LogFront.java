@@ -55,6 +55,16 @@ final class LogFront {
     return position < 0 ? 0 : bytesFrom(position, last);
   }
 
+  /** See {@link Wal#pinnedBytes}. */
+  long pinnedBytes(GroupLog log, long index, BatchRef last) {
+    long bytes = bytesBehind(log, Math.max(index, log.firstPinning() - 1), last);
+    ParkedRun outdated = log.outdatedRun();
+    if (outdated != null) {
+      bytes = Math.max(bytes, bytesFrom(log.oldestFillOf(outdated), last));
+    }
+    return bytes > last.end() ? bytes : 0;
+  }
+
   private long bytesFrom(long position, BatchRef last) {
     long segmentsBetween = last.segment - LogIndex.segmentOf(position);
     return segmentsBetween * segmentBytes + last.end() - LogIndex.offsetOf(position);

@@ -57,15 +57,15 @@ final class LogHoles {
   }
 
   /**
-   * The oldest segment with a fill for a parked placeholder behind an index; {@link Long#MAX_VALUE}
-   * if there is none.
+   * The position of the oldest fill for a parked placeholder behind an index; {@link
+   * Long#MAX_VALUE} if there is none.
    */
   long oldestFillOf(IndexRanges placeholders, long index) {
     long oldest = Long.MAX_VALUE;
     for (Range run = ranges.from(index + 1); run != null; run = ranges.from(run.last() + 1)) {
       Range placeholder = placeholders.from(Math.max(run.first(), index + 1));
       if (run.value() != OPEN && placeholder != null && placeholder.first() <= run.last()) {
-        oldest = Math.min(oldest, LogIndex.segmentOf(run.value()));
+        oldest = Math.min(oldest, run.value());
       }
     }
     return oldest;

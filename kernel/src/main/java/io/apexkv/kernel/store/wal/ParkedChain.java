@@ -119,6 +119,17 @@ final class ParkedChain {
     runs.add(run);
   }
 
+  /** A new file counts in place of an older one, or of its end. */
+  void replace(ParkedRun older, ParkedRun run) {
+    int place = runs.indexOf(older);
+    if (run.firstIndex() == older.firstIndex()) {
+      unused(runs.set(place, run).header().file());
+    } else {
+      older.truncate(run.firstIndex());
+      runs.add(place + 1, run);
+    }
+  }
+
   /** Entries from this index on count no more. */
   void truncate(long fromIndex) {
     while (!isEmpty() && runs.getLast().firstIndex() >= fromIndex) {

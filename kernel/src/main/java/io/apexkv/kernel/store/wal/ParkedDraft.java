@@ -2,6 +2,8 @@ package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
@@ -10,6 +12,10 @@ import java.nio.ByteBuffer;
  *
  * <p>If the group's last file is small, the draft repeats it. So a group that gets an entry now and
  * then has few files.
+ *
+ * <p>If a parked hole was filled, its fill pins the shared log. Then the draft repeats that file
+ * instead, now with the entry. If that is too much for one file, it takes only the last part, and
+ * the next draft goes on before it. A boot links files from back to front, so it finds each part.
  */
 final class ParkedDraft {
 
@@ -22,6 +28,12 @@ final class ParkedDraft {
   /** A new life and a LOG_START give the group another one. */
   private final LogIndex index;
 
+  /** The file whose fills it takes in; null if it adds entries to the chain's end. */
+  private final @Nullable ParkedRun outdated;
+
+  /** It takes no entry behind this one. */
+  private final long lastIndex;
+
   private ByteBuffer entries = ByteBuffer.allocate(0);
   private long firstIndex;
   private long termBefore;
@@ -33,11 +45,21 @@ final class ParkedDraft {
     this.log = log;
     this.mostBytes = mostBytes;
     index = log.index;
-    ParkedRun last = log.parked.isEmpty() ? null : log.parked.runs().getLast();
+    outdated = log.outdatedRun();
+    lastIndex = outdated == null ? Long.MAX_VALUE : outdated.lastIndex();
+    ParkedRun repeated = outdated == null ? smallLastRun() : outdated;
     beginAt(
-        last != null && !last.isDamaged && last.header().bytes() < mostBytes / SMALL_PARTS
-            ? Math.max(last.firstIndex(), log.firstUncovered())
-            : log.firstPinning());
+        repeated == null
+            ? log.firstPinning()
+            : Math.max(repeated.firstIndex(), log.firstUncovered()));
+  }
+
+  private @Nullable ParkedRun smallLastRun() {
+    if (log.parked.isEmpty()) {
+      return null;
+    }
+    ParkedRun last = log.parked.runs().getLast();
+    return !last.isDamaged && last.header().bytes() < mostBytes / SMALL_PARTS ? last : null;
   }
 
   private void beginAt(long first) {
@@ -55,7 +77,11 @@ final class ParkedDraft {
         firstIndex + count,
         mostBytes - bytes,
         (first, found, buffer, offset, length) -> {
-          if (take(found, buffer, offset, length) && index.holds(firstIndex + count)) {
+          int wanted = (int) Math.min(found - 1, lastIndex - first) + 1;
+          int wantedBytes = wanted == found ? length : bytesOf(wanted, buffer, offset);
+          if (take(wanted, buffer, offset, wantedBytes)
+              && firstIndex + count <= lastIndex
+              && index.holds(firstIndex + count)) {
             gather(reader, then);
           } else {
             then.run();
@@ -63,11 +89,23 @@ final class ParkedDraft {
         });
   }
 
+  private static int bytesOf(int entryCount, ByteBuffer buffer, int offset) {
+    int length = 0;
+    for (int i = 0; i < entryCount; i++) {
+      length += EntryCodec.bytes(buffer, offset + length);
+    }
+    return length;
+  }
+
   /** Returns whether more may follow. */
   private boolean take(int found, ByteBuffer buffer, int offset, int length) {
     if (found == 0 || !isStillThere()) {
       count = 0;
       return false;
+    }
+    if (bytes + length > mostBytes && outdated != null) {
+      beginAt(firstIndex + count);
+      return true;
     }
     if (bytes + length > mostBytes) {
       boolean isAllParked = firstIndex + count <= log.firstPinning();
@@ -90,8 +128,24 @@ final class ParkedDraft {
 
   /** Whether the log has these entries, and needs a segment for some of them. */
   boolean isOfLog() {
+    if (count == 0 || !isStillThere()) {
+      return false;
+    }
+    if (outdated != null) {
+      return log.parked.runs().contains(outdated) && outdated.lastIndex() == firstIndex + count - 1;
+    }
     long pinning = log.firstPinning();
-    return count > 0 && isStillThere() && firstIndex <= pinning && pinning < firstIndex + count;
+    return firstIndex <= pinning && pinning < firstIndex + count;
+  }
+
+  /** Its file is durable, and counts from now on. */
+  void addToChain(ParkedHeader header) {
+    ParkedRun run = Known.value(ParkedRun.of(header, entries), "entries are whole");
+    if (outdated == null) {
+      log.parked.add(run);
+    } else {
+      log.parked.replace(outdated, run);
+    }
   }
 
   /** A log with the same last entry has the same entries (Raft, Log Matching). */

@@ -159,7 +159,7 @@ public final class ParkedFiles {
     return isWriting;
   }
 
-  /** Makes the next file of a group, which has durable entries that are not parked or covered. */
+  /** Makes the next file of a group, which has {@linkplain Wal#pinnedBytes pinned} entries. */
   public void park(long group, Listener listener) {
     Check.that(!isWriting, "one parked file is made at a time", group);
     isWriting = true;
@@ -223,7 +223,7 @@ public final class ParkedFiles {
     isWriting = false;
     GroupLog log = draft.log();
     if (draft.isOfLog()) {
-      log.parked.add(Known.value(ParkedRun.of(header, draft.entries()), "entries are whole"));
+      draft.addToChain(header);
       listener.parked(log.group, header.firstIndex(), header.count());
     } else {
       log.parked.unused(header.file());

@@ -527,12 +527,11 @@ public final class Wal implements LogGauge {
   }
 
   /**
-   * The same for an entry that is not covered either. It is 0 in the last segment, which the log
-   * could not forget anyway.
+   * The same for an entry that is not covered either, or for the fill of a parked hole. It is 0 in
+   * the last segment, which the log could not forget anyway.
    */
   public long pinnedBytes(long group, long index) {
-    long bytes = bytesBehind(group, Math.max(index, group(group).firstPinning() - 1));
-    return bytes > last.end() ? bytes : 0;
+    return front().pinnedBytes(group(group), index, last);
   }
 
   @Override

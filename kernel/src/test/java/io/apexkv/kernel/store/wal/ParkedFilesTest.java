@@ -107,6 +107,34 @@ class ParkedFilesTest implements ParkedFiles.Listener {
   }
 
   @Test
+  void aFileWithAHoleThatWasFilledIsMadeAnewInPartsThatEachSurviveABoot() {
+    node.wal.notes().riseToLevel2();
+    append(2, 1, 2, 3000);
+    int holeAt = (int) node.wal.usedBytes();
+    append(2, 1, 1, 30_000);
+    append(2, 1, 30, 3000);
+    ModelLog.Group whole = node.durable.copy().group(2);
+    disk.segment(1)[holeAt + 100] ^= 1;
+    node = WalNode.boot(disk, config, snapshots);
+    parkAll(2);
+    moveOn();
+    assertEquals(1, node.wal.fill(2, 3, 1, ByteBuffer.wrap(WalNode.entry(1, 2, 3, 30_000))));
+    node.commit();
+    moveOn();
+    for (int part = 0; part < 2; part++) {
+      assertTrue(node.wal.pinnedBytes(2, 0) > 0, "the fill holds up the log");
+      node.wal.parked().park(2, this);
+      node.settle();
+      assertReads(2, whole);
+      moveOn();
+      node = WalNode.boot(disk, config, snapshots);
+      assertReads(2, whole);
+    }
+    assertEquals(0, node.wal.pinnedBytes(2, 0));
+    assertTrue(node.wal.usedBytes() < 2L * SEGMENT_BYTES);
+  }
+
+  @Test
   void aFewEntriesAtATimeShareOneFile() {
     for (int term = 1; term <= 10; term++) {
       append(2, term, 1, 10);
@@ -278,7 +306,10 @@ class ParkedFilesTest implements ParkedFiles.Listener {
   }
 
   private void assertReads(int group) {
-    ModelLog.Group log = node.durable.group(group);
+    assertReads(group, node.durable.group(group));
+  }
+
+  private void assertReads(int group, ModelLog.Group log) {
     List<ModelLog.Entry> read = new ArrayList<>();
     while (read.size() < log.entries.size()) {
       node.wal.read(
