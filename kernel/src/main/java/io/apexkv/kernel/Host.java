@@ -44,7 +44,8 @@ public interface Host {
   /**
    * Writes {@code length} bytes at {@code fileOffset}, all multiples of {@link
    * Memory#ALIGNMENT_BYTES}. A durable write is durable at its completion; any other is durable
-   * after a later completed {@link #diskSync}.
+   * after a later completed {@link #diskSync}. No file grows, unless it was cut short: a write may
+   * extend a file of the log up to the size of a segment.
    */
   void diskWrite(
       long ticket,

@@ -121,6 +121,14 @@ public final class DiskSpace {
     goneBytes += remove(file);
   }
 
+  /** A write has ended here, which extends a file that was cut short. */
+  void reaches(FileId file, long end) {
+    if (end > bytes(file)) {
+      madeBytes += end - remove(file);
+      add(file, end);
+    }
+  }
+
   /** Returns the bytes of the file, for {@link #deleted}. */
   long deleting(FileId file) {
     long bytes = bytes(file);

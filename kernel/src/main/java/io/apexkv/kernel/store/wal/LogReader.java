@@ -241,7 +241,9 @@ final class LogReader implements ParkedReader.Owner {
   private void readWindow(int fileOffset, int wantedBytes) {
     long segment = LogIndex.segmentOf(markPosition);
     offset = lost.skip(segment, fileOffset);
-    int end = lost.next(segment, offset, segmentBytes);
+    // Until the log is cut, a file may be short.
+    int fileEnd = (int) Math.min(disk.space().bytes(file) & -Sectors.BLOCK_BYTES, segmentBytes);
+    int end = lost.next(segment, offset, fileEnd);
     bytes = Math.min(Math.min(wantedBytes, window.capacity()), end - offset);
     gathered = 0;
     gatheredBytes = 0;

@@ -113,8 +113,9 @@ final class LogScan {
 
   private void end(TailScan tail, @Nullable Loss loss) {
     List<FileId> lost = new ArrayList<>(files.files());
-    lost.removeIf(file -> !window.isLost(file));
+    lost.removeIf(window::isWhole);
     List<DamagedRange> blocks = new ArrayList<>(tail.damaged());
+    keepShortFiles(lost, blocks);
     if (loss != null) {
       addBeginnings(blocks);
     }
@@ -122,11 +123,23 @@ final class LogScan {
     ended.accept(new LogEnd(highestBoot, loss == null && tail.isTorn(), loss, lost, blocks));
   }
 
+  /** A short file with batches of the log is not made anew. Zeros behind them make it whole. */
+  private void keepShortFiles(List<FileId> lost, List<DamagedRange> blocks) {
+    for (long segment = files.first(); segment <= chain.segment(); segment++) {
+      FileId file = files.file(segment);
+      int batchesEnd = segment < chain.segment() ? window.segmentBytes() : chain.offset();
+      int keptBytes = Math.min(window.usableBytes(file), batchesEnd);
+      if (keptBytes > 0 && lost.remove(file)) {
+        DamagedRange.add(blocks, file, keptBytes, window.segmentBytes() - keptBytes);
+      }
+    }
+  }
+
   /** No later boot may take what is behind a cut for a successor, or for the start of the log. */
   private void addBeginnings(List<DamagedRange> blocks) {
     for (long segment = chain.segment(); segment <= files.last(); segment++) {
       int offset = segment == chain.segment() ? chain.offset() : 0;
-      if (offset < window.segmentBytes() && !window.isLost(files.file(segment))) {
+      if (offset < window.segmentBytes() && window.isWhole(files.file(segment))) {
         DamagedRange.addBlock(blocks, files.file(segment), offset);
       }
     }

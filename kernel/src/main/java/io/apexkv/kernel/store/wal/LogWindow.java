@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
  * The part of the log that recovery looks at: at most a chunk at a time, of one segment. One read
  * is under way at a time, so the work between two flushes is bounded by a chunk.
  *
- * <p>If a read fails, it reads block by block. A block that fails again shows invalid sectors.
+ * <p>If a read fails, it reads block by block. A block that fails again shows invalid sectors. So
+ * does one behind the end of a file that was cut short.
  */
 final class LogWindow {
 
@@ -27,6 +28,10 @@ final class LogWindow {
   private FileId file = new FileId(FileId.Kind.WAL, 1);
   private int offset;
   private int bytes;
+
+  /** So many of them are in the file. */
+  private int presentBytes;
+
   private @Nullable Runnable next;
 
   LogWindow(Disk disk, ByteBuffer buffer, int segmentBytes, Halt halt) {
@@ -41,12 +46,23 @@ final class LogWindow {
     files = list;
   }
 
-  /** Whether a file is missing or has the wrong size. Nothing of it is read then. */
-  boolean isLost(FileId logFile) {
-    return files.segmentBytes(logFile) != segmentBytes;
+  /** The bytes in the whole blocks of a file; 0 if it is missing or too long. */
+  int usableBytes(FileId logFile) {
+    long size = files.segmentBytes(logFile);
+    return size < 0 || size > segmentBytes ? 0 : (int) size & -Sectors.BLOCK_BYTES;
   }
 
-  /** What is wrong with a file that is lost or has an invalid sector, in words. */
+  /** Whether a file has no such bytes. Nothing of it is read then. */
+  boolean isLost(FileId logFile) {
+    return usableBytes(logFile) == 0;
+  }
+
+  /** Whether a file has the size of a segment. */
+  boolean isWhole(FileId logFile) {
+    return usableBytes(logFile) == segmentBytes;
+  }
+
+  /** What is wrong with a file that is not whole or has an invalid sector, in words. */
   String describeDamage(FileId logFile) {
     long size = files.segmentBytes(logFile);
     if (size == segmentBytes) {
@@ -62,7 +78,13 @@ final class LogWindow {
     offset = fileOffset;
     bytes = Math.min(buffer.capacity(), segmentBytes - fileOffset);
     next = then;
-    disk.read(file, fileOffset, buffer, 0, bytes, done);
+    presentBytes = Math.clamp(usableBytes(file) - fileOffset, 0, bytes);
+    markUnreadable(presentBytes, bytes);
+    if (presentBytes == 0) {
+      goOn();
+    } else {
+      disk.read(file, fileOffset, buffer, 0, presentBytes, done);
+    }
   }
 
   ByteBuffer buffer() {
@@ -97,7 +119,7 @@ final class LogWindow {
   }
 
   private void done(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (status == DiskStatus.OK && length == bytes) {
+    if (status == DiskStatus.OK && length == presentBytes) {
       goOn();
     } else {
       readBlock(0);
@@ -105,7 +127,7 @@ final class LogWindow {
   }
 
   private void readBlock(int at) {
-    if (at == bytes) {
+    if (at == presentBytes) {
       goOn();
       return;
     }
@@ -117,12 +139,16 @@ final class LogWindow {
         Sectors.BLOCK_BYTES,
         (status, ignored, length) -> {
           if (status != DiskStatus.OK || length != Sectors.BLOCK_BYTES) {
-            for (int i = 0; i < Sectors.BLOCK_BYTES; i += Long.BYTES) {
-              buffer.putLong(at + i, UNREADABLE);
-            }
+            markUnreadable(at, at + Sectors.BLOCK_BYTES);
           }
           readBlock(at + Sectors.BLOCK_BYTES);
         });
+  }
+
+  private void markUnreadable(int from, int to) {
+    for (int at = from; at < to; at += Long.BYTES) {
+      buffer.putLong(at, UNREADABLE);
+    }
   }
 
   private void goOn() {

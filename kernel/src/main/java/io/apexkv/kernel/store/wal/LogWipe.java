@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -11,7 +10,8 @@ import java.util.List;
 
 /**
  * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
- * writes zeros over blocks. One operation is under way at a time. On a full disk it waits for room.
+ * writes zeros over blocks, also over those that a short file lacks. One operation is under way at
+ * a time. On a full disk it waits for room.
  */
 final class LogWipe {
 
@@ -79,7 +79,7 @@ final class LogWipe {
   private void created(FileId file, DiskStatus status) {
     if (status == DiskStatus.NO_SPACE) {
       remake(file);
-      retryAtNanos = nowNanos + RETRY_NANOS;
+      awaitRoom();
     } else {
       done("creating", file, status);
     }
@@ -89,15 +89,32 @@ final class LogWipe {
     for (int at = 0; at < bytes; at += Long.BYTES) {
       buffer.putLong(at, 0);
     }
-    disk.write(file, offset, buffer, 0, bytes, true, handler("overwriting a part of", file));
+    disk.write(
+        file,
+        offset,
+        buffer,
+        0,
+        bytes,
+        true,
+        (status, _, _) -> written(file, offset, bytes, status));
+  }
+
+  private void written(FileId file, long offset, int bytes, DiskStatus status) {
+    if (status == DiskStatus.NO_SPACE) {
+      steps.addFirst(() -> writeZeros(file, offset, bytes));
+      awaitRoom();
+    } else {
+      disk.space().reaches(file, offset + bytes);
+      done("overwriting a part of", file, status);
+    }
+  }
+
+  private void awaitRoom() {
+    retryAtNanos = nowNanos + RETRY_NANOS;
   }
 
   private void deleted(FileId file, DiskStatus status) {
     done("deleting", file, status == DiskStatus.NO_SUCH_FILE ? DiskStatus.OK : status);
-  }
-
-  private Disk.Handler handler(String doing, FileId file) {
-    return (DiskStatus status, @Nullable ByteBuffer _, int _) -> done(doing, file, status);
   }
 
   private void done(String doing, FileId file, DiskStatus status) {

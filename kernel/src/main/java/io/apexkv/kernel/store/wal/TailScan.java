@@ -80,7 +80,7 @@ final class TailScan {
     return loss;
   }
 
-  /** The blocks with invalid sectors, but for those of lost files. */
+  /** The blocks with invalid sectors, but for those of files that are not whole. */
   List<DamagedRange> damaged() {
     return damaged;
   }
@@ -98,10 +98,11 @@ final class TailScan {
   private void readOn() {
     while (segment <= files.last() && !(stopsAtLoss && loss != null)) {
       FileId file = files.file(segment);
-      if (offset < window.segmentBytes() && !window.isLost(file)) {
+      if (offset < window.segmentBytes() && window.isWhole(file)) {
         window.read(file, offset, this::judgeWindow);
         return;
       }
+      // Zeros prove nothing here: a write behind the end of a short file leaves them too.
       NextPlace place = place();
       if (place != null && offset < window.segmentBytes()) {
         place.damaged(offset);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,8 @@ class LogCutTest {
         disk -> Arrays.fill(disk.segment(1), 8_192, 40_960, (byte) 0),
         disk -> Arrays.fill(disk.segment(2), (byte) 0),
         disk -> disk.files.remove(WalNode.segment(1)),
-        disk -> disk.files.put(WalNode.segment(2), Arrays.copyOf(disk.segment(2), 8_192)));
+        disk -> cutShort(disk, 1, 50_000),
+        disk -> cutShort(disk, 2, 8_192));
   }
 
   @Test
@@ -120,6 +122,51 @@ class LogCutTest {
       assertTrue(later.wal.isDamaged());
       assertTrue(later.recovered.hasEntriesOf(next.durable));
     }
+  }
+
+  @Test
+  void theBatchesBeforeTheEndOfAShortFileCount() {
+    ModelDisk disk = damaged(any -> cutShort(any, 2, end - 100));
+    WalNode next = boot(disk);
+    List<ModelLog.Entry> all = node.durable.group(1).entries;
+    assertEquals(all.size() - 1, next.recovered.group(1).lastIndex());
+    List<ModelLog.Entry> read = new ArrayList<>();
+    next.wal.read(
+        1,
+        all.size() - 1,
+        100,
+        (first, count, buffer, at, length) ->
+            read.addAll(ModelLog.decode(count, buffer, at, length)));
+    next.settle();
+    assertEquals(List.of(all.get(all.size() - 2)), read);
+
+    disk.failKind = "write";
+    next.wal.cut(0);
+    while (disk.pending.isEmpty() || !disk.pending.getFirst().file().equals(WalNode.segment(2))) {
+      if (!disk.pending.isEmpty()) {
+        disk.complete(0, next.queue);
+      }
+      next.queue.emit(disk);
+    }
+    disk.failNext = DiskStatus.NO_SPACE;
+    next.settle();
+    assertTrue(next.isServing() && next.wal.isHeld(), "it waits for room");
+    next.wal.time(next.wal.nextDeadlineNanos());
+    next.settle();
+    assertEquals(SEGMENT_BYTES, disk.segment(2).length);
+    assertEquals(SEGMENT_BYTES, next.queue.space().bytes(WalNode.segment(2)));
+    assertEquals(all.subList(0, all.size() - 1), boot(disk).recovered.group(1).entries);
+  }
+
+  @Test
+  void anEarlierFileThatLacksOnlyUnusedBytesCostsNothing() {
+    ModelDisk disk = damaged(any -> cutShort(any, 1, SEGMENT_BYTES - 100));
+    assertRepaired(boot(disk));
+    assertArrayEquals(node.disk.segment(1), disk.segment(1));
+  }
+
+  private static void cutShort(ModelDisk disk, long segment, int bytes) {
+    disk.files.put(WalNode.segment(segment), Arrays.copyOf(disk.segment(segment), bytes));
   }
 
   @Test

@@ -62,6 +62,9 @@ public class ModelDisk extends BareHost {
 
   private int refused;
 
+  /** Writes extend a file of the log that was cut short up to this size. */
+  int segmentBytes;
+
   @Nullable DiskStatus failNext;
   String failKind = "";
 
@@ -377,6 +380,10 @@ public class ModelDisk extends BareHost {
       int length,
       boolean durable) {
     check(durable || file.kind() != FileId.Kind.WAL, "the log knows only durable writes");
+    if (file.kind() == FileId.Kind.WAL && fileOffset + length <= segmentBytes) {
+      int size = Math.max(bytes(file).length, (int) fileOffset + length);
+      files.put(file, size == bytes(file).length ? bytes(file) : Arrays.copyOf(bytes(file), size));
+    }
     check(fileOffset + length <= bytes(file).length, "a write stays inside its file");
     byte[] bytes = new byte[length];
     buffer.get(offset, bytes);

@@ -58,6 +58,7 @@ final class WalNode implements WalListener {
 
   WalNode(ModelDisk disk, Config config, ModelSnapshots snapshots) {
     this.disk = disk;
+    disk.segmentBytes = config.limits().walSegmentBytes();
     this.config = config;
     this.snapshots = snapshots;
     this.recovered = new ModelLog(config.groups());

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentMap;
  * <p>Somebody else may cut a file short or delete it. That is damage, which the kernel must find
  * and repair, while a failed write would halt it. So a read of what is gone fails, and a write
  * within the former size succeeds. The file is not filled up: its size tells the next process of
- * the loss.
+ * the loss. That process may fill up a file of the log, because it knows the size of a segment.
  */
 final class DataFiles implements Closeable {
 
@@ -45,6 +45,7 @@ final class DataFiles implements Closeable {
   private final DiskMode mode;
   private final DiskMode.Opener opener;
   private final DiskCounters counters;
+  private final long segmentBytes;
 
   /** The sizes that the files were made or first listed with. All threads of a disk share it. */
   private final ConcurrentMap<FileId, Long> formerSizes;
@@ -55,7 +56,7 @@ final class DataFiles implements Closeable {
   private final ByteViews views = new ByteViews();
 
   DataFiles(Path directory, DiskMode mode, DiskCounters counters) {
-    this(directory, mode, DiskMode.Opener.SYSTEM, counters, new ConcurrentHashMap<>());
+    this(directory, mode, DiskMode.Opener.SYSTEM, counters, 0, new ConcurrentHashMap<>());
   }
 
   DataFiles(
@@ -63,7 +64,9 @@ final class DataFiles implements Closeable {
       DiskMode mode,
       DiskMode.Opener opener,
       DiskCounters counters,
+      long segmentBytes,
       ConcurrentMap<FileId, Long> formerSizes) {
+    this.segmentBytes = segmentBytes;
     this.formerSizes = formerSizes;
     this.directory = directory;
     this.mode = mode;
@@ -159,7 +162,10 @@ final class DataFiles implements Closeable {
   /** Lists all files of the directory; see {@link FileNames#list}. */
   int list(ByteBuffer buffer, int offset, int length) throws IOException {
     Map<FileId, Long> sizes = FileNames.sizes(directory);
-    sizes.forEach(formerSizes::putIfAbsent);
+    sizes.forEach(
+        (file, bytes) ->
+            formerSizes.putIfAbsent(
+                file, file.kind() == FileId.Kind.WAL ? Math.max(bytes, segmentBytes) : bytes));
     return FileNames.list(sizes, buffer, offset, length);
   }
 

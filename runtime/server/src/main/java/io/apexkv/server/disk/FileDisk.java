@@ -49,16 +49,17 @@ public final class FileDisk implements AsyncDisk {
   private boolean hangs;
 
   /**
-   * A disk of a process that opens little else.
+   * A disk of a process that opens little else, and repairs no log.
    *
    * @param wakeLoop called, on the disk's thread, when there are completions
    */
   public FileDisk(
       Path directory, DiskMode mode, DiskCounters counters, String threadName, Runnable wakeLoop) {
-    this(directory, mode, counters, threadName, wakeLoop, () -> {});
+    this(directory, mode, 0, counters, threadName, wakeLoop, () -> {});
   }
 
   /**
+   * @param segmentBytes up to this size, writes may extend a file of the log that was cut short
    * @param wakeLoop called, on the disk's thread, when there are completions
    * @param makeRoom called, on the disk's thread, when the process can open no more files: others
    *     have to close some, or the disk stands still
@@ -66,20 +67,25 @@ public final class FileDisk implements AsyncDisk {
   public FileDisk(
       Path directory,
       DiskMode mode,
+      long segmentBytes,
       DiskCounters counters,
       String threadName,
       Runnable wakeLoop,
       Runnable makeRoom) {
-    this(performers(directory, mode, counters, makeRoom), threadName, PATIENCE, wakeLoop);
+    this(
+        performers(directory, mode, segmentBytes, counters, makeRoom),
+        threadName,
+        PATIENCE,
+        wakeLoop);
   }
 
   private static Supplier<Performer> performers(
-      Path directory, DiskMode mode, DiskCounters counters, Runnable makeRoom) {
+      Path directory, DiskMode mode, long segmentBytes, DiskCounters counters, Runnable makeRoom) {
     ConcurrentMap<FileId, Long> formerSizes = new ConcurrentHashMap<>();
     return () -> {
       PatientOpener opener = new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom);
       return new Performer(
-          directory, new DataFiles(directory, mode, opener, counters, formerSizes));
+          directory, new DataFiles(directory, mode, opener, counters, segmentBytes, formerSizes));
     };
   }
 

@@ -189,6 +189,7 @@ public final class Node {
             new FileDisk(
                 directory.path(),
                 directory.mode(),
+                config.limits().walSegmentBytes(),
                 counters,
                 threadName,
                 transport::wake,

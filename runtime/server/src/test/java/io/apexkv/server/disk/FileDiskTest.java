@@ -110,6 +110,16 @@ class FileDiskTest {
   }
 
   @Test
+  void aLaterProcessExtendsAShortFileOfTheLogUpToTheSizeOfASegment() throws Exception {
+    Files.write(directory.resolve("wal-000000000000002a"), new byte[BLOCK + 100]);
+    disk.close();
+    disk = new FileDisk(directory, mode(), 8 * BLOCK, counters, "disk", bench::wake, () -> {});
+    disk.list(1, buffer, 0, BLOCK);
+    assertEquals(DiskStatus.OK, bench.await(disk).status());
+    assertLostAndWritable();
+  }
+
+  @Test
   void ofAnOpenFileThatWasDeletedReadsFailAndWritesGoOn() throws Exception {
     create(SEGMENT, 8 * BLOCK);
     disk.read(2, SEGMENT, 0, buffer, 0, BLOCK);

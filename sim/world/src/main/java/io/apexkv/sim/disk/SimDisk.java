@@ -491,7 +491,8 @@ public final class SimDisk implements DurableImage {
       buffer.putLong(row, (long) id.kind().code() << 56);
       buffer.putLong(row + 8, id.id());
       SimFile file = Objects.requireNonNull(files.get(id));
-      file.formerBytes = Math.max(file.formerBytes, file.damage.sizeBytes());
+      long knownBytes = id.kind() == FileId.Kind.WAL ? file.sizeBytes() : file.damage.sizeBytes();
+      file.formerBytes = Math.max(file.formerBytes, knownBytes);
       buffer.putLong(row + 16, file.damage.sizeBytes());
       row += Host.LIST_ROW_BYTES;
     }

@@ -32,7 +32,10 @@ final class SimFile {
   /** Whether a loss of power leaves the file at all. */
   boolean entryDurable = true;
 
-  /** The size with which the present process has made it or first listed it; -1 if neither. */
+  /**
+   * The size with which the present process has made it or first listed it; -1 if neither. For a
+   * file of the log, a process knows the whole size.
+   */
   long formerBytes = -1;
 
   final FileDamage damage;
@@ -65,7 +68,7 @@ final class SimFile {
     return offset >= 0 && offset + length <= sizeBytes();
   }
 
-  /** Whether a write fits. It extends a file only if that was cut short under this process. */
+  /** Whether a write fits. It extends a file only up to the size that this process knows. */
   boolean takes(long offset, int length) {
     return offset >= 0 && offset + length <= Math.max(formerBytes, damage.sizeBytes());
   }
