@@ -22,18 +22,47 @@ public final class Repairs {
    * @param offset of the first damaged byte that was found in the file
    * @param isStuck whether the repair waits for an operator, or for a peer that is away
    */
-  public record Open(DamagePlace place, long group, long offset, long sinceNanos, boolean isStuck) {
+  public record Open(
+      DamagePlace place, long group, long offset, long sinceNanos, boolean isStuck) {}
 
-    private boolean isOf(DamagedPart part, long ofGroup) {
-      return place.part() == part && group == ofGroup;
+  /** The row of one damage. */
+  public final class Row {
+    private final boolean isOwned;
+    private Open damage;
+
+    private Row(DamagePlace place, long group, long offset, boolean isOwned) {
+      this.isOwned = isOwned;
+      damage = new Open(place, group, offset, clock.nowNanos(), false);
+    }
+
+    private boolean isOf(DamagedPart part, long group) {
+      return !isOwned && damage.place().part() == part && damage.group() == group;
+    }
+
+    /** See {@link Repairs#stuck}. */
+    public void stuck() {
+      if (!damage.isStuck()) {
+        damage =
+            new Open(damage.place(), damage.group(), damage.offset(), damage.sinceNanos(), true);
+        traces.add(Trace.REPAIR_STUCK, damage.group(), damage.place().code(), damage.offset());
+      }
+    }
+
+    /** Closes it. */
+    public void repaired() {
+      if (open.remove(this)) {
+        repairedCount++;
+        long millis = millisSince(damage.sinceNanos());
+        traces.add(Trace.DAMAGE_REPAIRED, damage.group(), damage.place().code(), millis);
+      }
     }
   }
 
   private final KernelClock clock;
   private final TraceQueue traces;
 
-  /** The oldest first; one for each part, group and file. */
-  private final List<Open> open = new ArrayList<>();
+  /** The oldest first; one for each part, group and file, besides those that are owned. */
+  private final List<Row> open = new ArrayList<>();
 
   private long repairedCount;
 
@@ -61,36 +90,41 @@ public final class Repairs {
    */
   public void found(DamagedPart part, long group, @Nullable FileId file, long offset) {
     DamagePlace place = new DamagePlace(part, file);
-    for (Open damage : open) {
-      if (damage.group() == group && damage.place().equals(place)) {
+    for (Row row : open) {
+      if (row.isOf(part, group) && row.damage.place().equals(place)) {
         return;
       }
     }
-    open.add(new Open(place, group, offset, clock.nowNanos(), false));
-    traces.add(Trace.DAMAGE_FOUND, group, place.code(), offset);
+    add(new Row(place, group, offset, false));
+  }
+
+  /** Opens a damage that only its row can change. Reports by part and group do not see it. */
+  public Row own(DamagedPart part, long group, @Nullable FileId file, long offset) {
+    Row row = new Row(new DamagePlace(part, file), group, offset, true);
+    add(row);
+    return row;
+  }
+
+  private void add(Row row) {
+    open.add(row);
+    Open damage = row.damage;
+    traces.add(Trace.DAMAGE_FOUND, damage.group(), damage.place().code(), damage.offset());
   }
 
   /** Closes the damages of this part and group, if there are any. */
   public void repaired(DamagedPart part, long group) {
-    close(damage -> damage.isOf(part, group));
+    close(row -> row.isOf(part, group));
   }
 
   /** The same for one file alone. */
   public void repaired(DamagedPart part, long group, FileId file) {
-    close(damage -> damage.isOf(part, group) && file.equals(damage.place().file()));
+    close(row -> row.isOf(part, group) && file.equals(row.damage.place().file()));
   }
 
-  private void close(Predicate<Open> isRepaired) {
+  private void close(Predicate<Row> isRepaired) {
     for (int i = 0; i < open.size(); ) {
-      Open damage = open.get(i);
-      if (isRepaired.test(damage)) {
-        open.remove(i);
-        repairedCount++;
-        traces.add(
-            Trace.DAMAGE_REPAIRED,
-            damage.group(),
-            damage.place().code(),
-            millisSince(damage.sinceNanos()));
+      if (isRepaired.test(open.get(i))) {
+        open.get(i).repaired();
       } else {
         i++;
       }
@@ -106,10 +140,8 @@ public final class Repairs {
       found(part, group, null, 0);
     }
     for (int i = 0; i < open.size(); i++) {
-      Open damage = open.get(i);
-      if (damage.isOf(part, group) && !damage.isStuck()) {
-        open.set(i, new Open(damage.place(), group, damage.offset(), damage.sinceNanos(), true));
-        traces.add(Trace.REPAIR_STUCK, group, damage.place().code(), damage.offset());
+      if (open.get(i).isOf(part, group)) {
+        open.get(i).stuck();
       }
     }
   }
@@ -161,13 +193,15 @@ public final class Repairs {
 
   /** The open damages, the oldest first. */
   public List<Open> open() {
-    return List.copyOf(open);
+    List<Open> damages = new ArrayList<>();
+    open.forEach(row -> damages.add(row.damage));
+    return List.copyOf(damages);
   }
 
   /** What clients are told. */
   public RepairReport report(List<Integer> laggingPeers) {
     List<OpenDamage> damages = new ArrayList<>();
-    for (Open one : open.subList(0, Math.min(open.size(), RepairReport.MOST_DAMAGES))) {
+    for (Open one : open().subList(0, Math.min(open.size(), RepairReport.MOST_DAMAGES))) {
       long ageMillis = millisSince(one.sinceNanos());
       damages.add(new OpenDamage(one.place(), one.group(), one.offset(), ageMillis, one.isStuck()));
     }

@@ -50,6 +50,17 @@ class RepairsTest {
   }
 
   @Test
+  void anOwnedRowAndTheOthersOfItsFileDoNotCloseEachOther() {
+    Repairs.Row row = repairs.own(DamagedPart.LOG, 0, FIRST, 512);
+    repairs.found(DamagedPart.LOG, 0, FIRST, 1024);
+    repairs.repaired(DamagedPart.LOG, 0);
+    assertEquals(512, repairs.open().getFirst().offset());
+    repairs.found(DamagedPart.LOG, 0, FIRST, 2048);
+    row.repaired();
+    assertEquals(2048, repairs.open().getFirst().offset());
+  }
+
+  @Test
   void aStuckRepairIsSaidOnce() {
     repairs.stuck(DamagedPart.STATE, 3);
     repairs.stuck(DamagedPart.STATE, 3);

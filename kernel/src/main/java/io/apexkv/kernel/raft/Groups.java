@@ -10,6 +10,7 @@ import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -175,25 +176,28 @@ public final class Groups implements PeerReceiver {
     return start;
   }
 
-  /** The logs of all partitions may lack entries that this node had acknowledged. */
-  public void recoverInDoubt() {
+  /** The logs of all partitions but these may lack entries that this node had acknowledged. */
+  public void recoverInDoubt(List<Long> exempt) {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
-      if (!group.replicas().isVacant() && Config.isPartition(group.view().group())) {
+      long id = group.view().group();
+      if (!group.replicas().isVacant() && Config.isPartition(id) && !exempt.contains(id)) {
         group.recovery().inDoubt();
       }
     }
   }
 
   /**
-   * Damage may have taken durable entries of all groups. The local one has no leader to wait for.
+   * Damage may have taken durable entries of all groups but these. The local one has no leader to
+   * wait for.
    */
-  public void recoverDamaged() {
+  public void recoverDamaged(List<Long> exempt) {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       Group group = groups.at(place);
-      if (!group.replicas().isVacant() && group.view().group() != Config.LOCAL_GROUP) {
+      long id = group.view().group();
+      if (!group.replicas().isVacant() && id != Config.LOCAL_GROUP && !exempt.contains(id)) {
         group.recovery().damaged();
       }
     }

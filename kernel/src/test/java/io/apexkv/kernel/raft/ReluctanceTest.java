@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A replica that would serve clients badly leaves leading to others, if one of them can. */
@@ -91,7 +92,7 @@ class ReluctanceTest {
     for (boolean isInDoubt : new boolean[] {false, true}) {
       TestNode node = withLog(3, 1);
       if (isInDoubt) {
-        node.groups.recoverInDoubt();
+        node.groups.recoverInDoubt(List.of());
       }
       node.group(1).onHeartbeat(node.nowNanos, node.from(SECOND), 1, 0, 0);
       assertEquals(!isInDoubt, node.group(1).heartbeats().canTakeOver());

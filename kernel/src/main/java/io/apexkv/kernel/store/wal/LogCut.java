@@ -79,6 +79,7 @@ final class LogCut {
   void begin(long mapCommitIndex) {
     step = Step.NOTES;
     Superblock current = superblocks.current();
+    current = current.with(current.endedDoubts().withoutDamage());
     superblocks.logDurable(BatchRef.firstOf(current.bootCounter()) - 1);
     notedVersion =
         superblocks.write(current.with(Superblock.DAMAGED).withMapCommitIndex(mapCommitIndex));

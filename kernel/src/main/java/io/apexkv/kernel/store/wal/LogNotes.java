@@ -11,23 +11,29 @@ import java.nio.ByteBuffer;
  * @param skippedBlocks is added to the {@linkplain SuperblockNotes#logPosition position} of the
  *     log, so that a cut does not set that back
  * @param mapCommitTerm of the entry at {@link Superblock#mapCommitIndex}; 0 if it is not known
+ * @param endedDoubts is stored behind the others, as a part of its own
  */
-public record LogNotes(int segmentBytes, long skippedBlocks, long mapCommitTerm) {
+public record LogNotes(
+    int segmentBytes, long skippedBlocks, long mapCommitTerm, EndedDoubts endedDoubts) {
 
-  public static final LogNotes NONE = new LogNotes(0, 0, 0);
+  public static final LogNotes NONE = new LogNotes(0, 0, 0, EndedDoubts.NONE);
 
   static final int BYTES = 20;
 
   LogNotes withSegmentBytes(int bytes) {
-    return new LogNotes(bytes, skippedBlocks, mapCommitTerm);
+    return new LogNotes(bytes, skippedBlocks, mapCommitTerm, endedDoubts);
   }
 
   LogNotes skipping(long moreBlocks) {
-    return new LogNotes(segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm);
+    return new LogNotes(segmentBytes, skippedBlocks + moreBlocks, mapCommitTerm, endedDoubts);
   }
 
   LogNotes withMapCommitTerm(long term) {
-    return new LogNotes(segmentBytes, skippedBlocks, term);
+    return new LogNotes(segmentBytes, skippedBlocks, term, endedDoubts);
+  }
+
+  LogNotes with(EndedDoubts others) {
+    return new LogNotes(segmentBytes, skippedBlocks, mapCommitTerm, others);
   }
 
   void encode(ByteBuffer out) {
@@ -35,6 +41,6 @@ public record LogNotes(int segmentBytes, long skippedBlocks, long mapCommitTerm)
   }
 
   static LogNotes decode(ByteBuffer in) {
-    return new LogNotes(in.getInt(), in.getLong(), in.getLong());
+    return new LogNotes(in.getInt(), in.getLong(), in.getLong(), EndedDoubts.NONE);
   }
 }

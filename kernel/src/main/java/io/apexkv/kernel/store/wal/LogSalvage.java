@@ -103,7 +103,6 @@ public final class LogSalvage {
   void goOn(long lastSegment) {
     for (Spoiled damage : List.copyOf(spoiled)) {
       FileId file = damage.file();
-      repairs.found(DamagedPart.LOG, 0, file, damage.offset()); // the end of a doubt closes all
       long segment = segments.recordedSegment(file);
       if (segment == 0 || segment > lastSegment) {
         renewal.begin(file, damage.isLost(), () -> renewed(damage));

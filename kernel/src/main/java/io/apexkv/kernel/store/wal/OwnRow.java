@@ -39,7 +39,8 @@ public record OwnRow(long firstBootId, long refusedBootId) {
     long refusedBootId = isProven ? row.refusedBootId : BootId.withoutBits(boot);
     long jumped = Math.max(boot, BootId.counter(refusedBootId) + BootId.SKIPPED_BOOTS);
     int flags = (refused.flags() & ~Superblock.REFUSED) | (isProven ? Superblock.IN_DOUBT : 0);
-    return new OwnRow(row.firstBootId, refusedBootId).putInto(refused.with(jumped, flags));
+    Superblock next = refused.with(jumped, flags).with(refused.endedDoubts().withoutCrash());
+    return new OwnRow(row.firstBootId, refusedBootId).putInto(next);
   }
 
   /**

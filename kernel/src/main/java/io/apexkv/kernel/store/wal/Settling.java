@@ -86,7 +86,7 @@ final class Settling {
     } else if (end.loss() == null) {
       wipeUnused();
     } else {
-      syncLast(); // the log stays as it is until it is cut
+      endRepairs(); // the log stays as it is until it is cut, but a misread is over
     }
   }
 
@@ -98,10 +98,10 @@ final class Settling {
     for (DamagedRange range : end.blocks()) {
       repairs.found(DamagedPart.LOG, 0, range.file(), range.offset());
     }
-    wipe.begin(end.lostFiles(), end.blocks(), this::wiped);
+    wipe.begin(end.lostFiles(), end.blocks(), this::endRepairs);
   }
 
-  private void wiped() {
+  private void endRepairs() {
     repairs.repaired(DamagedPart.LOG, 0);
     syncLast();
   }

@@ -160,6 +160,7 @@ public record Superblock(
   private static final int FILE_ID_BYTES = 4;
   private static final int HAS_DESCENT = 1;
   private static final int HAS_LOG_NOTES = 2;
+  private static final int HAS_ENDED_DOUBTS = 4;
   private static final long CAME_LATER = 1L << 32;
   private static final long GONE = 1L << 33;
 
@@ -260,6 +261,16 @@ public record Superblock(
     return but(copy -> copy.logNotes = otherNotes);
   }
 
+  /** The groups that are exempt from the flags of doubt. */
+  EndedDoubts endedDoubts() {
+    return logNotes.endedDoubts();
+  }
+
+  /** The same with other such groups. */
+  Superblock with(EndedDoubts others) {
+    return with(logNotes.with(others));
+  }
+
   /** The same, with what is known of the members. */
   Superblock withVoters(List<Voter> otherVoters) {
     return but(copy -> copy.voters = otherVoters);
@@ -285,7 +296,8 @@ public record Superblock(
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int kept = LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
-    return with(newBootCounter, doubt | unsafe | (flags & kept));
+    Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
+    return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }
 
   /** Whether a flag is set. */
@@ -353,9 +365,11 @@ public record Superblock(
    */
   public int encode(ByteBuffer buffer, int offset) {
     boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogNotes.NONE);
+    byte[] endedDoubts = (hasNotes ? endedDoubts() : EndedDoubts.NONE).encode();
     int rowsEnd =
         rowsEnd(voters.size(), hardStates.size(), log.files().size())
-            + (hasNotes ? LogNotes.BYTES : 0);
+            + (hasNotes ? LogNotes.BYTES : 0)
+            + endedDoubts.length;
     // Only very many groups and files leave no room for the versions, and no boot needs them.
     boolean fits = Sectors.sectoredBytes(rowsEnd + descent.bytes()) <= SLOT_BYTES;
     Descent stored = fits ? descent : descent.withCommittedVersions(List.of());
@@ -371,7 +385,10 @@ public record Superblock(
     payload.putInt(partitions).putInt(groups);
     payload.putLong(log.first()).putInt(log.segments()).putInt(log.files().size());
     payload.putLong(durableSequence).putInt(voters.size());
-    payload.putInt((stored.isKnown() ? HAS_DESCENT : 0) | (hasNotes ? HAS_LOG_NOTES : 0));
+    payload.putInt(
+        (stored.isKnown() ? HAS_DESCENT : 0)
+            | (hasNotes ? HAS_LOG_NOTES : 0)
+            | (endedDoubts.length > 0 ? HAS_ENDED_DOUBTS : 0));
     payload.putLong(mapCommitIndex);
     for (Voter voter : voters) {
       payload.putLong(
@@ -388,6 +405,7 @@ public record Superblock(
     if (hasNotes) {
       logNotes.encode(payload);
     }
+    payload.put(endedDoubts);
     stored.encode(payload);
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
     Sectors.pad(buffer, offset, bytes, contentBytes);
@@ -448,8 +466,10 @@ public record Superblock(
     }
     ByteBuffer rest = buffer.slice(at, offset + contentBytes - at);
     LogNotes logNotes = notesBytes == 0 ? LogNotes.NONE : LogNotes.decode(rest);
+    boolean hasEndedDoubts = (buffer.getInt(offset + 92) & HAS_ENDED_DOUBTS) != 0;
+    EndedDoubts endedDoubts = hasEndedDoubts ? EndedDoubts.decode(rest) : EndedDoubts.NONE;
     Descent descent = hasDescent ? Descent.decode(rest) : Descent.NONE;
-    if (descent == null || rest.hasRemaining()) {
+    if (endedDoubts == null || descent == null || rest.hasRemaining()) {
       return null;
     }
     return new Superblock(
@@ -465,7 +485,7 @@ public record Superblock(
         buffer.getLong(offset + 96),
         voters,
         hardStates,
-        logNotes,
+        logNotes.with(endedDoubts),
         descent);
   }
 

@@ -193,7 +193,22 @@ public final class SuperblockNotes {
 
   /** All groups have these entries again. */
   public void endDoubt() {
-    store.write(store.current().without(Superblock.IN_DOUBT));
+    store.write(store.current().without(Superblock.IN_DOUBT).with(endedDoubts().withoutCrash()));
+  }
+
+  /** The groups that have their entries back, although the node is in doubt or damaged. */
+  public EndedDoubts endedDoubts() {
+    return store.current().endedDoubts();
+  }
+
+  /** Adds some that are in no doubt now. The log must have all that was staged. */
+  public void endDoubts(List<Long> groups) {
+    Check.that(isAtLevel2(), "only level 2 ends doubts one by one");
+    EndedDoubts ended =
+        endedDoubts().plus(wasCut() ? groups : List.of(), isInDoubt() ? groups : List.of());
+    if (!ended.equals(endedDoubts())) {
+      store.write(store.current().with(ended));
+    }
   }
 
   /** Whether this server's first replica of a group began with the snapshot of a restore. */
@@ -224,7 +239,8 @@ public final class SuperblockNotes {
   /** All groups have those entries again, on disk. Returns whether the superblock says so yet. */
   public boolean endDamage() {
     if (wasCut()) {
-      healedVersion = store.write(store.current().without(Superblock.DAMAGED));
+      Superblock healed = store.current().without(Superblock.DAMAGED);
+      healedVersion = store.write(healed.with(endedDoubts().withoutDamage()));
     }
     return store.durableVersion() >= healedVersion;
   }

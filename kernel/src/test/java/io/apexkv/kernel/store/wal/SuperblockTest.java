@@ -52,6 +52,14 @@ class SuperblockTest {
   }
 
   @Test
+  void theGroupsWhoseDoubtHasEndedComeBack() {
+    EndedDoubts ended = new EndedDoubts(List.of(0L, 9L, 1024L), List.of(3L));
+    Superblock copy = BLOCK.with(Superblock.AT_LEVEL_2).with(ended);
+    assertEquals(copy, decode(encode(copy, new byte[0])).copy());
+    assertEquals(ended.withoutCrash(), OwnRow.readmitted(copy).endedDoubts());
+  }
+
+  @Test
   void theDescentComesBackAndItsVersionsGiveWayInAFullSlot() {
     Identity identity = Identity.NONE;
     RecentBoots boots = RecentBoots.NONE;
