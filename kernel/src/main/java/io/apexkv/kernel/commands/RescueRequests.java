@@ -134,13 +134,11 @@ public final class RescueRequests implements CommandHandler {
    * jump that it has applied.
    */
   private long sureVersion(long id, GroupService group) {
-    // The superblock's note may be about entries that are cut, or about an earlier replica.
-    boolean isNoteVoid =
-        group.raft().rescue().isLogDamaged() || group.raft().view().lastIndex() == 0;
+    boolean hasHoles = group.raft().view().firstHole() != 0; // committed entries will be cut
     boolean isRefoundedAgain = maps.map().identity().formers().size() > 1;
     return isRefoundedAgain && group.raft().mayLackJump()
         ? group.version() - group.raft().view().appliedIndex()
-        : Math.max(group.version(), isNoteVoid ? 0 : log.committedVersion(id));
+        : Math.max(group.version(), hasHoles ? 0 : log.committedVersion(id));
   }
 
   /** Nobody can change the map yet, so this node judges by what it sees. */

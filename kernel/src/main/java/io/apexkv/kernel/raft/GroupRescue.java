@@ -19,18 +19,13 @@ public final class GroupRescue {
     this.disk = disk;
   }
 
-  /** Whether the log may lack entries that this replica once knew to be committed. */
-  public boolean isLogDamaged() {
-    return standing.doubt().abstains() || group.view().firstHole() != 0;
-  }
-
   public GroupReport report(long nowNanos) {
     GroupView view = group.view();
     int troubles =
         (view.isStalled() ? GroupReport.STALLED : 0)
             | (view.isLoading() ? GroupReport.LOADING : 0)
             | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
-            | (isLogDamaged() ? GroupReport.DAMAGED : 0)
+            | (standing.doubt().abstains() || view.firstHole() != 0 ? GroupReport.DAMAGED : 0)
             | (group.stateLoss().isStuck() ? GroupReport.STATE_LOST : 0)
             | (disk.level() != RoomLevel.ENOUGH ? GroupReport.DISK_FULL : 0)
             | (disk.hangs() ? GroupReport.DISK_HANGS : 0);
