@@ -295,7 +295,7 @@ public final class RefoundCommand extends MapCommand {
     for (Testimony said : Testimony.take(census, waiting)) {
       // Without the word of each survivor, the best log might be missed.
       if (said.leader().isEmpty() && said.reports().size() == map.servers().size()) {
-        said.bestSurvivor(map).ifPresent(best -> refound(census, said, best));
+        said.bestInMap(map).ifPresent(best -> refound(census, said, best));
       }
     }
     return waiting.isEmpty()

@@ -82,6 +82,14 @@ record Testimony(long group, Map<Integer, GroupReport> reports) {
                 && !ending.contains(new Stateless(group, replica)));
   }
 
+  /**
+   * The server to refound now. It refuses if its state is lost: no shorter log may go on while the
+   * map has a replica that has committed more.
+   */
+  Optional<Integer> bestInMap(ClusterMap map) {
+    return mostUpToDate(map.assignment(group)::hasReplica);
+  }
+
   /** The servers whose votes do not count toward a majority after a crash. */
   List<Integer> inDoubt() {
     return servers(report -> report.has(GroupReport.IN_DOUBT));

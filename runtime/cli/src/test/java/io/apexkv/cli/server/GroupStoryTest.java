@@ -68,7 +68,16 @@ final class GroupStoryTest {
   void holesAndLostStatesLeaveNoMajority() {
     assertFalse(twoOfThreeHave(GroupReport.DAMAGED).canElectWithout(List.of(), MAP));
     assertFalse(twoOfThreeHave(GroupReport.STATE_LOST).canElectWithout(List.of(), MAP));
-    assertEquals(Optional.of(3), twoOfThreeHave(GroupReport.STATE_LOST).bestSurvivor(MAP));
+  }
+
+  @Test
+  void noOtherLogGoesOnWhileTheMapHasTheBestOneWithoutItsState() {
+    GroupReport behind =
+        new GroupReport(2, 0, 5, 0, 3, 5, 3, 0, CAMPAIGN, MAP.assignment(1).reported());
+    Testimony said =
+        new Testimony(1, Map.of(1, report(1, 0, 0, GroupReport.STATE_LOST), 2, behind));
+    assertEquals(Optional.of(2), said.bestSurvivor(MAP));
+    assertEquals(Optional.of(1), said.bestInMap(MAP));
   }
 
   private static Testimony twoOfThreeHave(int troubles) {
