@@ -55,6 +55,15 @@ final class Ballast {
     return true;
   }
 
+  /** Begins to delete what is left of a lost file, so that it is made anew; false if none is. */
+  boolean dropLost(Runnable then) {
+    FileId lost = disk.space().lostBallast();
+    if (lost != null) {
+      delete(lost, then);
+    }
+    return lost != null;
+  }
+
   private List<FileId> files() {
     return disk.space().files(FileId.Kind.BALLAST);
   }

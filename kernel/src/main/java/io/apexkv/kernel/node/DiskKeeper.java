@@ -191,7 +191,9 @@ final class DiskKeeper implements FileRoom {
     long spareBytes = plan.restBytes() - logBytes();
     boolean isInTheWay =
         spareBytes >= segmentBytes && space.freeBytes() < Math.max(segmentBytes, spareBytes / 2);
-    if (isInTheWay) {
+    if (ballast.dropLost(done)) {
+      isBusy = true;
+    } else if (isInTheWay) {
       isBusy = ballast.release(done) || snapshots.deleteIdle(done);
     } else if (heldBytes() > 2 * snapshots.usualBytes()) {
       isBusy = ballast.release(done);

@@ -149,6 +149,25 @@ final class SmallDiskTest {
   }
 
   @Test
+  void aScrubRestoresBallastThatSomebodyHasDeletedOrCutShort() {
+    only.diskBytes = 1L << 30;
+    cluster.raiseLevel(2);
+    client = connect();
+    overwrite(150, 150);
+    cluster.run(100);
+    long bytes = only.bytesOf(FileId.Kind.BALLAST);
+    assertTrue(bytes > 2 * 150 * VALUE.length(), this::disk);
+
+    only.files.replaceAll((id, file) -> id.kind() == FileId.Kind.BALLAST ? new byte[100] : file);
+    only.kernel.scrubs().demand();
+    cluster.await(() -> only.bytesOf(FileId.Kind.BALLAST) >= bytes, "whole ballast");
+
+    only.files.keySet().removeIf(id -> id.kind() == FileId.Kind.BALLAST);
+    only.kernel.scrubs().demand();
+    cluster.await(() -> only.bytesOf(FileId.Kind.BALLAST) >= bytes, "new ballast");
+  }
+
+  @Test
   void aFollowerWithASmallerDiskComesBackWhenKeysAreDeleted() {
     cluster = new MiniCluster(3, 1, LIMITS);
     client = connect();

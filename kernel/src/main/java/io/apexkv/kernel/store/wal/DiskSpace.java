@@ -3,10 +3,12 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * How large the node's files are, and how large they may become together: the <em>capacity</em>.
@@ -20,6 +22,9 @@ public final class DiskSpace {
 
   /** A file counts from the beginning of its creation to the end of its deletion. */
   private final TreeMap<FileId, Long> sizes = new TreeMap<>();
+
+  /** Ballast files that the last list lacked, or showed with another size. */
+  private final TreeSet<FileId> lostBallast = new TreeSet<>();
 
   private final long[] kindBytes = new long[FileId.Kind.values().length];
   private long ownBytes;
@@ -85,9 +90,18 @@ public final class DiskSpace {
     return files;
   }
 
+  /**
+   * A ballast file that somebody else has deleted or cut short, or null. It counts until it is
+   * deleted here too. Rarely it is a whole one, which was being made during the list.
+   */
+  public @Nullable FileId lostBallast() {
+    return lostBallast.isEmpty() ? null : lostBallast.first();
+  }
+
   /** The first list, which comes before any file is made or deleted, tells what is there. */
   void listed(ByteBuffer rows, int offset, int length) {
     if (isListed) {
+      findLostBallast(rows, offset, length);
       return;
     }
     isListed = true;
@@ -103,6 +117,19 @@ public final class DiskSpace {
     }
   }
 
+  /** Nobody reads ballast, so only a list shows its loss. */
+  private void findLostBallast(ByteBuffer rows, int offset, int length) {
+    lostBallast.addAll(files(FileId.Kind.BALLAST));
+    for (int row = offset; row < offset + length; row += Host.LIST_ROW_BYTES) {
+      if (rows.get(row) == FileId.Kind.BALLAST.code()) {
+        FileId file = new FileId(FileId.Kind.BALLAST, rows.getLong(row + 8));
+        if (rows.getLong(row + 16) == bytes(file)) {
+          lostBallast.remove(file);
+        }
+      }
+    }
+  }
+
   void creating(FileId file, long bytes) {
     remove(file);
     add(file, bytes);
@@ -111,6 +138,7 @@ public final class DiskSpace {
 
   void created(FileId file, long bytes, DiskStatus status) {
     changingBytes -= bytes;
+    lostBallast.remove(file);
     if (status == DiskStatus.OK) {
       madeBytes += bytes;
       return;
@@ -148,6 +176,7 @@ public final class DiskSpace {
   }
 
   private long remove(FileId file) {
+    lostBallast.remove(file);
     Long known = sizes.remove(file);
     long bytes = known == null ? 0 : known;
     kindBytes[file.kind().ordinal()] -= bytes;
