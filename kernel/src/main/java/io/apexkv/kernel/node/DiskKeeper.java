@@ -67,6 +67,9 @@ final class DiskKeeper implements FileRoom {
   /** Bytes of work since the last measurement. The data has grown by no more than that. */
   private long unmeasuredBytes;
 
+  /** Whether a new file may have taken the place of ballast that is still there. */
+  private boolean hasGranted;
+
   /** Whether the log may hold more data than is applied since the boot. */
   private boolean isReplaying = true;
 
@@ -195,6 +198,9 @@ final class DiskKeeper implements FileRoom {
       isBusy = true;
     } else if (isInTheWay) {
       isBusy = ballast.release(done) || snapshots.deleteIdle(done);
+    } else if (hasGranted && !space.isChanging()) {
+      isBusy = heldBytes() > snapshots.usualBytes() && ballast.release(done);
+      hasGranted = isBusy;
     } else if (heldBytes() > 2 * snapshots.usualBytes()) {
       isBusy = ballast.release(done);
     } else if (mayAddBallast()) {
@@ -254,16 +260,14 @@ final class DiskKeeper implements FileRoom {
     grantWishes();
   }
 
-  /** A new snapshot file takes the place of ballast also if the disk has room for both. */
+  /** Ballast goes first only if it must, because another program may take what is free. */
   private void grantWishes() {
     while (!isBusy && !wishes.isEmpty()) {
       long bytes = wishes.getFirst().bytes();
       boolean lacksRoom = space.isKnown() && space.freeBytes() < bytes;
-      boolean holdsTooMuch = heldBytes() + bytes > snapshots.usualBytes();
-      isBusy =
-          ((lacksRoom || holdsTooMuch) && ballast.release(done))
-              || (lacksRoom && snapshots.deleteIdle(done));
+      isBusy = lacksRoom && (ballast.release(done) || snapshots.deleteIdle(done));
       if (!isBusy) {
+        hasGranted = true;
         wishes.removeFirst().then().run();
       }
     }

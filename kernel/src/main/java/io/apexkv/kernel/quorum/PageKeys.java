@@ -51,7 +51,8 @@ final class PageKeys {
     }
     holders = all;
     Keyspace keyspace = lists.keyspace;
-    int shareBytes = 1 + mostValueBytes / Long.bitCount(holders) * keyspace.settings().copies();
+    int servers = Math.max(1, Long.bitCount(holders)); // a refounding may have given up all
+    int shareBytes = 1 + mostValueBytes / servers * keyspace.settings().copies();
     question =
         new Listing.Question(
             out.nextId(), keyspace.id(), keyspace.epoch(), range, mostKeys, shareBytes);

@@ -156,7 +156,7 @@ final class SmallDiskTest {
     overwrite(150, 150);
     cluster.run(100);
     long bytes = only.bytesOf(FileId.Kind.BALLAST);
-    assertTrue(bytes > 2 * 150 * VALUE.length(), this::disk);
+    assertTrue(bytes > 2L * 150 * VALUE.length(), this::disk);
 
     only.files.replaceAll((id, file) -> id.kind() == FileId.Kind.BALLAST ? new byte[100] : file);
     only.kernel.scrubs().demand();

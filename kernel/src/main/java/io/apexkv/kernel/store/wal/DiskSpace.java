@@ -68,6 +68,11 @@ public final class DiskSpace {
     return Math.max(0, capacityBytes - ownBytes);
   }
 
+  /** Whether a file is being made or deleted. */
+  public boolean isChanging() {
+    return changingBytes > 0;
+  }
+
   /** Bytes of all files. */
   public long bytes() {
     return ownBytes;

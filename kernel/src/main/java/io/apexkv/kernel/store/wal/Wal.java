@@ -594,11 +594,15 @@ public final class Wal implements LogGauge {
   /**
    * Ends recovery with a batch of every hard state, since some may have been found only in the
    * superblock: from here on each stands in two places again. It waits for a segment if the last
-   * one has no room for that.
+   * one has no room for that. If the disk has none, the node serves meanwhile and writes nothing:
+   * only its snapshots can free a file.
    */
   private void restoreHardStates() {
     boolean isDue = owesHardStates && (cut == null || cut.takesBatch());
     if (!isDue || !isIdle() || !writer.holdsHardStates(GroupLog.heads(groups()))) {
+      if (isDue && !serving && isFull()) {
+        serve();
+      }
       return;
     }
     owesHardStates = false;

@@ -114,6 +114,18 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aNodeStartsWithALogThatHasNoRoom() {
+    assertNull(run(SavedPlans.read("no-room-to-start")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aKeyspaceThatHasLostAllServersRefusesScans() {
+    assertNull(run(SavedPlans.read("scan-without-copies")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aParkedHoleStandsForItsEntry() {
     assertNull(run(SavedPlans.read("parked-hole")).failure());
   }
