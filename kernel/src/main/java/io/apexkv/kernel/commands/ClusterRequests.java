@@ -77,10 +77,11 @@ public final class ClusterRequests implements CommandHandler {
     return true;
   }
 
+  /** A node that is told to stop while it reads its log has nothing to report either. */
   private void report(Request request, int length) {
     if (length != PAYLOAD) {
       answers.error(request, Descriptions.unwantedPayload(length));
-    } else if (life.state() == NodeState.RECOVERING) {
+    } else if (life.state() == NodeState.RECOVERING || !life.isRecovered()) {
       answers.error(request, life.refusal());
     } else if (request.command == ClientCommand.GET_CLAIM) {
       answers.whole(request, ClientAnswer.CLAIM, ByteBuffer.wrap(claim.get().encode()));

@@ -183,6 +183,8 @@ final class NodeStateTest {
     cluster.run(5);
     MiniClient client = new MiniClient(cluster, server, 1);
     assertEquals(STOPPING, client.read("k"));
+    client.send(ClientCommand.GET_CLAIM);
+    assertEquals(STOPPING, client.text());
     server.diskHeld = false;
     cluster.await(() -> server.traced("DRAINED") == 1, "drained");
     assertEquals(NodeState.STOPPING, server.kernel.state());
