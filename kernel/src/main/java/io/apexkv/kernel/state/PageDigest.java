@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Mix;
@@ -55,12 +56,13 @@ public record PageDigest(
     int payload = entry + EntryCodec.HEADER_BYTES;
     int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
     ValueRef item = new ValueRef();
+    Crc crc = new Crc();
     long digest = 0;
     int keys = 0;
     int bytes = 0;
     boolean hasMore = engine.firstFrom(buffer, payload + 1, keyBytes, item);
     while (hasMore && keys < MOST_KEYS && bytes < MOST_BYTES) {
-      digest = with(digest, item);
+      digest = with(digest, item, crc);
       keys++;
       bytes += item.keyLength() + item.length();
       hasMore = engine.step(false, item);
@@ -75,9 +77,10 @@ public record PageDigest(
     return new PageDigest(index, term, digest, keyBytes == 0, isDemanded, nextKey, workBytes);
   }
 
-  private static long with(long digest, ValueRef item) {
-    long next = Bytes.hash64(item.buffer(), item.keyOffset(), item.keyLength(), digest);
-    next = Bytes.hash64(item.buffer(), item.offset(), item.length(), next);
+  /** Not {@link Bytes#hash64}: some bytes make it forget its seed, and so all earlier items. */
+  private static long with(long digest, ValueRef item, Crc crc) {
+    long next = Mix.mix64(digest + crc.of(item.buffer(), item.keyOffset(), item.keyLength()));
+    next = Mix.mix64(next + crc.of(item.buffer(), item.offset(), item.length()));
     next = Mix.mix64(Mix.mix64(next + item.created()) + item.changed());
     return Mix.mix64(Mix.mix64(next + item.expiresAtMillis()) + item.lease());
   }

@@ -108,6 +108,17 @@ final class ScrubTest {
   }
 
   @Test
+  void aTornBlockBehindTheHeaderOfASnapshotIsNoDamage() {
+    write(3);
+    cluster.assertEqualReplicas(1);
+    LostStateTest.save(cluster, follower, 1);
+    FileId newest = follower.kernel.snapshots().files().newestFile(1);
+    Arrays.fill(content(follower, newest), 1536, 4096, (byte) 0);
+    scrub(follower);
+    assertEquals(0, follower.kernel.repairs().foundCount());
+  }
+
+  @Test
   void aParkedFileIsRepaired() {
     write(3);
     cluster.assertEqualReplicas(1);
@@ -194,6 +205,23 @@ final class ScrubTest {
     for (MiniServer server : cluster.servers) {
       assertTrue(server == leader || server == follower || server.traced("DAMAGE_FOUND") == 0);
     }
+  }
+
+  /** This value begins with a constant of wyhash, which then forgets its seed. */
+  @Test
+  void noValueHidesTheItemsBeforeIt() {
+    write(1);
+    MiniClient.ordered(cluster, leader, cluster.now).write("z", "v".repeat(32));
+    cluster.assertEqualReplicas(1);
+    for (MiniServer server : cluster.servers) {
+      ValueRef last = lastItem(server);
+      last.buffer().putLong(last.offset(), Long.reverseBytes(0x8bb84b93962eacc9L));
+    }
+    ValueRef first = lastItem(follower);
+    assertTrue(follower.kernel.services().get(1).state().engine().step(true, first));
+    first.buffer().put(first.offset(), (byte) 'x');
+    scrub(leader);
+    cluster.await(() -> follower.traced("DAMAGE_FOUND") == 1, "the difference");
   }
 
   @Test

@@ -41,11 +41,16 @@ final class ScrubbedSnapshots implements ScrubbedFiles {
     }
     long end = Math.min(offset + length, files.usedBytes(file));
     for (int at = 0; offset + at < end; at += Sectors.SECTOR_BYTES) {
-      if (Sectors.sequence(window, at) != askedSequence) {
+      if (Sectors.sequence(window, at) != askedSequence && !isPadding(offset + at)) {
         return new Finding(file, offset + at);
       }
     }
     return null;
+  }
+
+  /** A crash can tear the header's block. The snapshot counts if the first sector has landed. */
+  private static boolean isPadding(long offset) {
+    return offset > 0 && offset < Sectors.BLOCK_BYTES;
   }
 
   @Override
