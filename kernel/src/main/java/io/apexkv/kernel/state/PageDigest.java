@@ -1,8 +1,8 @@
 package io.apexkv.kernel.state;
 
-import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;

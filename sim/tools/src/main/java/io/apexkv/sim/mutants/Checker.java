@@ -34,6 +34,9 @@ public enum Checker {
   PLACEMENT("placement", false, Set.of(), Set.of()),
   FALSE_DEATH("false-death", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of()),
+  STATE_DIGEST("state-digest", false, Set.of(), Set.of()),
+  HEALED("healed", false, Set.of(), Set.of()),
+  ROOM("room", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   /** No kernel halts without a cause. This check is never off. */

@@ -40,7 +40,8 @@ public enum FaultFamily {
       FaultKind.DEAD_AFTER,
       FaultKind.REFOUND,
       FaultKind.UPGRADE,
-      FaultKind.DAMAGE),
+      FaultKind.DAMAGE,
+      FaultKind.ALTER),
   /** When a process crashes in the simulator, by luck its machine loses power too. */
   POWER_LOSS(
       "L",
@@ -49,6 +50,7 @@ public enum FaultFamily {
       FaultKind.STRANGER,
       FaultKind.UPGRADE,
       FaultKind.DAMAGE,
+      FaultKind.ALTER,
       FaultKind.CRASH,
       FaultKind.CRASH_WRITING,
       FaultKind.CRASH_RECOVERING,
@@ -71,8 +73,8 @@ public enum FaultFamily {
   MEMORY("M", FaultKind.UNEVEN_MEMORY),
   /** Disks that went back in time. */
   BACKUP("B", FaultKind.RESTORE, FaultKind.OLD_DISK),
-  /** Sectors and files that go bad. */
-  DAMAGE("F", FaultKind.DAMAGE),
+  /** Sectors, files and bits of memory that go bad. */
+  DAMAGE("F", FaultKind.DAMAGE, FaultKind.ALTER),
   /** Nodes of another cluster with the same id. */
   STRANGER("I", FaultKind.STRANGER),
   /** Servers that come and go, and replicas that move. */

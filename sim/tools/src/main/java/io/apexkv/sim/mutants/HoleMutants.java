@@ -24,9 +24,9 @@ final class HoleMutants {
                       "log.termAt(firstIndex + count) == EntryCodec.term(buffer, entries + bytes)",
                       "true")),
               Set.of(FaultFamily.DAMAGE),
-              Checker.LINEARIZABLE)
+              Checker.STATE_DIGEST)
           .alsoIn("hole-needs-the-same-term")
-          .rareSince("Damage must hit an entry whose index a deposed leader still has.");
+          .rareSince("Damage must hit a committed entry whose index a deposed leader still has.");
 
   private static final Mutant VOTE_BY_INTACT_PART =
       new Mutant(
@@ -39,8 +39,7 @@ final class HoleMutants {
                   new Edit(RAFT + "Elections", OWN_END + ") {", INTACT_END + ") {")),
               Set.of(FaultFamily.DAMAGE),
               Checker.LEADER_COMPLETENESS)
-          .alsoIn("hole-does-not-shorten-the-log")
-          .rareSince("The only other replica with a committed entry must be away.");
+          .alsoIn("hole-does-not-shorten-the-log");
 
   static final List<Mutant> ALL = List.of(FILLED_BY_INDEX, VOTE_BY_INTACT_PART);
 

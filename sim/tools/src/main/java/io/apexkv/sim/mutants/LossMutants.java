@@ -145,10 +145,7 @@ final class LossMutants {
                       "current")),
               Set.of(FaultFamily.DAMAGE),
               Checker.LEADER_COMPLETENESS)
-          .alsoIn("doubt-outlives-the-cut")
-          .rareSince(
-              "A follower must crash between its cut and the leader's entries, and then elect the"
-                  + " one node that never had them.");
+          .alsoIn("doubt-outlives-the-cut");
 
   static final List<Mutant> ALL =
       List.of(

@@ -27,6 +27,7 @@ public final class Mutants {
               LossMutants.ALL,
               HoleMutants.ALL,
               ScrubMutants.ALL,
+              RoomMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,

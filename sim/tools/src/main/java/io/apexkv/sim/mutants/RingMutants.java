@@ -118,8 +118,7 @@ final class RingMutants {
                       "    if (group < -1) {")),
               Set.of(FaultFamily.PARTITION, FaultFamily.CRASH),
               Checker.LOG_MOVES)
-          .alsoIn("one-group-commits-nothing")
-          .rareSince("A small log must fill up while one of several groups commits nothing.");
+          .alsoIn("one-group-commits-nothing");
 
   static final List<Mutant> ALL =
       List.of(

@@ -8,15 +8,13 @@ final class ScrubMutants {
 
   private static final Mutant OUTVOTED_REPLICA_STAYS =
       new Mutant(
-              220,
-              "outvoted-replica-stays",
-              "A replica keeps its state although a majority has another digest.",
-              "A replica that differs from a majority fetches a snapshot (healing.md).",
-              List.of(new Edit("io.apexkv.kernel.node.Digests", "outvoted.add(group);", "")),
-              Set.of(),
-              Checker.LINEARIZABLE)
-          .alsoIn("altered-leader-is-outvoted")
-          .rareSince("Only a scenario alters an item in memory.");
+          220,
+          "outvoted-replica-stays",
+          "A replica keeps its state although a majority has another digest.",
+          "A replica that differs from a majority fetches a snapshot (healing.md).",
+          List.of(new Edit("io.apexkv.kernel.node.Digests", "outvoted.add(group);", "")),
+          Set.of(FaultFamily.DAMAGE),
+          Checker.HEALED);
 
   static final List<Mutant> ALL = List.of(OUTVOTED_REPLICA_STAYS);
 

@@ -96,6 +96,7 @@ class ScenarioTeethTest {
         told("damaged-log-is-not-served", CUTS_WHAT_IS_DAMAGED, "node 3 is not down"),
         told("damaged-log-heals", KEEPS_NO_POSITION, "never reported"),
         checked("damaged-replicas-do-not-vote", ofMutant(230), "leader-completeness"),
+        checked("altered-leader-is-outvoted", ofMutant(220), "linearizable"),
         checked("doubt-outlives-the-cut", ofMutant(231), "leader-completeness"),
         checked("refusal-is-for-one-process", TAKES_ANY_REFUSAL_FOR_ITS_OWN, "kernel-halt"),
         checked("copy-of-a-running-node-is-refused", ofMutant(71), "leader-completeness"),

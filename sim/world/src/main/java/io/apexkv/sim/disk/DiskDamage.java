@@ -95,6 +95,11 @@ public final class DiskDamage {
     return file != null && file.damage.touches(spot.offset(), spot.bytes());
   }
 
+  /** What it leaves for certain of the image of its disk. */
+  public DurableImage spare(DurableImage written) {
+    return new SparedImage(written, this);
+  }
+
   /** Makes the zeroed sectors of a spot invalid; false if it has none. */
   public boolean spoilZeros(Spot spot) {
     SimFile file = Objects.requireNonNull(files.get(spot.file()), "a spot is in a file");

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,6 +22,8 @@ public final class Sites {
   private static final int SLOT_BYTES = 65_536;
   private static final int PAYLOAD_BYTES = 496;
   private static final int ENTRIES = 1;
+  private static final int FILL = 6;
+  private static final int ENTRY_HEADER_BYTES = 24;
   private static final int MIRRORED = 128;
 
   /** A batch of the log, or a copy of the superblock. */
@@ -32,25 +35,44 @@ public final class Sites {
 
     /** Whether a batch has entries of a group: this one, or any if the index is 0. */
     boolean has(int group, long index) {
+      return entries(ENTRIES).stream()
+          .anyMatch(entry -> entry.group == group && (index == 0 || entry.index == index));
+    }
+
+    /** Those in its records of a kind. */
+    List<Entry> entries(int kind) {
+      List<Entry> entries = new ArrayList<>();
       int at = 64 + 32 * payload.getInt(56);
       for (; at < payload.getInt(8); at += 16 + payload.getInt(at + 4)) {
-        if (payload.get(at) == ENTRIES && payload.getLong(at + 8) == group) {
-          long first = payload.getLong(at + 16);
-          if (index == 0 || (index >= first && index < first + payload.getInt(at + 24))) {
-            return true;
-          }
+        int entry = at + 32;
+        for (int i = 0; payload.get(at) == kind && i < payload.getInt(at + 24); i++) {
+          int group = (int) payload.getLong(at + 8);
+          entries.add(new Entry(group, payload.getLong(at + 16) + i, payload.getLong(entry + 8)));
+          entry += ENTRY_HEADER_BYTES + payload.getInt(entry);
         }
       }
-      return false;
+      return entries;
     }
   }
+
+  /** Names an entry. */
+  public record Entry(int group, long index, long term) {}
 
   private final DurableImage image;
   private final DiskSectors sectors;
   private final DiskFiles files;
+  private final Predicate<Entry> isScarce;
 
-  /** Those on the disk of a node. */
+  /** Those on the disk of a node, of whose peers nothing is known. */
   public Sites(ClusterId cluster, int node, DurableImage image) {
+    this(cluster, node, image, entry -> false);
+  }
+
+  /**
+   * @param isScarce whether another replica lacks an entry
+   */
+  public Sites(ClusterId cluster, int node, DurableImage image, Predicate<Entry> isScarce) {
+    this.isScarce = isScarce;
     this.image = image;
     sectors = new DiskSectors(cluster, node);
     files = new DiskFiles(sectors, image);
@@ -77,6 +99,7 @@ public final class Sites {
       }
       case SEGMENT_HEAD -> spots(batches(), batch -> batch.spot.offset() == 0);
       case ENTRY -> last(spots(batches(), batch -> batch.has(group < 0 ? 1 : group, entry)));
+      case SCARCE_BATCH -> scarce(group);
       case UNUSED -> unused();
       case SPARE ->
           image.files().stream()
@@ -91,6 +114,28 @@ public final class Sites {
       case SNAPSHOT_HEADER, SNAPSHOT_BODY, OLDER_SNAPSHOT -> snapshots(site, group);
       case PARKED_HEADER, PARKED_BODY -> parked(site, group);
     };
+  }
+
+  /** The entries that the batches of some sequences hold, with those that fill holes. */
+  public List<Entry> entriesIn(LongPredicate isMeant) {
+    files.readSuperblock();
+    List<Entry> entries = new ArrayList<>();
+    for (Written batch : batches()) {
+      if (isMeant.test(batch.sequence())) {
+        entries.addAll(batch.entries(ENTRIES));
+        entries.addAll(batch.entries(FILL));
+      }
+    }
+    return entries;
+  }
+
+  /** The sequences of the log's batches that a damage touches. */
+  public List<Long> batchesWith(DiskDamage damage) {
+    files.readSuperblock();
+    return batches().stream()
+        .filter(batch -> damage.touches(batch.spot))
+        .map(Written::sequence)
+        .toList();
   }
 
   /** Whether the superblock says that the last batch was durable. */
@@ -135,6 +180,23 @@ public final class Sites {
       segment++;
     }
     return batches;
+  }
+
+  private List<Spot> scarce(int group) {
+    List<Spot> first = List.of();
+    for (Written batch : batches().reversed()) {
+      List<Entry> meant = batch.entries(ENTRIES);
+      meant.removeIf(
+          entry ->
+              entry.group == Config.LOCAL_GROUP
+                  || (group != PlannedDamage.ANY_GROUP && entry.group != group));
+      if (meant.stream().anyMatch(isScarce)) {
+        first = List.of(batch.spot);
+      } else if (!meant.isEmpty()) {
+        break;
+      }
+    }
+    return first;
   }
 
   /** The page where the next batch will begin, and all the rest. */

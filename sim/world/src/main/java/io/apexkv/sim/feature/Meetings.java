@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature;
 
 import io.apexkv.sim.plan.Fault;
+import io.apexkv.sim.plan.FaultKind;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.World;
 import io.apexkv.sim.world.WorldObserver;
@@ -135,7 +136,9 @@ public final class Meetings implements WorldObserver {
     for (int i = 0; i < features.size(); i++) {
       String feature = features.get(i).name + AND;
       for (Fault fault : world.plan().faults()) {
-        met.put(feature + fault.kind().label(), 0L);
+        if (fault.kind() != FaultKind.ALTER) { // it waits until all work is done
+          met.put(feature + fault.kind().label(), 0L);
+        }
       }
       for (Struck struck : all) {
         met.merge(feature + struck.fault.kind().label(), struck.met >>> i & 1L, Long::sum);

@@ -79,7 +79,7 @@ public enum RarePath implements Mark {
       Needs.PEERS.and(Needs.any(FaultKind.BIT_FLIP))),
   ENTRIES_PARKED(
       "entries that no snapshot covers held up the log, and were copied into a file of their group",
-      Needs.any(FaultKind.GROUP_CUT)),
+      Needs.SMALL_LOG.and(Needs.any(FaultKind.GROUP_CUT))),
   SNAPSHOT_WRITTEN("a group's state was saved while entries went on changing it", Needs.SNAPSHOTS),
   SNAPSHOT_LOADED(
       "a process began with a saved state, and applied only the entries behind it",

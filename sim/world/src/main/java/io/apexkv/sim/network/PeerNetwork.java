@@ -114,6 +114,10 @@ public final class PeerNetwork {
     groupCuts.remove(cut);
   }
 
+  public void endGroupCuts() {
+    groupCuts.clear();
+  }
+
   private FrameRule.Fate fate(int from, int to, byte[] frame) {
     for (int i = 0; i < groupCuts.size(); i++) {
       Fault cut = groupCuts.get(i);

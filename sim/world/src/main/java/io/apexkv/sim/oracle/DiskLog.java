@@ -179,6 +179,14 @@ final class DiskLog {
     }
   }
 
+  /** Whether a group's log has this entry, and neither a snapshot nor a parked file stands in. */
+  boolean hasOnlyInLog(int group, long index, long term) {
+    files.readSnapshot(group);
+    return logs[group].has(index, term)
+        && index > files.snapshotIndex()
+        && DiskParked.find(sectors, image, group, lives[group], index, term) == null;
+  }
+
   /** Number of the first segment that the superblock names. */
   long firstSegment() {
     files.readSuperblock();

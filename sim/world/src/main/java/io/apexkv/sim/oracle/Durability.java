@@ -5,8 +5,10 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.sim.disk.DiskDamage;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
+import io.apexkv.sim.disk.Sites;
 import java.util.List;
 
 /**
@@ -17,6 +19,11 @@ import java.util.List;
  * After a real crash, and when the log has forgotten segments, it reads the whole image again from
  * scratch. It does not check terms and votes: a forgotten vote shows in {@link OneLeaderATerm} and
  * {@link NeverBack}.
+ *
+ * <p>A copy that the simulator has damaged still counts for a commit, because the leader may have
+ * its acknowledgement from before. But a node acknowledges nothing more with a copy that it {@link
+ * KnownLosses knows to be damaged}, and no repair destroys the last intact copy of a committed
+ * entry.
  */
 public final class Durability extends Oracle {
 
@@ -25,6 +32,10 @@ public final class Durability extends Oracle {
   private final DiskSectors[] sectors;
   private final DiskLog[] disks;
   private final TakenCopies[] taken;
+  private final KnownLosses[] known;
+
+  /** By node: what damage had spared of its disk when that was last looked at; null if all. */
+  private final @Nullable DiskLog[] spared;
 
   /** By node: number of the first segment of its log. */
   private final long[] firstSegments;
@@ -47,10 +58,13 @@ public final class Durability extends Oracle {
     this.sectors = new DiskSectors[images.length];
     this.disks = new DiskLog[images.length];
     this.taken = new TakenCopies[images.length];
+    this.known = new KnownLosses[images.length];
+    this.spared = new DiskLog[images.length];
     this.firstSegments = new long[images.length];
     for (int node = 1; node <= images.length; node++) {
       sectors[node - 1] = new DiskSectors(cluster, node);
       taken[node - 1] = new TakenCopies();
+      known[node - 1] = new KnownLosses(new Sites(cluster, node, images[node - 1]));
       disks[node - 1] = newDisk(node);
       watch(node, disks[node - 1]);
     }
@@ -83,6 +97,7 @@ public final class Durability extends Oracle {
       case WAL -> {
         if (!disks[node - 1].becameDurable(file, offset) && taken[node - 1].hasAny()) {
           reread(node); // the log is being cut
+          keepsLastCopies(node, disks[node - 1]);
         }
       }
       case SNAPSHOT -> disks[node - 1].covered((int) (file.id() >>> 8));
@@ -170,12 +185,70 @@ public final class Durability extends Oracle {
         || taken[node - 1].had(group, row.replica(), history, index);
   }
 
-  /** These files of a node, which may be none, have the simulator's damage. */
-  void hasDamage(int node, List<FileId> files) {
+  /** The disk of a node has this damage of the simulator, which may be none. */
+  void hasDamage(int node, DiskDamage damage) {
+    List<FileId> files = damage.files();
     taken[node - 1].note(disks[node - 1], files);
+    spared[node - 1] = null;
     if (!files.isEmpty()) {
       reread(node);
+      spared[node - 1] = readStrictly(node, damage.spare(images[node - 1]));
     }
+  }
+
+  /** A process starts on a disk that has, or had, damage. */
+  void boots(int node, DiskDamage damage) {
+    known[node - 1].boots(damage, disks[node - 1]);
+  }
+
+  /** A node tells a leader, who may commit by that, that its disk has a log up to an index. */
+  void acknowledges(int node, int group, long index) {
+    if (!taken[node - 1].hasAny() || index <= canonical.of(group).last()) {
+      return;
+    }
+    List<Long> lost = known[node - 1].upTo(group, index, disks[node - 1]);
+    String words = "node " + node + " acknowledges group " + group + " up to " + index;
+    if (!lost.isEmpty()) {
+      throw violation(words + ", but knows that its copy of " + lost.getFirst() + " is damaged");
+    }
+    if (of(node, group).last() < index) {
+      throw violation(words + ", but its repair has left it " + of(node, group).last());
+    }
+  }
+
+  /** What damage had spared of the committed entries is still there, or intact on another disk. */
+  private void keepsLastCopies(int node, DiskLog now) {
+    DiskLog before = spared[node - 1];
+    for (int group = 0; isOn && before != null && group <= groups; group++) {
+      LogChain history = canonical.of(group);
+      long had = Math.min(before.of(group).last(), history.last());
+      if (now.ended(group) > before.ended(group) || now.of(group).agrees(history, had)) {
+        continue;
+      }
+      long index = now.of(group).firstDifference(history);
+      for (; before.of(group).agrees(history, index); index++) {
+        if (!isIntactBesides(node, group, index)) {
+          throw violation(
+              "node "
+                  + node
+                  + " destroys the last intact copy of entry "
+                  + index
+                  + " of group "
+                  + group);
+        }
+      }
+    }
+  }
+
+  private boolean isIntactBesides(int node, int group, long index) {
+    for (int other = 1; other <= disks.length; other++) {
+      if (other != node
+          && of(other, group).agrees(canonical.of(group), index)
+          && !known[other - 1].upTo(group, index, disks[other - 1]).contains(index)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads a node's image from scratch. */
@@ -191,6 +264,9 @@ public final class Durability extends Oracle {
     DiskLog before = disks[node - 1];
     reread(node);
     DiskLog after = disks[node - 1];
+    if (taken[node - 1].isAtRisk()) {
+      keepsLastCopies(node, readStrictly(node, images[node - 1]));
+    }
     for (int group = 0; group <= groups && !taken[node - 1].isAtRisk(); group++) {
       if (after.ended(group) > before.ended(group)) {
         continue; // whether it may be dropped is judged by ReplicaLives
@@ -212,14 +288,19 @@ public final class Durability extends Oracle {
   }
 
   private DiskLog newDisk(int node) {
+    return newDisk(node, images[node - 1], taken[node - 1]::base);
+  }
+
+  private DiskLog newDisk(int node, DurableImage image, DiskLog.Histories damagedBases) {
     return new DiskLog(
-        sectors[node - 1],
-        node,
-        node <= founders,
-        images[node - 1],
-        groups,
-        this::history,
-        taken[node - 1]::base);
+        sectors[node - 1], node, node <= founders, image, groups, this::history, damagedBases);
+  }
+
+  /** Nothing stands in for the files that damage has taken. */
+  private DiskLog readStrictly(int node, DurableImage image) {
+    DiskLog read = newDisk(node, image, (group, index, term) -> null);
+    read.readAll();
+    return read;
   }
 
   private @Nullable LogChain history(int group, long index, long term) {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration;
@@ -11,6 +12,7 @@ import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
+import io.apexkv.sim.world.AlteredItem;
 import io.apexkv.sim.world.ReplicaView;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Subject;
@@ -30,6 +32,7 @@ import java.util.Set;
 public final class Oracles implements WorldObserver {
 
   private static final int BODY = 64;
+  private static final int APPEND_ANSWER = 21;
   private static final int HEARTBEAT_ROW_BYTES = 48;
 
   private final World world;
@@ -128,6 +131,11 @@ public final class Oracles implements WorldObserver {
     return mayHaveLostWrites;
   }
 
+  /** The state of this node may differ by this item, and by nothing else; null: no longer. */
+  public void expect(int node, @Nullable AlteredItem altered) {
+    digests.expect(node, altered);
+  }
+
   /** Lets one more listener hear of each such loss. */
   public void onLoss(Runnable listener) {
     lossListeners.add(listener);
@@ -206,7 +214,7 @@ public final class Oracles implements WorldObserver {
       if (digests.isOn) {
         digests.shows(node.id(), group, replica.applied, view.stateDigest());
       } else if (snapshots.isOn) {
-        digests.learns(group, replica.applied, view.stateDigest());
+        digests.learns(node.id(), group, replica.applied, view.stateDigest());
       }
     }
   }
@@ -394,12 +402,17 @@ public final class Oracles implements WorldObserver {
 
   @Override
   public void sent(SimNode node, int peer, ByteBuffer frames, int offset, int length) {
-    if (!neverBack.isOn || node.isOutdated()) {
-      return;
-    }
     int end = offset + length;
-    for (int at = offset; at < end; at += frames.getInt(at)) {
-      spoken(node.id(), frames, at);
+    for (int at = offset; at < end && !node.isOutdated(); at += frames.getInt(at)) {
+      if (neverBack.isOn) {
+        spoken(node.id(), frames, at);
+      }
+      if (durability.isOn && frames.get(at + 9) == APPEND_ANSWER && frames.get(at + BODY) == 1) {
+        int group = (int) frames.getLong(at + 32);
+        if (mode(group) != DurabilityMode.UNSAFE) {
+          durability.acknowledges(node.id(), group, frames.getLong(at + BODY + 8));
+        }
+      }
     }
   }
 
@@ -494,9 +507,15 @@ public final class Oracles implements WorldObserver {
   }
 
   private void noteDamage(SimNode node) {
-    List<FileId> damaged = node.disk().damage().files();
-    durability.hasDamage(node.id(), damaged);
-    snapshots.hasDamage(node.id(), damaged);
+    durability.hasDamage(node.id(), node.disk().damage());
+    snapshots.hasDamage(node.id(), node.disk().damage().files());
+  }
+
+  @Override
+  public void booted(SimNode node) {
+    if (durability.isOn && node.wasDamaged() && !node.isOutdated()) {
+      durability.boots(node.id(), node.disk().damage());
+    }
   }
 
   @Override

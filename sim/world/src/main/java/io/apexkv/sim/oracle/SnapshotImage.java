@@ -186,7 +186,7 @@ final class SnapshotImage extends Oracle {
     }
     long mapVersion = itemBytes == 0 ? 0 : payload.getLong(sessionBytes + ITEM_CHANGED_AT);
     long state = group == ClusterMap.GROUP ? StateDigests.ofMap(mapVersion) : digest;
-    if (known != StateDigests.UNKNOWN && known != StateDigests.stored(state)) {
+    if (known != StateDigests.UNKNOWN && !digests.isSame(node, group, state, known)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }
   }

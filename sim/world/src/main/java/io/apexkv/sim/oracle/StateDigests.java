@@ -1,6 +1,8 @@
 package io.apexkv.sim.oracle;
 
 import io.apexkv.kernel.base.LongLongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.sim.world.AlteredItem;
 
 /** Replicas that have applied the same index have the same digest of their state. */
 public final class StateDigests extends Oracle {
@@ -9,6 +11,11 @@ public final class StateDigests extends Oracle {
 
   private final LongLongMap digests = new LongLongMap(0);
   private long compared;
+
+  /** The item that the simulator has altered on one node, until that is repaired. */
+  private @Nullable AlteredItem altered;
+
+  private int alteredNode;
 
   public StateDigests() {
     super("state-digest");
@@ -38,8 +45,8 @@ public final class StateDigests extends Oracle {
   }
 
   /** A state that nobody judges, but others may ask for. */
-  void learns(int group, long applied, long digest) {
-    if (known(group, applied) == UNKNOWN) {
+  void learns(int node, int group, long applied, long digest) {
+    if (known(group, applied) == UNKNOWN && shift(node, group) == 0) {
       digests.put((long) group << INDEX_BITS | applied, stored(digest));
     }
   }
@@ -49,16 +56,32 @@ public final class StateDigests extends Oracle {
     digests.remove((long) group << INDEX_BITS | index);
   }
 
+  /** From now on, only this node may differ, and only by this item; null: none may. */
+  void expect(int node, @Nullable AlteredItem item) {
+    alteredNode = node;
+    altered = item;
+  }
+
+  /** Whether the state of a replica is one that is {@link #known}. */
+  boolean isSame(int node, int group, long digest, long known) {
+    return stored(digest) == known || stored(digest - shift(node, group)) == known;
+  }
+
+  private long shift(int node, int group) {
+    return altered != null && node == alteredNode && group == altered.group()
+        ? altered.stateShift()
+        : 0;
+  }
+
   /** A node has this digest after applying this index. */
   public void shows(int node, int group, long applied, long digest) {
-    long stored = stored(digest);
     long known = known(group, applied);
     if (known == UNKNOWN) {
-      learns(group, applied, digest);
+      learns(node, group, applied, digest);
       return;
     }
     compared++;
-    if (known != stored) {
+    if (!isSame(node, group, digest, known)) {
       throw violation(
           "node "
               + node

@@ -116,6 +116,7 @@ final class Phrases {
       case DAMAGE ->
           ("damage on " + who + ": " + PlannedDamage.of(fault.magnitude()))
               + (fault.untilNanos() > fault.atNanos() ? ", during a stop of " + lasts : "");
+      case ALTER -> "a bit flips in the memory of " + who;
       case GROUP_CUT -> "the votes and entries of one group are lost at " + who;
       case UPGRADE -> who + " restarts, and no longer holds the level back";
       case STRANGER -> "a node of another cluster takes the place of " + who + ", for " + lasts;

@@ -33,7 +33,9 @@ public enum Cue {
   /** A node has dropped a replica. That is so rare that a fault waits for it without a limit. */
   DROPPING,
   /** A parked file is on its way to a disk. A fault waits for that without a limit, too. */
-  PARKING;
+  PARKING,
+  /** A parked file has begun to count. This too has no limit. */
+  PARKED;
 
   /** How many election timeouts a fault waits at most. */
   public static final int PATIENCE_TIMEOUTS = 4;

@@ -36,8 +36,8 @@ public final class Exclusions {
       case RESTORE -> recipe.has(Ingredient.LEVEL_2);
       // Until level 2 nothing tells a stranger from the real node.
       case STRANGER -> recipe.has(Ingredient.LEVEL_2) && !recipe.has(Ingredient.UPGRADE);
-      // Its feature draws it.
-      case DAMAGE -> false;
+      // Their features draw them.
+      case DAMAGE, ALTER -> false;
       default -> true;
     };
   }

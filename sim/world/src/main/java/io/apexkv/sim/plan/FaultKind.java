@@ -126,7 +126,12 @@ public enum FaultKind {
    * These nodes neither send nor get the votes and the entries of one group. Heartbeats pass, so a
    * leader goes on appending what it can't commit.
    */
-  GROUP_CUT;
+  GROUP_CUT,
+  /**
+   * A bit of a value flips in the memory of a replica. It could be served, so this waits until the
+   * clients are done. If the fault lasts, the node crashes in its repair, and is down for so long.
+   */
+  ALTER;
 
   /** Whether it is something that an administrator does to the cluster's map. */
   public boolean isChange() {

@@ -226,7 +226,7 @@ final class FaultPlanner {
           COPIES,
           DEAD_AFTER -> {} // see ChangePlanner
       case DAMAGE -> {} // see DamagePlanner
-      case GROUP_CUT -> {} // see ParkingFeature
+      case GROUP_CUT, ALTER -> {} // their features plan them
       case UPGRADE -> {
         for (int founder = 0; founder < cluster.founders(); founder++) {
           long at = moment() * 3 / 4;

@@ -1,6 +1,7 @@
 package io.apexkv.sim.plan;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -128,6 +129,20 @@ public record Plan(
     List<FaultKind> kinds =
         Stream.concat(enabled.stream(), Stream.of(kind)).distinct().sorted().toList();
     return with(shapes, kinds, others, safetyNanos, livenessNanos, core, strikes);
+  }
+
+  /** The same plan with more faults, whose kinds are then enabled. */
+  public Plan plus(List<Fault> more) {
+    List<Fault> all =
+        Stream.concat(faults.stream(), more.stream())
+            .sorted(Comparator.comparingLong(Fault::atNanos))
+            .toList();
+    List<FaultKind> kinds =
+        Stream.concat(enabled.stream(), more.stream().map(Fault::kind))
+            .distinct()
+            .sorted()
+            .toList();
+    return with(shapes, kinds, all, safetyNanos, livenessNanos, core, strikes);
   }
 
   /** The same plan with another fault in a place. */

@@ -10,6 +10,8 @@ public enum Site {
   SEGMENT_HEAD,
   /** The latest batch that has a certain entry. */
   ENTRY,
+  /** The first of the latest batches with entries that a running replica lacks. */
+  SCARCE_BATCH,
   /** What follows the last batch in its segment. */
   UNUSED,
   /** A file of the log that holds no segment. */
@@ -38,6 +40,7 @@ public enum Site {
     return this == LAST_BATCH
         || this == INNER_BATCH
         || this == ENTRY
+        || this == SCARCE_BATCH
         || compareTo(SNAPSHOT_HEADER) >= 0;
   }
 

@@ -4,6 +4,7 @@ import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
 import io.apexkv.sim.feature.downtimes.DowntimeFeature;
+import io.apexkv.sim.feature.healing.AlterationFeature;
 import io.apexkv.sim.feature.healing.HealingFeature;
 import io.apexkv.sim.feature.inspections.InspectionFeature;
 import io.apexkv.sim.feature.keyspaces.KeyspaceFeature;
@@ -32,7 +33,8 @@ public final class Features {
 
   /**
    * In the order in which a run calls them. Whatever writes while it settles comes before {@link
-   * RaftFeature}, which waits until all is applied. The last two judge by letting the world go on.
+   * RaftFeature}, which waits until all is applied. Restores and membership judge by letting the
+   * world go on. An alteration waits until all else has settled.
    */
   private static final List<FeatureKind> ALL =
       List.of(
@@ -49,7 +51,8 @@ public final class Features {
           RaftFeature.KIND,
           WatchFeature.KIND,
           RestoreFeature.KIND,
-          MembershipFeature.KIND);
+          MembershipFeature.KIND,
+          AlterationFeature.KIND);
 
   /** The names of all checks that can be turned off, sorted. A campaign adds one of its own. */
   public static final List<String> CHECKS =

@@ -4,16 +4,21 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.node.Kernel;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Role;
 import io.apexkv.kernel.store.DigestingEngines;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
+import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.sim.oracle.StateDigests;
+import io.apexkv.sim.world.AlteredItem;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.Lateness;
 import io.apexkv.sim.world.ReplicaView;
@@ -21,6 +26,7 @@ import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.SubjectFactory;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -103,14 +109,48 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
-  public boolean alterItem() {
-    ValueRef item = new ValueRef();
-    if (!engines.engine(1).lastBefore(ByteBuffer.allocate(0), 0, 0, item) || item.length() == 0) {
-      return false;
+  public @Nullable AlteredItem alterItem(int group, int choice) {
+    List<ValueRef> values = lastingValues(group);
+    if (values.isEmpty()) {
+      return null;
     }
+    ValueRef item = values.get(choice % values.size());
+    ByteBuffer key = ByteBuffer.allocate(item.keyLength());
+    key.put(0, item.buffer(), item.keyOffset(), item.keyLength());
+    long rightHash = hash(item);
     int last = item.offset() + item.length() - 1;
     item.buffer().put(last, (byte) (item.buffer().get(last) ^ 1));
-    return true;
+    return new AlteredItem(group, key, rightHash, 31 * (hash(item) - rightHash));
+  }
+
+  private List<ValueRef> lastingValues(int group) {
+    List<ValueRef> values = new ArrayList<>();
+    Engine engine = engines.engine(group);
+    ValueRef item = new ValueRef();
+    boolean hasMore = engine.lastBefore(ByteBuffer.allocate(0), 0, 0, item);
+    for (; hasMore; hasMore = engine.step(true, item)) {
+      if (item.length() > 0
+          && item.expiresAtMillis() == Items.NEVER
+          && item.lease() == Items.NO_LEASE
+          && !HiddenKeys.isHidden(item.buffer(), item.keyOffset(), item.keyLength())) {
+        values.add(new ValueRef());
+        values.getLast().set(item);
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public boolean hasRight(AlteredItem altered) {
+    ValueRef item = new ValueRef();
+    ByteBuffer key = altered.key();
+    return !kernel.view(altered.group()).isLoading()
+        && engines.engine(altered.group()).firstFrom(key, 0, key.capacity(), item)
+        && hash(item) == altered.rightHash();
+  }
+
+  private static long hash(ValueRef item) {
+    return Items.digest(item.buffer(), item.keyOffset() - Items.HEADER_BYTES);
   }
 
   @Override

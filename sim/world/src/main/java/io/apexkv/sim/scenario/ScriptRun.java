@@ -218,7 +218,7 @@ final class ScriptRun {
       case RESUME -> world.operator().resume(node);
       case ALTER -> {
         Subject subject = world.node(node).subject();
-        if (subject == null || !subject.alterItem()) {
+        if (subject == null || subject.alterItem(1, 0) == null) {
           disappoint("node " + node + " has no value to alter");
         }
       }

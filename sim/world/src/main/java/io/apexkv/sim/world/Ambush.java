@@ -53,7 +53,7 @@ final class Ambush {
   void await(Fault fault) {
     Waiting one = new Waiting(fault, world.size(), groups);
     waiting.add(one);
-    if (fault.cue() == Cue.DROPPING || fault.cue() == Cue.PARKING) {
+    if (fault.cue() == Cue.DROPPING || fault.cue() == Cue.PARKING || fault.cue() == Cue.PARKED) {
       return;
     }
     long timeoutNanos = world.plan().cluster().timing().electionTimeoutNanos();
@@ -83,6 +83,7 @@ final class Ambush {
       case DOUBT_ENDED, HINTS_DELIVERED, COPIES_REPAIRED -> Cue.CATCHING_UP;
       case SNAPSHOT_WRITTEN -> Cue.SNAPSHOTTING;
       case DAMAGE_FOUND -> Cue.REPAIRING;
+      case ENTRIES_PARKED -> Cue.PARKED;
       case HANDS_OVER -> Cue.HANDING_OVER;
       case CONFIGURATION, MAP_CHANGED, REPLICA_CREATED -> Cue.RECONFIGURING;
       case REPLICA_DROPPED -> Cue.DROPPING;

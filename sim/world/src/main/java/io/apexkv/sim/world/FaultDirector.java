@@ -69,6 +69,11 @@ public final class FaultDirector {
     };
   }
 
+  /** A feature has injected a fault after the safety phase. */
+  public void countLate(FaultKind kind) {
+    injected[kind.ordinal()]++;
+  }
+
   /** From now on, whom a fault strikes is written down. */
   void recordTo(LuckRecord newRecord) {
     record = newRecord;
@@ -80,7 +85,9 @@ public final class FaultDirector {
       agenda.at(world.luck().below(5 * MILLI, Purpose.PLAN, -3, id, 0), node::boot);
     }
     for (Fault fault : plan.faults()) {
-      agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.await(fault) : () -> begin(fault));
+      if (fault.kind() != FaultKind.ALTER) {
+        agenda.at(fault.atNanos(), fault.waits() ? () -> ambush.await(fault) : () -> begin(fault));
+      }
       if (fault.kind() == FaultKind.UPGRADE) {
         each(fault.nodes(), node -> node.holdsLevel = !node.isSpare());
       }
@@ -165,7 +172,7 @@ public final class FaultDirector {
           each(struck, node -> administrator.order(fault.kind(), node.id(), fault.magnitude()));
       case REFOUND -> administrator.loseMajority(struck, fault.untilNanos() - fault.atNanos());
       case COPIES, DEAD_AFTER -> administrator.order(fault.kind(), 0, fault.magnitude());
-      case RESTORE, HOARD_SESSIONS -> {} // a client of a feature does it
+      case RESTORE, HOARD_SESSIONS, ALTER -> {} // a feature does it
       case UNEVEN_MEMORY -> each(struck, node -> deaths.restartWithLeastMemory(fault, node));
       case OLD_DISK -> each(struck, node -> deaths.restartWithOldDisk(fault, node));
       case DAMAGE -> each(struck, node -> damage(fault, node));
@@ -428,6 +435,7 @@ public final class FaultDirector {
     depositions.clear();
     deaths.endSafety();
     cuts.mendAll();
+    world.peers().endGroupCuts();
     for (int id = 1; id <= world.size(); id++) {
       if (!isInCore(id)) {
         cuts.expel(id, plan.outsiders());

@@ -2,6 +2,7 @@ package io.apexkv.sim.world;
 
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
 import java.util.List;
@@ -35,8 +36,17 @@ public interface Subject {
     return List.of();
   }
 
-  /** Flips a bit of the last value of group 1, in memory alone; false if there is no such value. */
-  default boolean alterItem() {
+  /**
+   * Flips a bit of a value that never expires, in memory alone; null if the group has none.
+   *
+   * @param choice which one, counted from the highest key, round and round
+   */
+  default @Nullable AlteredItem alterItem(int group, int choice) {
+    return null;
+  }
+
+  /** Whether its replica has that item as it was before. */
+  default boolean hasRight(AlteredItem altered) {
     return false;
   }
 

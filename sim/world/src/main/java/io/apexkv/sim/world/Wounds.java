@@ -21,8 +21,27 @@ public final class Wounds {
     this.world = world;
     sites = new Sites[world.size() + 1];
     for (int id = 1; id <= world.size(); id++) {
-      sites[id] = new Sites(World.CLUSTER, id, world.node(id).disk());
+      sites[id] = new Sites(World.CLUSTER, id, world.node(id).disk(), this::isScarce);
     }
+  }
+
+  private boolean isScarce(Sites.Entry entry) {
+    int group = entry.group();
+    for (int id = 1; id <= world.size(); id++) {
+      Subject subject = world.node(id).subject();
+      if (subject != null && subject.bootId() != 0 && group >= subject.firstGroup()) {
+        ReplicaView view = subject.replica(group);
+        if (view.replica() != 0 && lacks(view, entry)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean lacks(ReplicaView view, Sites.Entry entry) {
+    long term = entry.index() > view.lastIndex() ? 0 : view.termAt(entry.index());
+    return term >= 0 && term != entry.term();
   }
 
   /** Finds the sites of a node's disk. */

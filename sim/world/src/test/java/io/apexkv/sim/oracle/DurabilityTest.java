@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DurableImage;
 import io.apexkv.sim.disk.SimDisk;
+import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.event.EventQueue;
 import io.apexkv.sim.event.Latency;
 import io.apexkv.sim.event.Luck;
+import io.apexkv.sim.plan.Harm;
 import io.apexkv.sim.world.Violation;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -108,7 +111,7 @@ class DurabilityTest {
     }
     int content = payload.position();
     payload.putInt(0, 0x41505842).putShort(4, (short) 1).putInt(8, content).putInt(12, records);
-    payload.putLong(16, sequence).putLong(24, previous);
+    payload.putLong(16, sequence).putLong(24, previous).putLong(48, 1);
     return payload.position(0).limit(content);
   }
 
@@ -168,6 +171,44 @@ class DurabilityTest {
     write(1, first(1), stamped(1, 1, batch(102, 101, 3, 3, 1, 6), 102));
     assertEquals(3, oracle.of(1, 1).last());
     assertEquals(6, oracle.of(1, 1).term(3));
+  }
+
+  private void damage(int node, int page) {
+    Spot spot = new Spot(SEGMENT, (long) page * PAGE, PAGE);
+    disks[node - 1].damage().strike(Harm.FLIPPED, spot, new Prng(1));
+    oracle.hasDamage(node, disks[node - 1].damage());
+  }
+
+  private byte[] second(int node) {
+    return stamped(node, 1, batch(102, 101, 0, 4, 1, 5), 102);
+  }
+
+  @Test
+  void aNodeAcknowledgesNothingWithACopyThatItsStartFoundDamaged() {
+    write(1, first(1));
+    write(1, first(1), second(1));
+    damage(1, 1);
+    oracle.acknowledges(1, 1, 4);
+    oracle.boots(1, disks[0].damage());
+    oracle.acknowledges(1, 1, 3);
+    fails(() -> oracle.acknowledges(1, 1, 4));
+    write(1, first(1), second(1), stamped(1, 2, batch(103, 102, 0, 4, 1, 5), 103));
+    oracle.acknowledges(1, 1, 4);
+    fails(() -> oracle.acknowledges(1, 1, 5));
+  }
+
+  @Test
+  void aRepairMayGiveUpIntactEntriesOnlyWhileAnotherDiskHasThem() {
+    canonical.commits(1, 1, log(5, 3), 3, 5);
+    for (int node = 1; node <= 2; node++) {
+      write(node, first(node));
+      write(node, first(node), second(node));
+      damage(node, 1);
+    }
+    disks[0].install(SEGMENT, new byte[8 * PAGE]);
+    oracle.crashed(1);
+    disks[1].install(SEGMENT, new byte[8 * PAGE]);
+    fails(() -> oracle.crashed(2));
   }
 
   @Test

@@ -26,6 +26,13 @@ class PlannerTest {
         Recipe.drawn(seed).without(Ingredient.MEMBERSHIP, Ingredient.LOST_MAJORITY));
   }
 
+  /** Stories of damage add cuts and crashes of their own. */
+  private static Plan undamaged(long seed) {
+    return Features.plan(
+        Recipe.drawn(seed)
+            .without(Ingredient.MEMBERSHIP, Ingredient.LOST_MAJORITY, Ingredient.DAMAGE));
+  }
+
   @Test
   void aSeedAlwaysExpandsToTheSamePlan() {
     assertEquals(Features.plan(42), Features.plan(42));
@@ -40,8 +47,8 @@ class PlannerTest {
       for (long seed = 0; seed < SEEDS; seed++) {
         on += unchanging(seed).enabled().contains(kind) ? 1 : 0;
       }
-      if (kind == FaultKind.GROUP_CUT) {
-        continue; // only with a small log at level 2; ParkingFeature plans it
+      if (kind == FaultKind.GROUP_CUT || kind == FaultKind.ALTER) {
+        continue; // their features plan them, at level 2
       }
       // Half of the seeds stay below level 2, for a while or for good.
       boolean needsLevel = kind == FaultKind.RESTORE || kind == FaultKind.STRANGER;
@@ -172,7 +179,7 @@ class PlannerTest {
     int partitions = 0;
     int divided = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      Plan plan = unchanging(seed);
+      Plan plan = undamaged(seed);
       for (Fault fault : plan.faults()) {
         if (fault.kind() == FaultKind.PARTITION) {
           partitions++;
@@ -254,7 +261,7 @@ class PlannerTest {
     int crashes = 0;
     int whileWriting = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Fault fault : unchanging(seed).faults()) {
+      for (Fault fault : undamaged(seed).faults()) {
         if (fault.kind() == FaultKind.CRASH) {
           Moment moment = Moment.of(fault.magnitude());
           moments.add(moment.name());

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -72,7 +74,35 @@ class HealedTest {
 
   @Test
   void aNodeHalts() {
-    assertFails(run(0, ONE, KernelSubject.FACTORY), "halts for damage");
+    Run run = run(2, ONE, KernelSubject.FACTORY);
+    World world = run.world();
+    world.after(
+        SAFETY_NANOS - 1,
+        () -> {
+          world.operator().kill(1);
+          for (FileId file : List.of(Superblock.FILE, Superblock.SECOND_FILE)) {
+            world.node(1).disk().flipBit(file, Superblock.slotOffset(1));
+            world.node(1).disk().flipBit(file, Superblock.slotOffset(2));
+          }
+          world.operator().start(1);
+        });
+    assertFails(run, "halts for damage");
+  }
+
+  @Test
+  void whatAKernelSaysOfItselfExcusesNoStop() {
+    DamagePlace copies = new DamagePlace(DamagedPart.LOCAL_GROUP, null);
+    SubjectFactory lying =
+        Sabotage.reporting(List.of(new Repairs.Open(copies, Config.LOCAL_GROUP, 0, 0, true)));
+    assertFails(run(2, ONE, lying), "does not repair");
+  }
+
+  @Test
+  void anAlteredReplicaIsOutvotedAlsoIfItCrashesInItsRepair() {
+    String alter = "dels 0\nfault alter on leader group 1 from 900ms until 950ms\n";
+    RunResult result = run(2, alter, KernelSubject.FACTORY).run();
+    assertNull(result.failure());
+    assertTrue(result.marks().containsKey("replica outvoted"));
   }
 
   @Test

@@ -11,7 +11,9 @@ import io.apexkv.sim.disk.Spot;
 import io.apexkv.sim.oracle.Oracle;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.plan.Site;
+import io.apexkv.sim.world.AlteredItem;
 import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import java.util.List;
 
@@ -60,6 +62,15 @@ final class Healed extends Oracle {
       return violation("node " + node.id() + " does not repair " + words(open.getFirst()));
     }
     return isScrubbed ? null : violation("node " + node.id() + " does not end its scrub");
+  }
+
+  /** A node has the item again that was altered in its memory, and says that it is whole. */
+  @Nullable
+  Violation altered(SimNode node, AlteredItem item) {
+    Subject subject = node.subject();
+    return subject == null || subject.bootId() == 0 || subject.hasRight(item)
+        ? unrepaired(node, true)
+        : violation("node " + node.id() + " keeps an altered value of group " + item.group());
   }
 
   /** Where the cluster stops, some node must say that its repair is stuck, or have halted. */

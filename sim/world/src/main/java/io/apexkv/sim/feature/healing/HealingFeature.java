@@ -1,6 +1,7 @@
 package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.DamagePlace;
+import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.disk.Spot;
@@ -38,7 +39,8 @@ public final class HealingFeature implements Feature, WorldObserver {
   private static final int STOP_TIMEOUTS = 15;
 
   public static final FeatureKind KIND =
-      new FeatureKind(Needs.any(FaultKind.DAMAGE), HealingFeature::new, Healed.NAME)
+      new FeatureKind(
+              Needs.LEVEL_2.and(Needs.any(FaultKind.DAMAGE)), HealingFeature::new, Healed.NAME)
           .drawing(Ingredient.DAMAGE, DamagePlanner::addTo);
 
   static final Mark SEVERAL_DAMAGED =
@@ -57,6 +59,7 @@ public final class HealingFeature implements Feature, WorldObserver {
 
   private final Scene scene;
   private final World world;
+  private final Injuries injuries;
   private final Stops stops;
   private final ScrubOrders scrubs;
   private final Healed healed = new Healed();
@@ -73,7 +76,8 @@ public final class HealingFeature implements Feature, WorldObserver {
   private HealingFeature(Scene scene) {
     this.scene = scene;
     world = scene.world();
-    stops = new Stops(world);
+    injuries = new Injuries(world.size());
+    stops = new Stops(world, injuries);
     scrubs = new ScrubOrders(world);
     timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
     world.observe(this);
@@ -88,6 +92,7 @@ public final class HealingFeature implements Feature, WorldObserver {
 
   @Override
   public void damaged(SimNode node, PlannedDamage damage, Spot spot) {
+    injuries.add(node, spot.file());
     if (isRepairing(node)) {
       world.mark(DAMAGE_IN_REPAIR);
     }
@@ -104,9 +109,16 @@ public final class HealingFeature implements Feature, WorldObserver {
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     if (event == Trace.SCRUBBED) {
       scrubs.ended(node.id());
+      if (!isRepairing(node) && !node.isOutdated()) {
+        injuries.healed(node);
+      }
     }
     if (event != Trace.DAMAGE_FOUND || node.isOutdated()) {
       return;
+    }
+    if (DamagePlace.of(first).part() == DamagedPart.STATE
+        && world.faults().injected(FaultKind.ALTER) > 0) {
+      return; // AlterationFeature judges that
     }
     if (isProving) {
       object(healed.relapses(node, DamagePlace.of(first)));

@@ -6,6 +6,7 @@ import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.World;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** Makes nodes read all their files, as {@code apex scrub} does. */
 final class ScrubOrders {
@@ -40,17 +41,25 @@ final class ScrubOrders {
   }
 
   private void ask(int node) {
+    askOnce(
+        world,
+        node,
+        isTaken -> {
+          if (!isTaken && !isDone(node)) {
+            ask(node);
+          }
+        });
+  }
+
+  /** Tells whether the node has taken the order. */
+  static void askOnce(World world, int node, Consumer<Boolean> then) {
     new AdministratorLink(world)
         .askOnce(
             node,
             ClientCommand.SCRUB,
             ByteBuffer.allocate(0),
-            answer -> {
-              boolean isTaken =
-                  answer != null && ClientFrame.command(answer, 0) == ClientAnswer.REPAIRS;
-              if (!isTaken && !isDone(node)) {
-                ask(node);
-              }
-            });
+            answer ->
+                then.accept(
+                    answer != null && ClientFrame.command(answer, 0) == ClientAnswer.REPAIRS));
   }
 }

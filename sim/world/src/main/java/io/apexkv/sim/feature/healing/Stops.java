@@ -26,17 +26,26 @@ import java.util.stream.IntStream;
  *   <li>A server has lost its copies of a keyspace, and the others can't vouch for them: R or W is
  *       1, or another server is dead or has lost its copies too.
  * </ul>
+ *
+ * <p>A loss counts only if {@link Injuries} explains it. And one damaged node that stops for itself
+ * excuses no group that could elect a leader without it.
  */
 final class Stops {
 
   private final World world;
+  private final Injuries injuries;
 
-  Stops(World world) {
+  Stops(World world, Injuries injuries) {
     this.world = world;
+    this.injuries = injuries;
   }
 
   /** Why the cluster may stop now; empty if it must go on. */
   String excuse() {
+    if (servers().stream().filter(SimNode::wasDamaged).count() == 1
+        && IntStream.rangeClosed(1, world.plan().cluster().groups()).anyMatch(this::owesLeader)) {
+      return "";
+    }
     for (SimNode node : servers()) {
       if (lacksSuperblock(node) && node.subject() == null) {
         return "node " + node.id() + " has no superblock";
@@ -75,12 +84,13 @@ final class Stops {
     return subject == null ? List.of() : subject.openDamage();
   }
 
-  private static boolean isRefilling(SimNode node) {
-    return open(node).stream()
-        .anyMatch(
-            open ->
-                open.group() == Config.LOCAL_GROUP
-                    || open.place().part() == DamagedPart.LOCAL_GROUP);
+  private boolean isRefilling(SimNode node) {
+    return injuries.hasHit(node, Config.LOCAL_GROUP)
+        && open(node).stream()
+            .anyMatch(
+                open ->
+                    open.group() == Config.LOCAL_GROUP
+                        || open.place().part() == DamagedPart.LOCAL_GROUP);
   }
 
   private boolean canRefill(SimNode node) {
@@ -107,6 +117,12 @@ final class Stops {
     return holders.stream().noneMatch(node -> isElectable(node, group));
   }
 
+  private boolean owesLeader(int group) {
+    List<SimNode> holders = servers().stream().filter(node -> has(node, group)).toList();
+    return holders.stream().noneMatch(node -> view(node, group).leads())
+        && holders.stream().anyMatch(node -> isElectable(node, group));
+  }
+
   /** Whether the replica is healthy, and a quorum may vote for it. */
   private boolean isElectable(SimNode node, int group) {
     ReplicaView candidate = view(node, group);
@@ -118,16 +134,22 @@ final class Stops {
     // With unsafe durability, all voters together elect also those who are in doubt.
     List<Row> voters = configuration.rows().stream().filter(row -> !row.isLearner()).toList();
     boolean needsNoDoubt = voters.stream().anyMatch(row -> isSilent(row, group));
-    return !(needsNoDoubt && candidate.isInDoubt())
+    return !(needsNoDoubt && isInDoubt(node, group))
         && ConfigurationChain.isQuorum(
             configuration,
             row -> {
               if (isSilent(row, group)) {
                 return false;
               }
-              ReplicaView voter = view(world.node(row.server()), group);
-              return !(needsNoDoubt && voter.isInDoubt()) && !isAhead(voter, candidate);
+              SimNode voter = world.node(row.server());
+              return !(needsNoDoubt && isInDoubt(voter, group))
+                  && !isAhead(view(voter, group), candidate);
             });
+  }
+
+  private boolean isInDoubt(SimNode node, int group) {
+    return view(node, group).isInDoubt()
+        && (world.plan().cluster().isUnsafe() || injuries.hasHitLog(node));
   }
 
   /** Whether a voter is gone, or in doubt from damage. */
@@ -147,13 +169,15 @@ final class Stops {
   private boolean isIll(SimNode node, int group) {
     ReplicaView view = view(node, group);
     return (view.isInDoubt() && hasDamagedLog(node))
-        || open(node).stream()
-            .anyMatch(open -> open.group() == group && open.place().isOfGroup(group));
+        || (injuries.hasHit(node, group)
+            && open(node).stream()
+                .anyMatch(open -> open.group() == group && open.place().isOfGroup(group)));
   }
 
-  private static boolean hasDamagedLog(SimNode node) {
-    return open(node).stream()
-        .anyMatch(open -> open.place().part() == DamagedPart.LOG && open.group() == 0);
+  private boolean hasDamagedLog(SimNode node) {
+    return injuries.hasHitLog(node)
+        && open(node).stream()
+            .anyMatch(open -> open.place().part() == DamagedPart.LOG && open.group() == 0);
   }
 
   private static boolean has(SimNode node, int group) {

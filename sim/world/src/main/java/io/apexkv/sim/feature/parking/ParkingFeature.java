@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.parking;
 
+import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -12,7 +13,6 @@ import io.apexkv.sim.plan.Moment;
 import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.Planner;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -38,6 +38,16 @@ public final class ParkingFeature implements Feature {
     }
   }
 
+  /** The same plan with a small log in which entries are parked, if it has several groups. */
+  public static Plan addTo(Plan plan) {
+    if (KIND.isIn(plan) || !Needs.SEVERAL_GROUPS.test(plan)) {
+      return plan;
+    }
+    Limits limits = plan.cluster().limits();
+    Limits small = limits.but().logBudgetBytes(4L * limits.walSegmentBytes()).build();
+    return withGroupCut(plan.with(plan.cluster().with(small), plan.workload()));
+  }
+
   private static Plan withGroupCut(Plan plan) {
     if (!KIND.isIn(plan) || !Needs.SEVERAL_GROUPS.test(plan)) {
       return plan;
@@ -47,22 +57,55 @@ public final class ParkingFeature implements Feature {
     long untilNanos = Math.min(plan.safetyNanos(), atNanos + (2_000 + prng.below(3_000)) * MILLI);
     int group = 1 + (int) prng.below(plan.cluster().groups());
     int nodes = prng.chance(2, 3) ? plan.cluster().everyNode() : 0;
-    List<Fault> faults = new ArrayList<>(plan.faults());
+    List<Fault> faults = new ArrayList<>();
     faults.add(new Fault(FaultKind.GROUP_CUT, atNanos, untilNanos, nodes, group, 0, 0));
-    Plan cut = plan.withFaults(sorted(faults), FaultKind.GROUP_CUT);
-    if (!plan.enabled().contains(FaultKind.CRASH)) {
-      return cut;
+    Prng aims = Planner.section(plan, 71);
+    boolean isQuiet = aims.chance(1, 2);
+    if (plan.enabled().contains(FaultKind.CRASH) && !isQuiet) {
+      // The first strikes while a file is written; the second may meet one that counts.
+      for (long at : new long[] {atNanos, (atNanos + untilNanos) / 2}) {
+        long until = at + 1 + prng.below(2 * plan.cluster().timing().electionTimeoutNanos());
+        Cue cue = at == atNanos ? Cue.PARKING : Cue.NONE;
+        faults.add(new Fault(FaultKind.CRASH, at, until, 0, group, 0, Moment.ANY.number(), cue));
+      }
     }
-    // The first strikes while a file is written; the second may meet one that counts.
-    for (long at : new long[] {atNanos, (atNanos + untilNanos) / 2}) {
-      long until = at + 1 + prng.below(2 * plan.cluster().timing().electionTimeoutNanos());
-      Cue cue = at == atNanos ? Cue.PARKING : Cue.NONE;
-      faults.add(new Fault(FaultKind.CRASH, at, until, 0, group, 0, Moment.ANY.number(), cue));
+    if (aims.chance(2, 3)) {
+      faults.addAll(replacement(plan, group, untilNanos));
     }
-    return cut.withFaults(sorted(faults));
+    return (isQuiet ? quietUntil(plan, untilNanos) : plan).plus(faults);
   }
 
-  private static List<Fault> sorted(List<Fault> faults) {
-    return faults.stream().sorted(Comparator.comparingLong(Fault::atNanos)).toList();
+  /**
+   * Restarts and slow disks excuse a log that does not move, and a new leader has parked nothing.
+   */
+  private static Plan quietUntil(Plan plan, long endNanos) {
+    List<Fault> kept = new ArrayList<>(plan.faults());
+    kept.removeIf(
+        fault ->
+            fault.atNanos() > 0
+                && fault.atNanos() < endNanos
+                && !fault.kind().isChange()
+                && fault.kind() != FaultKind.UPGRADE);
+    return plan.withFaults(kept);
+  }
+
+  /**
+   * The leader is down when the cut ends, so the next one replaces what it has parked. No client
+   * adds to the few new entries, and a second cut moves the log past them.
+   */
+  private static List<Fault> replacement(Plan plan, int group, long endNanos) {
+    long timeoutNanos = plan.cluster().timing().electionTimeoutNanos();
+    long downNanos = endNanos - timeoutNanos;
+    long againNanos = endNanos + 5 * timeoutNanos;
+    long untilNanos = againNanos + 700 * MILLI;
+    if (untilNanos > plan.safetyNanos()) {
+      return List.of();
+    }
+    int all = plan.cluster().everyNode();
+    int clients = (1 << plan.workload().clients()) - 1;
+    return List.of(
+        new Fault(FaultKind.CLIENT_PARTITION, downNanos, untilNanos, all, 0, clients, 0),
+        new Fault(FaultKind.CRASH, downNanos, endNanos + 3 * timeoutNanos, 0, group, 0, 0),
+        new Fault(FaultKind.GROUP_CUT, againNanos, untilNanos, all, group, 0, 0));
   }
 }

@@ -1,0 +1,38 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs in the division of a small disk. */
+final class RoomMutants {
+
+  private static final String PLAN = "io.apexkv.kernel.node.DiskPlan";
+
+  private static final Mutant FULL_FOR_GOOD =
+      new Mutant(
+          225,
+          "full-for-good",
+          "A disk that was full once counts as full until the next start.",
+          "Deleting keys ends a full disk (healing.md, Room on the disk).",
+          List.of(
+              new Edit(
+                  PLAN, "missingBytes = Math.max(0,", "missingBytes = Math.max(missingBytes,")),
+          Set.of(FaultFamily.DISK),
+          Checker.ROOM);
+
+  private static final Mutant NO_ROOM_FOR_SNAPSHOTS =
+      new Mutant(
+          226,
+          "no-room-for-snapshots",
+          "The log and new values may take the room that the next snapshots need.",
+          "Snapshots get their room first (healing.md, Room on the disk).",
+          List.of(
+              new Edit(PLAN, "roomBytes - snapshots.usualBytes();", "roomBytes;"),
+              new Edit(PLAN, "logBytes - snapshots.roundBytes();", "logBytes;")),
+          Set.of(FaultFamily.DISK),
+          Checker.ROOM);
+
+  static final List<Mutant> ALL = List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS);
+
+  private RoomMutants() {}
+}

@@ -1,0 +1,51 @@
+package io.apexkv.sim.feature.healing;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.sim.world.SimNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the simulator has hit on each node since that was last whole. Only this can excuse a stop,
+ * whatever a kernel says of itself.
+ */
+final class Injuries {
+
+  /** Stands for the log that all groups share. */
+  private static final long LOG = -1;
+
+  /** By node: the groups whose own files were hit, and the log. */
+  private final List<SortedSet<Long>> hit = new ArrayList<>();
+
+  Injuries(int nodes) {
+    for (int node = 0; node <= nodes; node++) {
+      hit.add(new TreeSet<>());
+    }
+  }
+
+  void add(SimNode node, FileId file) {
+    switch (file.kind()) {
+      case WAL -> hit.get(node.id()).add(LOG);
+      case SNAPSHOT -> hit.get(node.id()).add(file.id() >>> 8);
+      case PARKED -> hit.get(node.id()).add(file.id() >>> 32);
+      case SUPERBLOCK, BALLAST -> {}
+    }
+  }
+
+  /** A node says that it is whole. From now on only the damage on its disk speaks for it. */
+  void healed(SimNode node) {
+    hit.get(node.id()).clear();
+    node.disk().damage().files().forEach(file -> add(node, file));
+  }
+
+  boolean hasHitLog(SimNode node) {
+    return hit.get(node.id()).contains(LOG);
+  }
+
+  /** Whether a node may have lost entries or the state of a group. */
+  boolean hasHit(SimNode node, long group) {
+    return hasHitLog(node) || hit.get(node.id()).contains(group);
+  }
+}
