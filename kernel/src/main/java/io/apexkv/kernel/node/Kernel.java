@@ -501,6 +501,9 @@ public final class Kernel implements Inputs {
     if (wal.idle()) {
       groups.stage(log);
       wal.submit();
+    } else if (wal.takesOnlyVotes()) {
+      groups.stageVotes(log);
+      wal.submit();
     }
     ending.flush();
     snapshots.flush(nowNanos);

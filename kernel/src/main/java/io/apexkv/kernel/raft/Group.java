@@ -594,6 +594,11 @@ public final class Group {
     return hardState.stage(group, sink) && log.stage(sink) && filling.stage(sink);
   }
 
+  /** The same for term and vote alone. Returns whether there was anything to stage. */
+  boolean stageVote(LogSink sink) {
+    return !hardState.isStaged() && hardState.stage(group, sink);
+  }
+
   /** Everything that was staged is durable. */
   void batchDurable(long nowNanos, long wallMillis) {
     hardState.durable();

@@ -439,6 +439,15 @@ public final class Groups implements PeerReceiver {
     }
   }
 
+  /** The same for a sink that takes only terms and votes. */
+  public void stageVotes(LogSink sink) {
+    for (int place = active.first(); place >= 0; place = active.next(place)) {
+      if (groups.at(place).stageVote(sink)) {
+        staged.add(place);
+      }
+    }
+  }
+
   /** The batch that was staged is durable. */
   public void batchDurable(long nowNanos) {
     for (int place = staged.first(); place >= 0; place = staged.next(place)) {

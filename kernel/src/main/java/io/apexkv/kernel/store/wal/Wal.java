@@ -86,6 +86,8 @@ public final class Wal implements LogGauge {
   /** Whether the first batch of this boot, with all hard states, is still to be written. */
   private boolean owesHardStates = true;
 
+  private @Nullable BareVotes bareVotes;
+
   /** From a boot that has found a {@link Loss} until the first batch behind it is durable. */
   private @Nullable LogCut cut;
 
@@ -124,6 +126,17 @@ public final class Wal implements LogGauge {
     return serving && !owesHardStates && !notes().isClosing() && isIdle();
   }
 
+  /** True if it is not {@link #idle} for want of room, but {@link #hardState} may be called. */
+  public boolean takesOnlyVotes() {
+    return isFull()
+        && serving
+        && !isHeld()
+        && !isWriting()
+        && writer.isEmpty()
+        && !notes().isClosing()
+        && !idle();
+  }
+
   /** Whether the log has a {@link #loss}, and is not cut yet. Nobody else may change its files. */
   public boolean isHeld() {
     return cut != null;
@@ -150,7 +163,7 @@ public final class Wal implements LogGauge {
   }
 
   private boolean isIdle() {
-    return !underWay && (holdsAnyBatch() || (isFull() && writer.holdsHardStates(1)));
+    return !isWriting() && (holdsAnyBatch() || (isFull() && writer.holdsHardStates(1)));
   }
 
   private boolean holdsAnyBatch() {
@@ -232,7 +245,9 @@ public final class Wal implements LogGauge {
     Check.that(term >= log.stagedTerm, "a term never goes back", term);
     boolean changesVote = term == log.stagedTerm && log.stagedVotedFor != 0;
     Check.that(!changesVote || votedFor == log.stagedVotedFor, "one vote a term", votedFor);
-    if (!writer.hardState(group, term, votedFor, log.stagedLife)) {
+    if (takesOnlyVotes()) {
+      bareVotes().staged();
+    } else if (!writer.hardState(group, term, votedFor, log.stagedLife)) {
       return false;
     }
     log.stagedTerm = term;
@@ -388,6 +403,10 @@ public final class Wal implements LogGauge {
 
   /** Puts what was staged under way, as one batch; nothing if nothing was staged. */
   public void submit() {
+    if (takesOnlyVotes()) {
+      owesHardStates |= bareVotes().submit();
+      return;
+    }
     boolean leaves =
         last.end() > 0 && segments().shouldLeave(segment) && segments().hasNext(segment);
     if (leaves && writer.isEmpty()) {
@@ -536,7 +555,7 @@ public final class Wal implements LogGauge {
 
   @Override
   public boolean isWriting() {
-    return underWay;
+    return underWay || (bareVotes != null && bareVotes.isUnderWay());
   }
 
   /** Recovery ended: the superblock with the new boot counter is durable. */
@@ -545,6 +564,7 @@ public final class Wal implements LogGauge {
     long bootCounter = store.current().bootCounter();
     groups = replay.groups();
     superblocks = store;
+    bareVotes = new BareVotes(store, groups);
     last = replay.last();
     writer.follow(replay.directory());
     segment = last.sequence == 0 ? store.current().log().first() : last.segment;
@@ -634,6 +654,9 @@ public final class Wal implements LogGauge {
     segments().superblockDurable();
     boundNextBatch();
     completeBatch();
+    if (bareVotes().complete()) {
+      listener.batchDurable();
+    }
     restoreHardStates();
   }
 
@@ -702,6 +725,10 @@ public final class Wal implements LogGauge {
 
   private SuperblockStore superblocks() {
     return Known.value(superblocks, "superblocks are written after recovery");
+  }
+
+  private BareVotes bareVotes() {
+    return Known.value(bareVotes, "votes are staged after recovery");
   }
 
   private LogFront front() {

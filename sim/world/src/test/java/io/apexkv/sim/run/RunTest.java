@@ -126,6 +126,12 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aNodeWithAFullLogFollowsANewLeader() {
+    assertNull(run(SavedPlans.read("no-room-for-a-term")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aParkedHoleStandsForItsEntry() {
     assertNull(run(SavedPlans.read("parked-hole")).failure());
   }
