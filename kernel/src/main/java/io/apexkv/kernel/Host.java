@@ -73,7 +73,8 @@ public interface Host {
   /**
    * Lists all files: the host fills the buffer with rows of {@link #LIST_ROW_BYTES} bytes (kind u8,
    * 7 zero bytes, id u64, size u64), in ascending order of kind and id, and completes with their
-   * total length; {@link DiskStatus#NO_SPACE} if they do not fit.
+   * total length; {@link DiskStatus#NO_SPACE} if they do not fit. A process's first list makes the
+   * names of the log's files durable, because a crash may have interrupted the repair of one.
    */
   void diskList(long ticket, ByteBuffer buffer, int offset, int length);
 

@@ -252,10 +252,15 @@ public final class SnapshotFiles {
    */
   void lose(long group, long firstIndex, boolean isInUse) {
     Pair pair = pair(group);
+    // A gap behind an intact snapshot may also be that of a parked file.
+    boolean isOvertaken =
+        pair.newest != null
+            && pair.newest.index() < firstIndex - 1
+            && spoiled.contains(next(group));
     boolean isWorthLess =
         pair.newest == null
             ? pair.bytes[pair.newestPlace] == ABSENT
-            : pair.newest.index() < firstIndex - 1 || pair.abandonedPlace == pair.next();
+            : isOvertaken || pair.abandonedPlace == pair.next();
     if (pair.newest != null) {
       spoil(newestFile(group)); // no later boot may fall back on it
     }

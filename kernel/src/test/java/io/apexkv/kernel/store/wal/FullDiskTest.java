@@ -130,18 +130,25 @@ class FullDiskTest {
   }
 
   @Test
-  void aNodeWhoseLogIsAtItsVeryEndWaitsForRoomBeforeItServes() {
+  void aNodeWhoseLogIsAtItsVeryEndServesAndVotes() {
     node.hardState(1, 3, 1);
     fill();
     writeToTheEnd();
     node = WalNode.boot(disk, config);
-    assertFalse(node.isServing());
-    assertNull(node.haltReason, node.haltMessage);
-    elapse();
-    assertFalse(node.isServing());
-    disk.full = false;
     elapse();
     assertTrue(node.isServing(), node.haltMessage);
+    assertFalse(node.wal.idle());
+    assertTrue(node.wal.takesOnlyVotes());
+    assertTrue(node.wal.hardState(1, 4, 2));
+    node.wal.submit();
+    node.settle();
+    node = WalNode.boot(disk, config);
+    disk.full = false;
+    elapse();
+    elapse();
+    assertTrue(node.wal.idle(), node.haltMessage);
+    assertEquals(4, node.recovered.group(1).term);
+    assertEquals(2, node.recovered.group(1).votedFor);
   }
 
   @Test

@@ -161,6 +161,9 @@ final class DataFiles implements Closeable {
 
   /** Lists all files of the directory; see {@link FileNames#list}. */
   int list(ByteBuffer buffer, int offset, int length) throws IOException {
+    if (formerSizes.isEmpty()) {
+      syncDirectory(directory, opener, counters); // the last process may have died in a creation
+    }
     Map<FileId, Long> sizes = FileNames.sizes(directory);
     sizes.forEach(
         (file, bytes) ->

@@ -114,8 +114,10 @@ class FileDiskTest {
     Files.write(directory.resolve("wal-000000000000002a"), new byte[BLOCK + 100]);
     disk.close();
     disk = new FileDisk(directory, mode(), 8 * BLOCK, counters, "disk", bench::wake, () -> {});
+    long syncs = counters.syncs();
     disk.list(1, buffer, 0, BLOCK);
     assertEquals(DiskStatus.OK, bench.await(disk).status());
+    assertEquals(syncs + 1, counters.syncs(), "the first list makes the names durable");
     assertLostAndWritable();
   }
 

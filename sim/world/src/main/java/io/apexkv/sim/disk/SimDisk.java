@@ -491,6 +491,7 @@ public final class SimDisk implements DurableImage {
       buffer.putLong(row, (long) id.kind().code() << 56);
       buffer.putLong(row + 8, id.id());
       SimFile file = Objects.requireNonNull(files.get(id));
+      file.entryDurable |= id.kind() == FileId.Kind.WAL && file.formerBytes < 0;
       long knownBytes = id.kind() == FileId.Kind.WAL ? file.sizeBytes() : file.damage.sizeBytes();
       file.formerBytes = Math.max(file.formerBytes, knownBytes);
       buffer.putLong(row + 16, file.damage.sizeBytes());

@@ -132,6 +132,18 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aDamagedParkedFileCostsNoIntactSnapshot() {
+    assertNull(run(SavedPlans.read("gap-behind-a-snapshot")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aLogFileThatWasHalfRemadeKeepsItsBatches() {
+    assertNull(run(SavedPlans.read("log-file-half-remade")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aParkedHoleStandsForItsEntry() {
     assertNull(run(SavedPlans.read("parked-hole")).failure());
   }
