@@ -121,14 +121,16 @@ final class Replication {
   /**
    * Sends again where no answer came in time. A follower with a full disk can't take even the
    * deletions that would free it. So it is also offered a snapshot, and fetches it once that fits.
+   * One that needs a snapshot anyway may lack the room for the last one, too.
    */
   void onTime(long nowNanos) {
     for (Replica follower : replicas.followers()) {
       if (nowNanos >= follower.progress.retryAtNanos()) {
         follower.progress.restart();
+        boolean isFull =
+            follower.diskLevel != RoomLevel.ENOUGH && follower.memoryLevel != RoomLevel.NONE;
         follower.isOfferOwed =
-            follower.diskLevel != RoomLevel.ENOUGH
-                && follower.memoryLevel != RoomLevel.NONE
+            (isFull || follower.progress.nextIndex() < log.firstIndex())
                 && transfer.hasBeyond(group, follower.progress.assumedIndex());
       }
     }

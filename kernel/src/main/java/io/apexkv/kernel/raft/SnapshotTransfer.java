@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 public interface SnapshotTransfer {
 
   /**
-   * A follower with a full disk has the entries up to an index, and takes no more. Returns whether
-   * there is a later snapshot to offer. A newer or smaller one may be saved for it.
+   * A follower has the entries up to an index, and takes no more. Returns whether there is a later
+   * snapshot to offer. A newer or smaller one may be saved for it.
    */
   default boolean hasBeyond(long group, long index) {
     return false;

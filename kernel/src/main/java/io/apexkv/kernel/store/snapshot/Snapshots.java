@@ -495,7 +495,7 @@ public final class Snapshots {
   }
 
   /**
-   * Whether the newest snapshot of a group covers more than a peer has, whose disk is full. If it
+   * Whether the newest snapshot of a group covers more than a peer has, which may lack room. If it
    * does not, or if the data has shrunk since, this {@linkplain #request requests} a new one.
    */
   public boolean coversMoreThan(long group, long peerIndex) {

@@ -67,7 +67,10 @@ final class LogRenewal {
   private void wiped(FileId file, DiskStatus status, int end, Runnable renewed) {
     if (status != DiskStatus.OK) {
       remake(file, renewed);
-    } else if (end < segmentBytes) {
+      return;
+    }
+    disk.space().reaches(file, end); // it may have been cut short
+    if (end < segmentBytes) {
       wipe(file, end, renewed);
     } else {
       end(renewed);

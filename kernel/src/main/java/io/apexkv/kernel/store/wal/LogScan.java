@@ -123,13 +123,17 @@ final class LogScan {
     ended.accept(new LogEnd(highestBoot, loss == null && tail.isTorn(), loss, lost, blocks));
   }
 
-  /** A short file with batches of the log is not made anew. Zeros behind them make it whole. */
+  /**
+   * A short file with batches of the log is not made anew. Zeros behind them make it whole, unless
+   * holes stand there: then it is renewed after those.
+   */
   private void keepShortFiles(List<FileId> lost, List<DamagedRange> blocks) {
     for (long segment = files.first(); segment <= chain.segment(); segment++) {
       FileId file = files.file(segment);
       int batchesEnd = segment < chain.segment() ? window.segmentBytes() : chain.offset();
       int keptBytes = Math.min(window.usableBytes(file), batchesEnd);
-      if (keptBytes > 0 && lost.remove(file)) {
+      boolean hasHoles = replay.lost().reaches(segment, keptBytes);
+      if (keptBytes > 0 && lost.remove(file) && !hasHoles) {
         DamagedRange.add(blocks, file, keptBytes, window.segmentBytes() - keptBytes);
       }
     }

@@ -34,6 +34,16 @@ final class LostBatches {
     return end;
   }
 
+  /** Whether a lost batch of a segment ends behind this place. */
+  boolean reaches(long segment, int offset) {
+    for (BatchRef lost : batches) {
+      if (lost.segment == segment && lost.end() > offset) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether a segment's heads are lost, so that the log cannot begin with it. */
   boolean lacksHeads(long segment) {
     return skip(segment, 0) > 0;

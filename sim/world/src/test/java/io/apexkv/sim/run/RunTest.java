@@ -96,56 +96,27 @@ class RunTest {
 
   @Tag("full")
   @Test
-  void aSnapshotDoesNotWaitForALogThatWaitsForIt() {
-    assertNull(run(SavedPlans.read("burst-fills-the-last-segment")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void aFullLogParksInTheRoomOfIdleSnapshots() {
-    assertNull(run(SavedPlans.read("no-room-to-vote")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void entriesComeBackIfDamageTakesTheirTruncation() {
-    assertNull(run(SavedPlans.read("truncation-is-damaged")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void aNodeStartsWithALogThatHasNoRoom() {
-    assertNull(run(SavedPlans.read("no-room-to-start")).failure());
-  }
-
-  @Tag("full")
-  @Test
   void aKeyspaceThatHasLostAllServersRefusesScans() {
     assertNull(run(SavedPlans.read("scan-without-copies")).failure());
   }
 
   @Tag("full")
-  @Test
-  void aNodeWithAFullLogFollowsANewLeader() {
-    assertNull(run(SavedPlans.read("no-room-for-a-term")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void aDamagedParkedFileCostsNoIntactSnapshot() {
-    assertNull(run(SavedPlans.read("gap-behind-a-snapshot")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void aLogFileThatWasHalfRemadeKeepsItsBatches() {
-    assertNull(run(SavedPlans.read("log-file-half-remade")).failure());
-  }
-
-  @Tag("full")
-  @Test
-  void aParkedHoleStandsForItsEntry() {
-    assertNull(run(SavedPlans.read("parked-hole")).failure());
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "parked-hole",
+        "snapshot-too-large-for-a-peer",
+        "hole-in-a-short-file",
+        "burst-fills-the-last-segment",
+        "no-room-to-vote",
+        "truncation-is-damaged",
+        "no-room-to-start",
+        "no-room-for-a-term",
+        "gap-behind-a-snapshot",
+        "log-file-half-remade"
+      })
+  void damageAndFullDisksHeal(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
   }
 
   @Tag("full")
