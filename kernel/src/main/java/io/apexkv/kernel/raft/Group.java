@@ -452,6 +452,10 @@ public final class Group {
       receiver.refuseStale(from);
       return;
     }
+    boolean isNewLeader = term > hardState.term() || standing.leader() != from;
+    if (isNewLeader && heartbeats.diskLevel() != RoomLevel.ENOUGH) {
+      from.heartbeatOwed = true; // it takes values until it knows
+    }
     standing.follow(nowNanos, from, term);
     standing.doubt().heard(commit);
     if (readRound > receiver.readRound()) {

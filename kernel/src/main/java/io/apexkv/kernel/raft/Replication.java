@@ -100,8 +100,14 @@ final class Replication {
     boolean hasRoom =
         replicas
             .voters()
-            .isMajority(voter -> voter.diskLevel <= most && voter.heardNanos >= heardSinceNanos);
+            .isMajority(voter -> voter.diskLevel <= most && isHeard(voter, heardSinceNanos));
     return hasRoom ? List.of() : full;
+  }
+
+  /** An election makes all followers count as heard, also one that is away. */
+  private boolean isHeard(Replica voter, long sinceNanos) {
+    return voter.heardNanos >= sinceNanos
+        && (voter == replicas.self() || voter.progress.matchIndex() > 0);
   }
 
   /** A follower acknowledged everything up to an index. */

@@ -105,6 +105,8 @@ class RunTest {
   @ValueSource(
       strings = {
         "parked-hole",
+        "new-leader-beside-an-absent-node",
+        "new-leader-of-full-disks",
         "snapshot-too-large-for-a-peer",
         "hole-in-a-short-file",
         "burst-fills-the-last-segment",
