@@ -215,8 +215,7 @@ public final class Administrator {
         return;
       }
       destroyed.add(order.node);
-      node.retire();
-      node.losePower();
+      node.destroy();
     }
     if (order.kind == FaultKind.DESTROY) {
       next("");
@@ -239,8 +238,7 @@ public final class Administrator {
     } else {
       lostForGood = lost;
       for (int id : lost) {
-        world.node(id).retire();
-        world.node(id).losePower();
+        world.node(id).destroy();
       }
       long endNanos = world.nowNanos() + order.magnitude * MILLI;
       agenda.at(Math.min(endNanos, world.plan().safetyNanos()), refounding::begin);

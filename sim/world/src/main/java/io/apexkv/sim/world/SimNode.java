@@ -267,6 +267,16 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
     end(true);
   }
 
+  /** The machine dies for good. Nobody watches a stranger, so the right node dies after it. */
+  void destroy() {
+    retire();
+    losePower();
+    if (isStranger) {
+      takeRightDisk();
+      losePower();
+    }
+  }
+
   private void end(boolean losesPower) {
     Process dying = process;
     diedUnaware = isOutdated() && !isAware;

@@ -89,7 +89,12 @@ class RunTest {
   @Tag("full")
   @ParameterizedTest
   @ValueSource(
-      strings = {"snapshot-of-a-lost-server", "restore-after-downtime", "death-while-refounding"})
+      strings = {
+        "snapshot-of-a-lost-server",
+        "restore-after-downtime",
+        "death-while-refounding",
+        "stranger-is-destroyed"
+      })
   void aRefoundingRaisesNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }
