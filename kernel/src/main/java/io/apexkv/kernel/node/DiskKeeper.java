@@ -273,6 +273,11 @@ final class DiskKeeper implements FileRoom {
     }
   }
 
+  /** Whether another file may take so much. The next snapshot must still find its room. */
+  boolean canSpare(long bytes) {
+    return !space.isKnown() || heldBytes() + space.freeBytes() - bytes >= snapshots.leastBytes();
+  }
+
   @Override
   public boolean isScarce() {
     return plan.isScarce();

@@ -10,7 +10,6 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
-import io.apexkv.kernel.store.snapshot.FileRoom;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.ParkedFiles;
@@ -42,7 +41,7 @@ final class Parking implements ParkedFiles.Listener {
   private final Snapshots snapshots;
   private final Healing healing;
   private final Repairs repairs;
-  private final FileRoom room;
+  private final DiskKeeper room;
   private final long pauseNanos;
   private final long pauseBytes;
 
@@ -60,7 +59,7 @@ final class Parking implements ParkedFiles.Listener {
       Snapshots snapshots,
       Healing healing,
       Repairs repairs,
-      FileRoom room) {
+      DiskKeeper room) {
     this.room = room;
     this.clock = clock;
     this.traces = traces;
@@ -143,14 +142,9 @@ final class Parking implements ParkedFiles.Listener {
     lookAtNanos = clock.nowNanos();
   }
 
-  /** With a full log the node can't vote, so these entries may never be committed otherwise. */
   @Override
-  public void needs(long fileBytes, Runnable then) {
-    if (wal.isFull()) {
-      room.clear(fileBytes, then);
-    } else {
-      then.run();
-    }
+  public boolean allows(long fileBytes) {
+    return room.canSpare(fileBytes);
   }
 
   @Override

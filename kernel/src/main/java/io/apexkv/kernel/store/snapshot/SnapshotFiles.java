@@ -499,16 +499,20 @@ public final class SnapshotFiles {
     return fileBytes > newFileBytes(payloadBytes + payloadBytes / 8);
   }
 
-  /** Bytes of the {@link #next} file, unless a repair may still need it. */
+  /** Bytes of the {@link #next} file. */
   long nextBytes(long group) {
-    Pair pair = pair(group);
-    return pair.isLost || hasFallenBack(group) ? 0 : disk.space().bytes(next(group));
+    return disk.space().bytes(next(group));
+  }
+
+  /** Whether a repair may still need that file, so that it gives way only to its own group. */
+  boolean keepsNext(long group) {
+    return pair(group).isLost || hasFallenBack(group);
   }
 
   /** Begins to delete that file, which nobody writes; false if there is none to delete. */
   boolean deleteNext(long group, Runnable then) {
     Pair pair = pair(group);
-    if (pair.bytes[pair.next()] == ABSENT || pair.isLost || hasFallenBack(group)) {
+    if (pair.bytes[pair.next()] == ABSENT || keepsNext(group)) {
       return false;
     }
     pair.bytes[pair.next()] = UNKNOWN;

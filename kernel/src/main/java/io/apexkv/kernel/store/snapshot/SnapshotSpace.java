@@ -111,8 +111,9 @@ public final class SnapshotSpace {
   public long idleBytes(long group) {
     long bytes = 0;
     for (GroupState state : groups) {
-      if (state.group() == group || !isWritten.test(state.group())) {
-        bytes += files.nextBytes(state.group());
+      long other = state.group();
+      if (other == group || (!isWritten.test(other) && !files.keepsNext(other))) {
+        bytes += files.nextBytes(other);
       }
     }
     return bytes;

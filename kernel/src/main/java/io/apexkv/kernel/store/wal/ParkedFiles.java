@@ -32,9 +32,9 @@ public final class ParkedFiles {
     /** The disk has no room for a file of this size. */
     void refused(long fileBytes);
 
-    /** A file of this size will be made by {@code then}, which may have to wait for its room. */
-    default void needs(long fileBytes, Runnable then) {
-      then.run();
+    /** Whether a file of this size may be made. If not, it is {@link #refused}. */
+    default boolean allows(long fileBytes) {
+      return true;
     }
   }
 
@@ -175,7 +175,14 @@ public final class ParkedFiles {
     }
     FileId file = ParkedHeader.file(draft.log().group, ++lastNumber);
     ParkedHeader header = draft.header(file, nextSequence++);
-    Disk.Handler created =
+    if (!listener.allows(header.fileBytes())) {
+      isWriting = false;
+      listener.refused(header.fileBytes());
+      return;
+    }
+    disk.create(
+        file,
+        header.fileBytes(),
         (status, buffer, length) -> {
           if (status == DiskStatus.NO_SPACE) {
             isWriting = false;
@@ -184,8 +191,7 @@ public final class ParkedFiles {
           } else if (succeeded(status, "creating", file, halt)) {
             reader.borrow(() -> writeEntries(draft, header, listener));
           }
-        };
-    listener.needs(header.fileBytes(), () -> disk.create(file, header.fileBytes(), created));
+        });
   }
 
   private void writeEntries(ParkedDraft draft, ParkedHeader header, Listener listener) {

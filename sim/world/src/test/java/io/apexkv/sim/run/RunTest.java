@@ -110,6 +110,8 @@ class RunTest {
   @ValueSource(
       strings = {
         "parked-hole",
+        "parked-in-the-room-of-snapshots",
+        "no-room-for-a-repair",
         "new-leader-beside-an-absent-node",
         "new-leader-of-full-disks",
         "snapshot-too-large-for-a-peer",
