@@ -316,7 +316,7 @@ final class PlantedBugs {
           HALTS_WITHOUT_MEMORY.getFirst(),
           new Edit(
               KERNEL + "MemoryPools",
-              "(long) (1 + valueChunks / RESERVE_PARTS + shared) * chunkBytes;",
+              "(long) (reserveChunks + sharedChunks) * chunkBytes;",
               "0;"));
 
   static final List<Edit> SKIPS_WHAT_FINDS_NO_MEMORY =
