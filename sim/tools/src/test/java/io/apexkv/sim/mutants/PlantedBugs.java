@@ -315,9 +315,7 @@ final class PlantedBugs {
       List.of(
           HALTS_WITHOUT_MEMORY.getFirst(),
           new Edit(
-              KERNEL + "MemoryPools",
-              "(long) (reserveChunks + sharedChunks) * chunkBytes;",
-              "0;"));
+              KERNEL + "MemoryPools", "(long) (reserveChunks + sharedChunks) * chunkBytes;", "0;"));
 
   static final List<Edit> SKIPS_WHAT_FINDS_NO_MEMORY =
       edit(

@@ -14,6 +14,7 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.World;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -131,20 +132,14 @@ final class Stops {
     if (own == null || own.isLearner() || isIll(node, group)) {
       return false;
     }
+    Predicate<Row> mayGrant =
+        row -> !isSilent(row, group) && !isAhead(view(world.node(row.server()), group), candidate);
     // With unsafe durability, all voters together elect also those who are in doubt.
-    List<Row> voters = configuration.rows().stream().filter(row -> !row.isLearner()).toList();
-    boolean needsNoDoubt = voters.stream().anyMatch(row -> isSilent(row, group));
-    return !(needsNoDoubt && isInDoubt(node, group))
-        && ConfigurationChain.isQuorum(
-            configuration,
-            row -> {
-              if (isSilent(row, group)) {
-                return false;
-              }
-              SimNode voter = world.node(row.server());
-              return !(needsNoDoubt && isInDoubt(voter, group))
-                  && !isAhead(view(voter, group), candidate);
-            });
+    return configuration.rows().stream().filter(row -> !row.isLearner()).allMatch(mayGrant)
+        || (!isInDoubt(node, group)
+            && ConfigurationChain.isQuorum(
+                configuration,
+                row -> mayGrant.test(row) && !isInDoubt(world.node(row.server()), group)));
   }
 
   private boolean isInDoubt(SimNode node, int group) {
