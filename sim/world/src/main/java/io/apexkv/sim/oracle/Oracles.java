@@ -271,6 +271,9 @@ public final class Oracles implements WorldObserver {
   private void refounded(ReplicaView view, Replica replica) {
     int group = view.group();
     replica.isRefounded = false;
+    if (!canonical.isOn) {
+      writesWereLost(); // nobody knows what was committed
+    }
     configurations.learns(group, replica.log, view.term(), view.configuration());
     LogChain history = canonical.of(group);
     long index = replica.log.firstDifference(history);

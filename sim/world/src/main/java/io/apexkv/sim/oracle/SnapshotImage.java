@@ -163,8 +163,9 @@ final class SnapshotImage extends Oracle {
     Configuration saved = Configuration.decode(disk.payload(), 88, HEADER_PAYLOAD_BYTES - 88);
     LogChain log = logs.of(node, group);
     Configuration right = configurations.at(group, log, index);
-    if (saved == null
-        || (log.has(index, header.getLong(24)) && !ConfigurationChain.isSame(right, saved))) {
+    // After a refounding, another entry may have the index and term of a lost server's snapshot.
+    boolean isInLog = log.has(index, header.getLong(24)) && !areGivenUp[place(node, group)];
+    if (saved == null || (isInLog && !ConfigurationChain.isSame(right, saved))) {
       throw violation(
           snapshot + " must have " + ConfigurationChain.words(right) + ", but has " + saved);
     }

@@ -93,7 +93,8 @@ class RunTest {
         "snapshot-of-a-lost-server",
         "restore-after-downtime",
         "death-while-refounding",
-        "stranger-is-destroyed"
+        "stranger-is-destroyed",
+        "term-of-a-lost-snapshot"
       })
   void aRefoundingRaisesNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
