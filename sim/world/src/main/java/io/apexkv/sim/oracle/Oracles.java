@@ -257,6 +257,7 @@ public final class Oracles implements WorldObserver {
     neverBack.beginsAnew(node.id(), group);
     replica.life = node.lives();
     replica.isDown = false;
+    replica.refoundedTerm = 0; // others have seen it, or the replica would not be dropped
     replica.id = view.replica();
     replica.log = new LogChain();
     replica.shown = new LastShown();

@@ -94,7 +94,8 @@ class RunTest {
         "restore-after-downtime",
         "death-while-refounding",
         "stranger-is-destroyed",
-        "term-of-a-lost-snapshot"
+        "term-of-a-lost-snapshot",
+        "refounded-replica-is-dropped"
       })
   void aRefoundingRaisesNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
