@@ -67,7 +67,7 @@ final class TransferMutants {
           Checker.DURABILITY);
 
   /**
-   * Three guards go: a needless fetch is dropped, an older snapshot is not loaded, and the applied
+   * Four guards go: a fetch is dropped if it is needless or the log is full, an older snapshot is not loaded, and the applied
    * index only grows.
    */
   private static final Mutant OLDER_OVER_NEWER =
@@ -79,6 +79,7 @@ final class TransferMutants {
               "A snapshot of a prefix of the log does not replace the state (Raft, figure 13, 6).",
               List.of(
                   new Edit(FETCH, "!isEnding && !owner.lacks(", "false && !owner.lacks("),
+                  new Edit(FETCH, "owner.isLogFull()", "false"),
                   new Edit(
                       "io.apexkv.kernel.raft.GroupSnapshots", "log.appliedIndex() < index", "true"),
                   new Edit("io.apexkv.kernel.raft.RaftLog", "toIndex >= appliedIndex", "true")),

@@ -77,10 +77,10 @@ public final class SettledPlacement extends Oracle {
   /** What is not yet as it must be in the end, also by the other check; null if nothing is. */
   public @Nullable Violation objection(World world, ReplicaLives lives) {
     ClusterMap map = world.newestMap();
-    String what =
-        world.administrator().isIdle()
-            ? objection(map)
-            : "the cluster has neither granted nor refused a change";
+    String what = "the cluster has neither granted nor refused a change";
+    if (world.administrator().isIdle()) {
+      what = isOn && version == 0 ? "" : objection(map); // nothing moves before group 0 begins
+    }
     for (int id = 1; id <= world.size() && what.isEmpty(); id++) {
       SimNode node = world.node(id);
       Subject subject = node.subject();
