@@ -21,6 +21,9 @@ final class Replication {
   private final SnapshotTransfer transfer;
   private final int appendBytes;
 
+  /** A part of what a full disk keeps for deletions. */
+  private final int mostLagBytes;
+
   Replication(long group, RaftNode node, Replicas replicas, RaftLog log) {
     this.group = group;
     this.replicas = replicas;
@@ -29,6 +32,7 @@ final class Replication {
     listener = node.listener();
     transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
+    mostLagBytes = node.config().limits().walSegmentBytes() / 16;
   }
 
   /** Leadership begins, before the leader appends anything; or the leader has new followers. */
@@ -100,14 +104,20 @@ final class Replication {
     boolean hasRoom =
         replicas
             .voters()
-            .isMajority(voter -> voter.diskLevel <= most && isHeard(voter, heardSinceNanos));
+            .isMajority(voter -> voter.diskLevel <= most && keepsUp(voter, heardSinceNanos));
     return hasRoom ? List.of() : full;
   }
 
-  /** An election makes all followers count as heard, also one that is away. */
-  private boolean isHeard(Replica voter, long sinceNanos) {
-    return voter.heardNanos >= sinceNanos
-        && (voter == replicas.self() || voter.progress.matchIndex() > 0);
+  /**
+   * Whether commits can do without a full disk, because this voter takes the entries. To be heard
+   * is not enough: an election makes all count as heard, and a node whose disk hangs answers too.
+   */
+  private boolean keepsUp(Replica voter, long heardSinceNanos) {
+    long match = voter.progress.matchIndex();
+    return voter.heardNanos >= heardSinceNanos
+        && (voter == replicas.self()
+            || match >= log.commitIndex()
+            || log.bytesFrom(match + 1) - log.uncommittedBytes() <= mostLagBytes);
   }
 
   /** A follower acknowledged everything up to an index. */

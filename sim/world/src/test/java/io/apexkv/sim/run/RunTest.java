@@ -112,6 +112,7 @@ class RunTest {
   @ValueSource(
       strings = {
         "parked-hole",
+        "full-disk-beside-a-hanging-one",
         "parked-in-the-room-of-snapshots",
         "no-room-for-a-repair",
         "new-leader-beside-an-absent-node",
