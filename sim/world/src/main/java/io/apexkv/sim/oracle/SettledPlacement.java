@@ -79,7 +79,10 @@ public final class SettledPlacement extends Oracle {
     ClusterMap map = world.newestMap();
     String what = "the cluster has neither granted nor refused a change";
     if (world.administrator().isIdle()) {
-      what = isOn && version == 0 ? "" : objection(map); // nothing moves before group 0 begins
+      what =
+          world.newestMapVersion() == 0
+              ? ""
+              : objection(map); // nothing moves before group 0 begins
     }
     for (int id = 1; id <= world.size() && what.isEmpty(); id++) {
       SimNode node = world.node(id);

@@ -216,6 +216,11 @@ public final class World {
     return maps.newestMap();
   }
 
+  /** Its version; 0 while it is the founders'. */
+  public long newestMapVersion() {
+    return maps.newestVersion();
+  }
+
   /** Whether the administrator waits for a change, or replicas are on the move. */
   public boolean isChanging() {
     return !administrator().isIdle() || !newestMap().isSettled();
