@@ -67,8 +67,8 @@ final class TransferMutants {
           Checker.DURABILITY);
 
   /**
-   * Four guards go: a fetch is dropped if it is needless or the log is full, an older snapshot is not loaded, and the applied
-   * index only grows.
+   * Four guards go: a fetch is dropped if it is needless or the log is full, an older snapshot is
+   * not loaded, and the applied index only grows.
    */
   private static final Mutant OLDER_OVER_NEWER =
       new Mutant(
