@@ -532,12 +532,12 @@ public final class SnapshotFiles {
   }
 
   private static long fileBytes(SpareRoom spare, long payloadBytes) {
-    return Math.max(LEAST_BYTES, SnapshotWriter.fileBytes(spare.with(payloadBytes)));
+    return exactFileBytes(spare.with(payloadBytes));
   }
 
   /** The usual size of a new file: it has room for a quarter more than this payload. */
   public static long newFileBytes(long payloadBytes) {
-    return fileBytes(new SpareRoom(), payloadBytes);
+    return exactFileBytes(SpareRoom.usuallyWith(payloadBytes));
   }
 
   private void create(FileId file, long bytes, Made then) {

@@ -14,6 +14,15 @@ final class SpareRoom {
 
   /** The payload and the room for its growth. */
   long with(long payloadBytes) {
+    return with(payloadBytes, percent);
+  }
+
+  /** The same where nothing is known of the growth. */
+  static long usuallyWith(long payloadBytes) {
+    return with(payloadBytes, USUAL_PERCENT);
+  }
+
+  private static long with(long payloadBytes, int percent) {
     return payloadBytes + payloadBytes * percent / 100;
   }
 
