@@ -452,11 +452,9 @@ public final class Group {
       receiver.refuseStale(from);
       return;
     }
-    boolean isNewLeader = term > hardState.term() || standing.leader() != from;
-    if (isNewLeader && heartbeats.diskLevel() != RoomLevel.ENOUGH) {
-      from.heartbeatOwed = true; // it takes values until it knows
+    if (standing.follow(nowNanos, from, term) && heartbeats.diskLevel() != RoomLevel.ENOUGH) {
+      from.heartbeatOwed = true; // a new leader takes values until it knows
     }
-    standing.follow(nowNanos, from, term);
     standing.doubt().heard(commit);
     if (readRound > receiver.readRound()) {
       from.heartbeatOwed = true; // reads need not wait for this follower's disk

@@ -218,18 +218,20 @@ final class Standing {
     becomeFollower(nowNanos, null);
   }
 
-  /** A message of the leader of a term that is not below this replica's. */
-  void follow(long nowNanos, Replica newLeader, long term) {
+  /** A message of the leader of a term that is not below this replica's. True if it is news. */
+  boolean follow(long nowNanos, Replica newLeader, long term) {
     boolean isLater = term > hardState.term();
     Check.that(isLater || role != Role.LEADER, "at most one leader in a term", term);
     if (isLater) {
       hardState.enter(term);
     }
-    if (isLater || role != Role.FOLLOWER || leader != newLeader) {
+    boolean isNews = isLater || role != Role.FOLLOWER || leader != newLeader;
+    if (isNews) {
       becomeFollower(nowNanos, newLeader);
     }
     failover.end();
     heardLeader(nowNanos, waitNanos());
+    return isNews;
   }
 
   /** It has heard the leader that it follows, and begins its {@linkplain #waitNanos wait} anew. */
