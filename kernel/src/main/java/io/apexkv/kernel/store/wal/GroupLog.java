@@ -180,29 +180,28 @@ final class GroupLog {
    */
   long oldestNeededSegment() {
     long oldest = segmentBehind(coveredIndex);
-    ParkedRun filled = runWithOldestFill();
+    ParkedRun filled = outdatedRun();
     return filled == null ? oldest : Math.min(oldest, LogIndex.segmentOf(oldestFillOf(filled)));
   }
 
-  /** The parked file whose hole has the oldest fill in the shared log; null if none has a fill. */
-  private @Nullable ParkedRun runWithOldestFill() {
+  /**
+   * The parked file whose hole has the oldest fill in the shared log; null if none has a fill. The
+   * fills of a damaged file are not needed: a boot would find a gap in its place, with or without
+   * them.
+   */
+  @Nullable
+  ParkedRun outdatedRun() {
     ParkedRun filled = null;
     long oldest = Long.MAX_VALUE;
     for (int place = 0; place < parked.runs().size(); place++) {
-      long position = oldestFillOf(parked.runs().get(place));
-      if (position < oldest) {
-        filled = parked.runs().get(place);
+      ParkedRun run = parked.runs().get(place);
+      long position = oldestFillOf(run);
+      if (position < oldest && !run.isDamaged()) {
+        filled = run;
         oldest = position;
       }
     }
     return filled;
-  }
-
-  /** That file, if it can be made anew with its fills. A damaged one waits for a snapshot. */
-  @Nullable
-  ParkedRun outdatedRun() {
-    ParkedRun filled = runWithOldestFill();
-    return filled == null || filled.isDamaged ? null : filled;
   }
 
   /** The position of that fill. */

@@ -59,7 +59,7 @@ final class ParkedDraft {
       return null;
     }
     ParkedRun last = log.parked.runs().getLast();
-    return !last.isDamaged && last.header().bytes() < mostBytes / SMALL_PARTS ? last : null;
+    return !last.isDamaged() && last.header().bytes() < mostBytes / SMALL_PARTS ? last : null;
   }
 
   private void beginAt(long first) {

@@ -133,16 +133,16 @@ public final class ParkedFiles {
     if (log.parked.runIn(file) == null) {
       return; // it is about to be deleted
     }
-    if (!run.isDamaged) {
-      run.isDamaged = true;
+    if (!run.isDamaged()) {
+      run.damagedAt = offset;
       damaged.add(file);
     }
     boolean isLogged = log.index.isLogged(Math.max(run.firstIndex(), log.index.firstIndex()));
     news.parkedDamaged(file, offset, isLogged ? 0 : run.lastIndex());
     if (isLogged) {
       log.parked.truncate(run.firstIndex());
-      changed.run();
     }
+    changed.run();
   }
 
   /** A file of a group that this boot has found not intact; null if there is none. */

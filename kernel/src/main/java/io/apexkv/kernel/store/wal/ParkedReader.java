@@ -73,15 +73,25 @@ final class ParkedReader {
     for (long skipped = source.indexOf(firstMark); skipped < index; skipped++) {
       from += EntryCodec.bytes(window, from);
     }
+    if (isLost(source, from)) {
+      owner.damaged(source, source.damagedAt);
+      return;
+    }
     int to = from;
     int count = 0;
     while (to < end
         && index + count <= source.lastIndex()
+        && !isLost(source, to)
         && (count == 0 || to + EntryCodec.bytes(window, to) - from <= maxBytes)) {
       to += EntryCodec.bytes(window, to);
       count++;
     }
     Bytes.copy(window, from, window, 0, to - from);
     owner.gathered(count, to - from);
+  }
+
+  /** The log does not keep the fill of a hole in a damaged file. */
+  private boolean isLost(ParkedRun source, int entry) {
+    return source.isDamaged() && EntryCodec.kind(window, entry) == EntryCodec.PLACEHOLDER;
   }
 }

@@ -45,8 +45,8 @@ public final class ParkedRun {
   private long lastIndex;
   private long logTimeMillis;
 
-  /** Set when a read has found damage in the file. */
-  boolean isDamaged;
+  /** Where a read has first found damage in the file; negative if none has. */
+  long damagedAt = -1;
 
   private ParkedRun(ParkedHeader header) {
     this.header = header;
@@ -93,6 +93,10 @@ public final class ParkedRun {
 
   public ParkedHeader header() {
     return header;
+  }
+
+  boolean isDamaged() {
+    return damagedAt >= 0;
   }
 
   public long firstIndex() {

@@ -106,8 +106,8 @@ class ParkedFilesTest implements ParkedFiles.Listener {
     assertEquals(0, node.wal.parked().bytes());
   }
 
-  @Test
-  void aFileWithAHoleThatWasFilledIsMadeAnewInPartsThatEachSurviveABoot() {
+  /** Entry 3 of group 2 was parked as a hole, and then filled. Returns the whole log. */
+  private ModelLog.Group parkAHoleAndFillIt() {
     node.wal.notes().riseToLevel2();
     append(2, 1, 2, 3000);
     int holeAt = (int) node.wal.usedBytes();
@@ -121,6 +121,30 @@ class ParkedFilesTest implements ParkedFiles.Listener {
     assertEquals(1, node.wal.fill(2, 3, 1, ByteBuffer.wrap(WalNode.entry(1, 2, 3, 30_000))));
     node.commit();
     moveOn();
+    return whole;
+  }
+
+  @Test
+  void theFillOfADamagedFileHoldsUpNothingAndItsHoleIsNeverRead() {
+    parkAHoleAndFillIt();
+    ParkedHeader file = node.wal.parked().files().getFirst();
+    disk.bytes(file.file())[0] ^= 1;
+    node.wal.parked().scrub(file, () -> scrubs++);
+    node.settle();
+    moveOn();
+    assertTrue(node.wal.usedBytes() < 2L * SEGMENT_BYTES, "the log has moved on");
+
+    List<Integer> counts = new ArrayList<>();
+    for (long index : List.of(1L, 3L)) {
+      node.wal.read(2, index, 10_000, (first, count, buffer, offset, length) -> counts.add(count));
+      node.settle();
+    }
+    assertEquals(List.of(2, 0), counts);
+  }
+
+  @Test
+  void aFileWithAHoleThatWasFilledIsMadeAnewInPartsThatEachSurviveABoot() {
+    ModelLog.Group whole = parkAHoleAndFillIt();
     for (int part = 0; part < 2; part++) {
       assertTrue(node.wal.pinnedBytes(2, 0) > 0, "the fill holds up the log");
       node.wal.parked().park(2, this);
