@@ -545,16 +545,14 @@ public final class SnapshotFiles {
         file,
         bytes,
         (status, ignored, length) -> {
-          if (status == DiskStatus.OK || status == DiskStatus.NO_SPACE) {
-            boolean exists = status == DiskStatus.OK;
-            Pair pair = pair(group(file));
-            if (!exists) {
-              refused(file, bytes);
-            }
-            pair.bytes[place(file)] = exists ? bytes : UNKNOWN;
-            pair.isNextUnused = exists;
-
-            then.made(exists);
+          Pair pair = pair(group(file));
+          pair.isNextUnused = status == DiskStatus.OK;
+          pair.bytes[place(file)] = pair.isNextUnused ? bytes : UNKNOWN;
+          if (status == DiskStatus.OK) {
+            then.made(true);
+          } else if (status == DiskStatus.NO_SPACE) {
+            refused(file, bytes);
+            delete(file, () -> then.made(false)); // a part of it may exist
           } else {
             failed("creating", file, status);
           }

@@ -71,6 +71,10 @@ public final class Snapshots {
   private @Nullable SnapshotSave save;
   private @Nullable SnapshotLoad load;
   private boolean isMakingFile;
+
+  /** Whether a file was made since the last flush, which is when a save can begin with it. */
+  private boolean hasNewFile;
+
   private boolean isDeleting;
   private boolean hasMore;
 
@@ -158,7 +162,7 @@ public final class Snapshots {
 
   /** After a boot, a group may have to fall back on that file until it is loaded. */
   private boolean usesNextFile(long group) {
-    boolean isSaved = group == savedGroup && (isSaving() || writer.isWriting());
+    boolean isSaved = group == savedGroup && (isSaving() || hasNewFile || writer.isWriting());
     return isSaved || group == reservedGroup || isDeleting || !unloaded.isEmpty();
   }
 
@@ -254,6 +258,7 @@ public final class Snapshots {
       savedOnRequest = NONE;
     }
     hasMore = false;
+    hasNewFile = false;
     if (load != null) {
       goOnLoading(load, nowNanos);
     } else if (save != null) {
@@ -530,6 +535,7 @@ public final class Snapshots {
           payloadBytes,
           isMade -> {
             isMakingFile = false;
+            hasNewFile = isMade;
             retryAtNanos = isMade ? TimerQueue.NONE : nowNanos + RETRY_NANOS;
           });
       return;
