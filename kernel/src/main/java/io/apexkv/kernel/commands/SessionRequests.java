@@ -70,7 +70,7 @@ public final class SessionRequests implements CommandHandler {
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
       proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
-      group.writes().add(request, proposal, group.newSessions().room(atMost), null);
+      group.writes().add(request, proposal, group.newSessions().room(), null);
     }
   }
 

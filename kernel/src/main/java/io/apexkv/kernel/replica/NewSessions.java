@@ -73,15 +73,18 @@ public final class NewSessions {
    * Then a new one replaces one that is idle.
    */
   public int atMost() {
-    int most = config.limits().sessions();
+    return hasMemory() ? config.limits().sessions() : sessions.size();
+  }
+
+  private boolean hasMemory() {
     if (isFirst()) {
-      return most;
+      return true;
     }
     boolean hasRoom = !raft.majorityIsShort() && sessions.promise(SessionTable.NEW_SESSION_BYTES);
     if (hasRoom) {
       sessions.withdraw(SessionTable.NEW_SESSION_BYTES);
     }
-    return hasRoom ? most : sessions.size();
+    return hasRoom;
   }
 
   /**
@@ -94,18 +97,16 @@ public final class NewSessions {
     return sessions.size() + opening < Math.min(most, inReserve);
   }
 
-  /** The {@link Room} of a new session, given {@link #atMost}. */
-  public long room(int atMost) {
-    return isFirst() || atMost < config.limits().sessions()
-        ? Room.NONE
-        : Room.of(0, 0, SessionTable.NEW_SESSION_BYTES);
+  /** The {@link Room} of a new session. Without memory it takes that of the one it replaces. */
+  public long room() {
+    return isFirst() || !hasMemory() ? Room.NONE : Room.of(0, 0, SessionTable.NEW_SESSION_BYTES);
   }
 
   /** Why no session can be opened now, as far as is known before; null if one can. */
   public @Nullable String obstacle(int atMost) {
     Limits limits = config.limits();
     long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
-    boolean hasMemory = atMost == limits.sessions();
+    boolean hasMemory = hasMemory();
     if ((hasMemory || sessions.canReplace())
         && sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {
       return null;

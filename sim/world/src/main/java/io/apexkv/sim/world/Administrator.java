@@ -267,6 +267,7 @@ public final class Administrator {
         .address();
   }
 
+  /** After a refounding, the map does not know the voters of a group until that has reported. */
   private boolean canSpareOne() {
     ClusterMap map = world.newestMap();
     boolean can =
@@ -277,7 +278,8 @@ public final class Administrator {
     for (Assignment group : map.assignments()) {
       List<Row> reported = group.reported().rows();
       can &=
-          hasEnough(group.target(), Row::votes)
+          reported.stream().noneMatch(row -> lostForGood.contains(row.server()))
+              && hasEnough(group.target(), Row::votes)
               && hasEnough(reported, Row::votes)
               && (!group.reported().isJoint() || hasEnough(reported, Row::votedBefore));
     }

@@ -93,6 +93,7 @@ class RunTest {
         "snapshot-of-a-lost-server",
         "restore-after-downtime",
         "death-while-refounding",
+        "death-after-refounding",
         "stranger-is-destroyed",
         "term-of-a-lost-snapshot",
         "refounded-replica-is-dropped"
@@ -125,7 +126,9 @@ class RunTest {
         "no-room-to-start",
         "no-room-for-a-term",
         "gap-behind-a-snapshot",
-        "log-file-half-remade"
+        "log-file-half-remade",
+        "new-file-looks-idle",
+        "snapshot-file-half-made"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
@@ -135,6 +138,12 @@ class RunTest {
   @Test
   void aJoinerLeavesTheReserveOfAFullNodeFree() {
     assertNull(run(SavedPlans.read("full-single-node-gets-a-joiner")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aNewSessionReplacesAnIdleOneInAFullMemory() {
+    assertNull(run(SavedPlans.read("all-sessions-and-full-memory")).failure());
   }
 
   @Tag("full")
