@@ -85,7 +85,10 @@ final class TransferMutants {
                   new Edit("io.apexkv.kernel.raft.RaftLog", "toIndex >= appliedIndex", "true")),
               ElectionMutants.WHAT_CHANGES_LEADERS,
               Checker.NEVER_BACK)
-          .alsoIn("entries-overtake-a-snapshot");
+          .alsoIn("entries-overtake-a-snapshot")
+          .rareSince(
+              "A leader offers a snapshot only when its log lacks the entries. They must then come"
+                  + " from a new leader, or late, within the short time of the fetch.");
 
   static final List<Mutant> ALL =
       List.of(CONFLICTING_TAIL_KEPT, PIECES_OF_TWO, FETCHED_NOT_DURABLE, OLDER_OVER_NEWER);

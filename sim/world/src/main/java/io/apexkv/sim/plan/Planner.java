@@ -132,19 +132,20 @@ public final class Planner {
     }
     faults.addAll(story);
     faults.sort(Comparator.comparingLong(Fault::atNanos));
-    return new Plan(
-        seed,
-        cluster,
-        shapes,
-        workload,
-        enabled,
-        faults,
-        safetyNanos,
-        livenessNanos,
-        core,
-        outsiders,
-        List.of(),
-        enoughServiceNanos(section(luck, 60), cluster));
+    return ForgottenWrites.addTo(
+        new Plan(
+            seed,
+            cluster,
+            shapes,
+            workload,
+            enabled,
+            faults,
+            safetyNanos,
+            livenessNanos,
+            core,
+            outsiders,
+            List.of(),
+            enoughServiceNanos(section(luck, 60), cluster)));
   }
 
   /**

@@ -27,6 +27,8 @@ final class BusyNeighbour extends SimClient {
   /** Enough for three times the log's budget. */
   private long writesLeft;
 
+  private int asking;
+
   BusyNeighbour(World world, Fault cut) {
     super(world);
     this.cut = cut;
@@ -47,15 +49,24 @@ final class BusyNeighbour extends SimClient {
     }
   }
 
+  @Override
+  public boolean isUnderWay() {
+    return asking > 0;
+  }
+
   private void write(AdministratorLink link, int node) {
     if (world.nowNanos() < cut.untilNanos() && writesLeft-- > 0) {
       ByteBuffer payload = ByteBuffer.allocate(Integer.BYTES + key.length);
       RawFrames.string(payload, key);
+      asking++;
       link.askOnce(
           node,
           ClientCommand.DEL,
           payload.flip(),
-          answer -> write(link, answer == null ? 1 + node % world.size() : node));
+          answer -> {
+            asking--;
+            write(link, answer == null ? 1 + node % world.size() : node);
+          });
     }
   }
 }
