@@ -166,11 +166,17 @@ final class Topology {
 
   /**
    * A node knows no leader. It may have left the cluster unawares, and all members that it has
-   * described too. So the other seeds are asked: their greetings may tell of newer servers.
+   * described too. So the other seeds are asked: their greetings may tell of newer servers. Members
+   * that were out of reach get another chance, or requests would go to that node for ever.
    */
   void lookElsewhere(long nowNanos) {
-    if (tellsAddresses) {
-      links.connectSeedsBut(members, nowNanos);
+    List<NodeLink> inTurn = new ArrayList<>(members);
+    inTurn.removeIf(NodeLink::isOutOfReach);
+    links.connectSeedsBut(inTurn, nowNanos);
+    for (NodeLink member : members) {
+      if (member.trusted) {
+        links.probe(member, nowNanos);
+      }
     }
   }
 

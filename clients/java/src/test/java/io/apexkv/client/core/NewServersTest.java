@@ -55,6 +55,21 @@ class NewServersTest {
         fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);
   }
 
+  @Test
+  void membersThatWereDownAtFirstAreTriedWhenTheOnlyOtherKnowsNoLeader() {
+    ScriptedWorld fresh = new ScriptedWorld();
+    fresh.refusing.addAll(List.of(N2, N3));
+    fresh.submit(ClientRequest.get(bytes("k")));
+    SentFrame greeting = fresh.next(ClientCommand.DESCRIBE, N1);
+    fresh.deliver(
+        greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, List.of(N1, N2, N3)));
+    fresh.refusing.clear();
+    fresh.advance(100 * MILLI);
+    fresh.error(fresh.next(ClientCommand.GET, N1), "NO_LEADER: group 1 has no leader here");
+    assertTrue(
+        fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);
+  }
+
   private void describe(SentFrame frame, int node, List<String> members) {
     world.deliver(frame, AnswerFrames.description(frame.sequence(), node, 16, 1, 0, members));
   }
