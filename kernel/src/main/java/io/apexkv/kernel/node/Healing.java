@@ -13,6 +13,7 @@ import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.StateWanted;
 import java.nio.ByteBuffer;
 
 /**
@@ -111,6 +112,12 @@ final class Healing implements PeerReceiver {
     replica.stateLoss().begin(clock.nowNanos(), index, bytes);
     snapshots.lose(group, replica.view().firstIndex());
     return true;
+  }
+
+  /** Asks the peers for a snapshot that makes all entries of a replica needless. */
+  void askPast(GroupView view) {
+    long index = view.lastIndex();
+    states.ask(view, new StateWanted(view.group(), index, view.termAt(index), false));
   }
 
   /**

@@ -219,6 +219,7 @@ final class LogRecovery implements RecoverySink {
     LogStart start =
         groups.recoverSnapshot(group, index, term, newest.logTimeMillis(), newest.configuration());
     if (start == LogStart.VOID && (newest.isFetched() || wal.isDamaged())) {
+      groups.group(group).recovery().beginningLost(); // it may begin behind a replaced entry
       groups.snapshotArrived(
           clock.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
       replayOrder.begins(place(group), index + 1);

@@ -76,11 +76,13 @@ final class LostStates implements PeerReceiver {
 
   // The side that has lost a state.
 
+  /** Each scrub finds the same damage again, which gives no new hope. */
   void add(DamagedPart part, Group group) {
-    losses.removeIf(loss -> loss.part == part && loss.group == group);
-    RepairHope hope = new RepairHope(timing);
-    hope.renew(clock.nowNanos());
-    losses.add(new Loss(part, group, hope));
+    if (losses.stream().noneMatch(loss -> loss.part == part && loss.group == group)) {
+      RepairHope hope = new RepairHope(timing);
+      hope.renew(clock.nowNanos());
+      losses.add(new Loss(part, group, hope));
+    }
     roundAtNanos = clock.nowNanos();
   }
 
@@ -192,8 +194,7 @@ final class LostStates implements PeerReceiver {
 
   private boolean isWanted(Group group, SnapshotHeader header) {
     return group.stateLoss().isEndedBy(header.index(), header.term())
-        || (group.view().firstHole() != 0
-            && groups.lacks(header.group(), header.index(), header.term()));
+        || groups.lacks(header.group(), header.index(), header.term());
   }
 
   private @Nullable Group replicaOf(long id) {

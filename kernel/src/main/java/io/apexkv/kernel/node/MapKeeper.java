@@ -23,6 +23,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * What leaders do for the map by themselves. Each steers its group toward the map's target, and
@@ -115,7 +116,7 @@ final class MapKeeper implements PeerReceiver {
     ClusterMap next = maps.map();
     for (int i = reports.first(); i >= 0; i = reports.next(i)) {
       Assignment assignment = next.assignment(reports.keyAt(i));
-      if (reports.valueAt(i).index() > LostMajority.shownIndex(assignment)) {
+      if (isNews(next, assignment, reports.valueAt(i))) {
         next = next.with(assignment.withReported(reports.valueAt(i)));
       }
     }
@@ -124,6 +125,16 @@ final class MapKeeper implements PeerReceiver {
     if (!next.equals(maps.map())) {
       maps.write(next);
     }
+  }
+
+  /** A leader that has not yet noticed the loss of its majority must not call off a refounding. */
+  private static boolean isNews(ClusterMap map, Assignment assignment, Configuration reported) {
+    if (!LostMajority.awaitsRefounding(assignment)) {
+      return reported.index() > assignment.reported().index();
+    }
+    List<Integer> gone =
+        reported.rows().stream().map(Configuration.Row::server).filter(map::isGone).toList();
+    return LostMajority.survives(reported.rows(), gone);
   }
 
   /** Begins group 0. If this node leads it, it writes a map of a higher level. */

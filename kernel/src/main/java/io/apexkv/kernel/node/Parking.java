@@ -50,6 +50,9 @@ final class Parking implements ParkedFiles.Listener {
 
   private long lookAtBytes;
 
+  /** The group whose file was begun last. */
+  private long parkingGroup;
+
   Parking(
       Config config,
       KernelClock clock,
@@ -85,6 +88,7 @@ final class Parking implements ParkedFiles.Listener {
     }
     long group = wal.usedBytes() > wal.budgetBytes() / 2 ? furthest() : -1;
     if (group >= 0) {
+      parkingGroup = group;
       wal.parked().park(group, this);
     }
   }
@@ -147,9 +151,15 @@ final class Parking implements ParkedFiles.Listener {
     return room.canSpare(fileBytes);
   }
 
+  /** A full log can't take a leader's entries in the place of its own, but a snapshot fits. */
   @Override
   public void refused(long fileBytes) {
     lookAtNanos = clock.nowNanos() + FULL_PAUSE_NANOS;
     lookAtBytes = Long.MAX_VALUE;
+    GroupView view = groups.group(parkingGroup).view();
+    boolean isUndecided = view.commitIndex() < view.lastIndex() && !view.isStalled();
+    if (wal.isFull() && isUndecided && parkingGroup != Config.LOCAL_GROUP) {
+      healing.askPast(view);
+    }
   }
 }

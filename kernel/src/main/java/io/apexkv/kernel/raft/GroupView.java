@@ -66,6 +66,11 @@ public interface GroupView {
   /** The last index that is durable here; may be below the commit index. */
   long durableIndex();
 
+  /** False from when a snapshot has replaced the log until the log on disk says so. */
+  default boolean isStartDurable() {
+    return true;
+  }
+
   /** The term at an index from {@code firstIndex - 1} to {@code lastIndex}, else -1. */
   long termAt(long index);
 

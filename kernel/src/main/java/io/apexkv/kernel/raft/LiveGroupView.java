@@ -109,6 +109,11 @@ record LiveGroupView(
   }
 
   @Override
+  public boolean isStartDurable() {
+    return log.isStartDurable();
+  }
+
+  @Override
   public long termAt(long index) {
     return log.termAt(index);
   }

@@ -59,6 +59,9 @@ final class RaftLog {
   /** All that the disk has of the log is void, which it is still to be told. */
   private boolean startOwed;
 
+  /** Until the disk has that, a boot finds the old log. */
+  private boolean isStartDurable = true;
+
   /** At least the log time of the last entry, and at most that of any entry ever in this log. */
   private long lastLogTimeMillis;
 
@@ -295,6 +298,7 @@ final class RaftLog {
     covers(logTime);
     voidFrom = NOTHING;
     startOwed = true;
+    isStartDurable = false;
   }
 
   /** Log time has come so far, though the entry that says so may be forgotten. */
@@ -375,6 +379,12 @@ final class RaftLog {
   /** The batch under way is durable. */
   void durable() {
     durableIndex = stagedIndex;
+    isStartDurable = !startOwed;
+  }
+
+  /** Whether a boot would find that the log begins where it does. */
+  boolean isStartDurable() {
+    return isStartDurable;
   }
 
   /** The disk has these entries again, which were holes. */

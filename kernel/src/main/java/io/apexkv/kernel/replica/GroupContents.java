@@ -75,7 +75,7 @@ final class GroupContents implements GroupState {
 
   @Override
   public long durableIndex() {
-    return raft.view().durableIndex();
+    return raft.view().isStartDurable() ? raft.view().durableIndex() : 0;
   }
 
   @Override

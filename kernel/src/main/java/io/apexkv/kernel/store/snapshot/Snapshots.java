@@ -263,10 +263,10 @@ public final class Snapshots {
       goOnLoading(load, nowNanos);
     } else if (save != null) {
       goOnSaving(save, nowNanos);
-    } else if (!waitsForRoom() && !isBusy()) {
+    } else if (!isBusy()) {
       if (!unloaded.isEmpty() && loadAtNanos == TimerQueue.NONE) {
-        beginLoading();
-      } else if (!unloaded.isEmpty() || !beginDeleting()) {
+        beginLoading(); // it needs no room on the disk, and lets the log forget
+      } else if (!waitsForRoom() && (!unloaded.isEmpty() || !beginDeleting())) {
         beginSaving(nowNanos);
       }
     }

@@ -72,7 +72,8 @@ final class Settling {
   }
 
   private void unrecordedDeleted(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (succeeded(status, "deleting a log file that holds nothing")) {
+    if (status == DiskStatus.NO_SUCH_FILE
+        || succeeded(status, "deleting a log file that holds nothing")) {
       createFirst();
     }
   }
