@@ -48,6 +48,8 @@ public final class SimDisk implements DurableImage {
   /** Every latency is multiplied by this; 1 unless a fault slows the disk. */
   private long slowness = 1;
 
+  private long slowUntilNanos = Long.MAX_VALUE;
+
   private boolean full;
 
   /** What all files may take; 0 if that has no bound. */
@@ -72,12 +74,23 @@ public final class SimDisk implements DurableImage {
 
   /** Multiplies latencies from now on. */
   public void slowDown(long factor) {
+    slowDown(factor, Long.MAX_VALUE);
+  }
+
+  /** The same, but what is under way when the disk is healed takes only its usual time more. */
+  public void slowDown(long factor, long healAtNanos) {
     slowness = factor;
+    slowUntilNanos = healAtNanos;
   }
 
   /** Holds back every completion until then. */
   public void stallUntil(long timeNanos) {
     stalledUntilNanos = Math.max(stalledUntilNanos, timeNanos);
+  }
+
+  /** Whether it is stalled for good, and no write to the log waits for it yet. */
+  public boolean isStuckUntried() {
+    return stalledUntilNanos == Long.MAX_VALUE && !isWriting(FileId.Kind.WAL);
   }
 
   /** From now on there is no room for another file, until {@link #makeRoom}. */
@@ -348,7 +361,10 @@ public final class SimDisk implements DurableImage {
         new SimDiskOperation(this, kind, ticket, file, argument, buffer, offset, length, bytes);
     inFlight.add(operation);
     long draw = luck.draw(Purpose.DISK_LATENCY, node, crashes, ticket);
-    long done = startNanos + slowness * latency.nanos(draw) + length; // 1 GB a second
+    long usualNanos = latency.nanos(draw);
+    long lostNanos =
+        Math.min((slowness - 1) * usualNanos, Math.max(0, slowUntilNanos - startNanos));
+    long done = startNanos + usualNanos + lostNanos + length; // 1 GB a second
     queue.at(Math.max(done, stalledUntilNanos), operation);
     return operation;
   }

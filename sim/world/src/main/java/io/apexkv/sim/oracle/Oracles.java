@@ -72,6 +72,9 @@ public final class Oracles implements WorldObserver {
     /** It was told to break the rules of Raft in this batch. */
     boolean isRefounded;
 
+    /** The term of a refounding that was not durable at a death. The next process may have it. */
+    long unsyncedTerm;
+
     /** The term in which this process was last told so; 0 if it never was. */
     long refoundedTerm;
 
@@ -182,6 +185,10 @@ public final class Oracles implements WorldObserver {
     long commit = view.commitIndex();
     if (replica.isRefounded) {
       refounded(view, replica);
+    }
+    if (replica.unsyncedTerm != 0) {
+      configurations.learns(group, replica.log, replica.unsyncedTerm, view.configuration());
+      replica.unsyncedTerm = 0;
     }
     judgeConfiguration(node.id(), view, replica);
     if (neverBack.isOn) {
@@ -550,6 +557,7 @@ public final class Oracles implements WorldObserver {
     if (disk.term(disk.last()) < replica.refoundedTerm) {
       matching.forget(group, List.of(replica.refoundedTerm));
       configurations.forget(group, List.of(replica.refoundedTerm));
+      replica.unsyncedTerm = replica.refoundedTerm;
     }
     replica.refoundedTerm = 0;
   }

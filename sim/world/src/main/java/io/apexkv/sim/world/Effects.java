@@ -251,7 +251,7 @@ final class Effects implements Host {
   @Override
   public void halt(HaltReason reason, String message) {
     happens(14, reason.ordinal(), Arrays.hashCode(message.toCharArray()));
-    boolean isDamage = reason == HaltReason.DAMAGE;
+    boolean isDamage = reason == HaltReason.DAMAGE || reason == HaltReason.NOT_FORMATTED;
     boolean diskFailed = reason == HaltReason.DISK_FAILURE && node.disk().errors().hasFailed();
     if (diskFailed) {
       world.mark(RarePath.HALT_AFTER_DISK_ERROR);

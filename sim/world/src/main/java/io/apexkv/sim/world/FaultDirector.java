@@ -367,7 +367,7 @@ public final class FaultDirector {
     if (fault.magnitude() == 0) {
       node.disk().stallUntil(fault.untilNanos());
     } else {
-      node.disk().slowDown(fault.magnitude());
+      node.disk().slowDown(fault.magnitude(), world.plan().safetyNanos());
       agenda.untilLiveness(fault.untilNanos(), () -> node.disk().slowDown(1));
     }
   }

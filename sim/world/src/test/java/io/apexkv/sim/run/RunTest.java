@@ -88,6 +88,13 @@ class RunTest {
 
   @Tag("full")
   @ParameterizedTest
+  @ValueSource(strings = {"client-at-a-server-that-left", "stuck-disk-without-writes"})
+  void aUselessNodeHoldsUpNobody(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "snapshot-of-a-lost-server",
@@ -96,7 +103,9 @@ class RunTest {
         "death-after-refounding",
         "stranger-is-destroyed",
         "term-of-a-lost-snapshot",
-        "refounded-replica-is-dropped"
+        "refounded-replica-is-dropped",
+        "report-without-a-majority",
+        "refounding-without-a-sync"
       })
   void aRefoundingRaisesNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
@@ -128,7 +137,13 @@ class RunTest {
         "gap-behind-a-snapshot",
         "log-file-half-remade",
         "new-file-looks-idle",
-        "snapshot-file-half-made"
+        "snapshot-file-half-made",
+        "start-behind-a-replaced-entry",
+        "snapshot-before-the-start",
+        "load-on-a-full-disk",
+        "spare-segment-is-missing",
+        "stuck-repair-and-scrub",
+        "full-log-of-old-entries"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());

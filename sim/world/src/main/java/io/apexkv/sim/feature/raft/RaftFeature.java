@@ -9,7 +9,10 @@ import io.apexkv.sim.marks.RarePath;
 import io.apexkv.sim.oracle.HeldLevel;
 import io.apexkv.sim.oracle.Oracles;
 import io.apexkv.sim.world.ReplicaView;
+import io.apexkv.sim.world.SimNode;
+import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
+import io.apexkv.sim.world.World;
 import java.util.List;
 
 /**
@@ -24,6 +27,7 @@ public final class RaftFeature implements Feature {
   private static final int ELECTION_TIMEOUTS = 15;
 
   private static final long RECOVERY_NANOS = 1_500 * MILLI;
+  private static final long FIRST_WRITE_NANOS = 4_000 * MILLI;
   private static final long APPLY_NANOS = 6_000 * MILLI;
 
   public static final FeatureKind KIND =
@@ -55,8 +59,34 @@ public final class RaftFeature implements Feature {
   @Override
   public void recover() {
     long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
-    long bound = scene.livenessBeganNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
+    long bound = noticedNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
     scene.await(bound - scene.world().nowNanos(), 10 * MILLI, this::unelected);
+  }
+
+  /** A leader can't notice that its disk is stuck before a client makes it write. */
+  private long noticedNanos() {
+    World world = scene.world();
+    long noticed = scene.livenessBeganNanos();
+    while (noticed < scene.livenessBeganNanos() + FIRST_WRITE_NANOS && hasUntriedLeader()) {
+      noticed = world.nowNanos() + 10 * MILLI;
+      world.runUntil(noticed);
+    }
+    return noticed;
+  }
+
+  private boolean hasUntriedLeader() {
+    for (int id = 1; id <= scene.world().size(); id++) {
+      SimNode node = scene.world().node(id);
+      Subject subject = node.subject();
+      if (node.disk().isStuckUntried() && subject != null && subject.bootId() != 0) {
+        for (int group = 1; group <= scene.plan().cluster().groups(); group++) {
+          if (subject.replica(group).leads()) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   private @Nullable Violation unelected() {

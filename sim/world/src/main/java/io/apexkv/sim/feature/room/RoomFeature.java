@@ -2,6 +2,8 @@ package io.apexkv.sim.feature.room;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
@@ -11,6 +13,8 @@ import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.WorldObserver;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The log's files stay within their bound on every disk. If disks are small, a client fills them in
@@ -27,6 +31,9 @@ public final class RoomFeature implements Feature, WorldObserver {
           .drawing(Ingredient.SMALL_DISKS, SmallDisks::draw);
 
   private final Scene scene;
+
+  /** The nodes that say that their disk is full. */
+  private final Set<Integer> full = new TreeSet<>();
 
   private RoomFeature(Scene scene) {
     this.scene = scene;
@@ -68,6 +75,31 @@ public final class RoomFeature implements Feature, WorldObserver {
     await(filler, "a key of a full disk can't be deleted");
     filler.storeOne();
     await(filler, "the keys that filled the disk are deleted, but no value is taken");
+    scene.await(FREE_NANOS, STEP_NANOS, this::fullNode);
+  }
+
+  @Override
+  public void traced(SimNode node, Trace event, long group, long first, long second) {
+    if (event == Trace.DISK_FULL) {
+      full.add(node.id());
+    } else if (event == Trace.DISK_HAS_ROOM) {
+      full.remove(node.id());
+    }
+  }
+
+  @Override
+  public void died(SimNode node) {
+    full.remove(node.id());
+  }
+
+  /** A majority takes values before the others have got the deletions. */
+  private @Nullable Violation fullNode() {
+    return full.stream()
+        .filter(id -> (scene.plan().core() & 1 << (id - 1)) != 0)
+        .filter(id -> !scene.world().newestMap().isGone(id))
+        .map(id -> new Violation(NAME, "node " + id + " stays full, though the keys are deleted"))
+        .findFirst()
+        .orElse(null);
   }
 
   private void await(Filler filler, String what) {
