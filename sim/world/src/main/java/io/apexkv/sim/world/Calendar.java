@@ -98,9 +98,17 @@ public final class Calendar {
     }
   }
 
-  /** All clocks are set to the latest one. */
-  void clocksWereSet() {
-    stepped = stepped == 0 && !drifts ? 0 : world.plan().cluster().everyNode();
+  /**
+   * All clocks are set to the latest one.
+   *
+   * @param unseenMillis the largest step on a node that does not run, and so takes it for downtime
+   */
+  void clocksWereSet(long unseenMillis) {
+    if (stepped == 0 && !drifts) {
+      excusedNanos += unseenMillis * MILLI;
+    } else {
+      stepped = world.plan().cluster().everyNode();
+    }
   }
 
   void traced(SimNode node, Trace event) {

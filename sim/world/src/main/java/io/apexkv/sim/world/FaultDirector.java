@@ -469,12 +469,17 @@ public final class FaultDirector {
 
   /** Keyspaces need clocks that agree, and that are not behind the stamps so far. */
   private void setClocks() {
-    world.calendar().clocksWereSet();
-    long now = world.nowNanos();
     each(plan.cluster().everyNode(), node -> noteClock(node.clock()));
-    each(
-        plan.cluster().everyNode(),
-        node -> node.clock().stepWall(latestWallMillis - node.clock().wallMillis(now)));
+    long unseenMillis = 0;
+    for (int id = 1; id <= world.size(); id++) {
+      SimNode node = world.node(id);
+      long stepMillis = latestWallMillis - node.clock().wallMillis(world.nowNanos());
+      node.clock().stepWall(stepMillis);
+      if (node.bootId() == 0) {
+        unseenMillis = Math.max(unseenMillis, stepMillis);
+      }
+    }
+    world.calendar().clocksWereSet(unseenMillis);
   }
 
   private void noteClock(SimClock clock) {

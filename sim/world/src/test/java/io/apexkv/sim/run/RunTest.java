@@ -87,6 +87,12 @@ class RunTest {
   }
 
   @Tag("full")
+  @Test
+  void clocksThatAreSetInADowntimeRaiseNoFalseAlarm() {
+    assertNull(run(SavedPlans.read("clocks-are-set-in-a-downtime")).failure());
+  }
+
+  @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"client-at-a-server-that-left", "stuck-disk-without-writes"})
   void aUselessNodeHoldsUpNobody(String name) {
