@@ -44,8 +44,14 @@ class PlannerTest {
   void eachKindOfFaultIsOnInAboutHalfOfTheSeeds() {
     for (FaultKind kind : KINDS) {
       int on = 0;
-      for (long seed = 0; seed < SEEDS; seed++) {
-        on += unchanging(seed).enabled().contains(kind) ? 1 : 0;
+      int counted = 0;
+      for (long seed = 0; counted < SEEDS; seed++) {
+        Plan plan = unchanging(seed);
+        // The story of an old disk adds crashes of its own.
+        if (kind != FaultKind.CRASH || !plan.enabled().contains(FaultKind.OLD_DISK)) {
+          counted++;
+          on += plan.enabled().contains(kind) ? 1 : 0;
+        }
       }
       if (kind == FaultKind.GROUP_CUT || kind == FaultKind.ALTER) {
         continue; // their features plan them, at level 2
