@@ -78,7 +78,11 @@ final class LostStates implements PeerReceiver {
 
   /** Each scrub finds the same damage again, which gives no new hope. */
   void add(DamagedPart part, Group group) {
-    if (losses.stream().noneMatch(loss -> loss.part == part && loss.group == group)) {
+    boolean isKnown = false;
+    for (Loss loss : losses) {
+      isKnown |= loss.part == part && loss.group == group;
+    }
+    if (!isKnown) {
       RepairHope hope = new RepairHope(timing);
       hope.renew(clock.nowNanos());
       losses.add(new Loss(part, group, hope));

@@ -23,6 +23,7 @@ import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.FrameError;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -132,8 +133,12 @@ final class MapKeeper implements PeerReceiver {
     if (!LostMajority.awaitsRefounding(assignment)) {
       return reported.index() > assignment.reported().index();
     }
-    List<Integer> gone =
-        reported.rows().stream().map(Configuration.Row::server).filter(map::isGone).toList();
+    List<Integer> gone = new ArrayList<>();
+    for (Configuration.Row row : reported.rows()) {
+      if (map.isGone(row.server())) {
+        gone.add(row.server());
+      }
+    }
     return LostMajority.survives(reported.rows(), gone);
   }
 
