@@ -82,8 +82,9 @@ class GuideTest {
           GUIDE.contains("\n\n" + found.getFirst().indent(4) + "\n"),
           failures.size() + " failures; " + found.getFirst());
     }
-    assertTrue(GUIDE.contains("It fails for " + failures.size() + " seeds."));
-    assertTrue(GUIDE.contains("`Tests run: 101, Failures: " + failures.size() + "`"));
+    String count = failures.size() + " failures";
+    assertTrue(GUIDE.contains("It fails for " + failures.size() + " seeds."), count);
+    assertTrue(GUIDE.contains("`Tests run: 101, Failures: " + failures.size() + "`"), count);
   }
 
   @Test
