@@ -183,21 +183,27 @@ public final class RealTime {
 
   /** Adds this replica's reading to its answer to a candidate. */
   void putReading(long nowNanos, ByteBuffer buffer, int body) {
-    VoteAnswer.putReading(buffer, body, term, readingMillis(nowNanos), term == DATED ? 0 : millis);
+    long toldMillis = term == DATED ? 0 : millis;
+    VoteAnswer.putReading(buffer, body, readingTerm(), readingMillis(nowNanos), toldMillis);
+  }
+
+  /** A dated reading goes on from the last leader whose entries this replica has saved. */
+  private long readingTerm() {
+    return term == DATED ? log.lastTerm() : term;
   }
 
   /** A voter has answered. */
   void heard(long nowNanos, Replica voter, ByteBuffer buffer, int body, int bodyBytes) {
     hasAnswers = true;
-    note(nowNanos, voter, VoteAnswer.readingMillis(buffer, body, bodyBytes));
-    voter.isCounted =
-        isCurrent(
-            VoteAnswer.readingTerm(buffer, body, bodyBytes),
-            VoteAnswer.toldMillis(buffer, body, bodyBytes));
+    long readingTerm = VoteAnswer.readingTerm(buffer, body, bodyBytes);
+    long toldMillis = VoteAnswer.toldMillis(buffer, body, bodyBytes);
+    note(nowNanos, voter, readingTerm, VoteAnswer.readingMillis(buffer, body, bodyBytes));
+    voter.isCounted = toldMillis > 0 && isCurrent(readingTerm, toldMillis);
   }
 
-  private static void note(long nowNanos, Replica voter, long readingMillis) {
+  private void note(long nowNanos, Replica voter, long readingTerm, long readingMillis) {
     voter.hasAnswered = true;
+    voter.isOutdated = readingTerm < log.lastTerm();
     voter.readingMillis = Math.min(readingMillis, LogClock.LATEST_MILLIS);
     voter.readingNanos = nowNanos;
   }
@@ -248,7 +254,7 @@ public final class RealTime {
   /** The latest counted reading, or 0. It takes up this replica's own reading first. */
   private long latestCountedMillis(long nowNanos) {
     Replica self = replicas.self();
-    note(nowNanos, self, readingMillis(nowNanos));
+    note(nowNanos, self, readingTerm(), readingMillis(nowNanos));
     long latestMillis = isCurrent(term, millis) ? self.readingMillis : 0;
     for (Replica other : replicas.others()) {
       if (other.isCounted && nowNanos - other.readingNanos <= waitNanos) {
@@ -260,7 +266,27 @@ public final class RealTime {
 
   /** The latest time that the readings of a majority have reached. */
   private long agreedMillis(long nowNanos) {
-    return replicas.voters().reachedByMajority(voter -> readingOf(voter, nowNanos));
+    return replicas.voters().reachedByMajority(voter -> supportOf(voter, nowNanos));
+  }
+
+  /**
+   * An outdated reading is ahead by what later elections have lost. With one wrong clock it could
+   * make a majority, so it counts only as far as all newer readings have reached.
+   */
+  private long supportOf(Replica voter, long nowNanos) {
+    long supportMillis = readingOf(voter, nowNanos);
+    if (voter.isOutdated) {
+      supportMillis = Math.min(supportMillis, boundBy(replicas.self(), nowNanos));
+      for (Replica other : replicas.followers()) {
+        supportMillis = Math.min(supportMillis, boundBy(other, nowNanos));
+      }
+    }
+    return supportMillis;
+  }
+
+  private static long boundBy(Replica voter, long nowNanos) {
+    long readingMillis = readingOf(voter, nowNanos);
+    return voter.isOutdated || readingMillis == 0 ? Long.MAX_VALUE : readingMillis;
   }
 
   private static long readingOf(Replica voter, long nowNanos) {

@@ -75,6 +75,9 @@ final class Replica {
   /** Whether that reading is counted, and was told since this replica's last entry was made. */
   boolean isCounted;
 
+  /** Whether it is from before the term of this replica's last entry. */
+  boolean isOutdated;
+
   // For holes, here or there: HoleFilling and HoleAnswers.
 
   /** Whether it is to be asked for this replica's first hole. */

@@ -38,7 +38,7 @@ public final class VoteAnswer {
     buffer.putLong(body + 32, toldMillis);
   }
 
-  /** The term of the leader that the reading comes from; 0 if it comes from none. */
+  /** The term of the leader that the reading comes from, or else of the voter's last entry. */
   public static long readingTerm(ByteBuffer buffer, int body, int length) {
     return length == BYTES ? 0 : buffer.getLong(body + 16);
   }
@@ -48,7 +48,7 @@ public final class VoteAnswer {
     return length == BYTES ? 0 : buffer.getLong(body + 24);
   }
 
-  /** The log time at which that leader told it. */
+  /** The log time at which that leader told it; 0 if none has since the boot. */
   public static long toldMillis(ByteBuffer buffer, int body, int length) {
     return length == BYTES ? 0 : buffer.getLong(body + 32);
   }
