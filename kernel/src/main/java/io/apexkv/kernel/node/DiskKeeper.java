@@ -278,6 +278,11 @@ final class DiskKeeper implements FileRoom {
     return !space.isKnown() || heldBytes() + space.freeBytes() - bytes >= snapshots.leastBytes();
   }
 
+  /** Whether the log has a file that it would give back if it could forget a segment. */
+  boolean hasLogInExcess() {
+    return logBytes() > plan.mostFiles(0) * segmentBytes;
+  }
+
   @Override
   public boolean isScarce() {
     return plan.isScarce();

@@ -484,7 +484,8 @@ public final class Kernel implements Inputs {
     diskKeeper.flush(nowNanos);
     slabs.expect(groups.unpromisedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
-    groups.setMemoryIsShort(slabs.isShort());
+    groups.setMemoryIsShort(
+        slabs.isShort(groups.knownUnpromisedBytes() + snapshots.unloadedBytes()));
     clocks.flush(nowNanos);
     boolean isDrained =
         life.state() == NodeState.STOPPING && admission.isIdle() && forwardAnswers.isIdle();

@@ -43,7 +43,7 @@ final class Parking implements ParkedFiles.Listener {
   private final Repairs repairs;
   private final DiskKeeper room;
   private final long pauseNanos;
-  private final long pauseBytes;
+  private final long segmentBytes;
 
   /** The next look is due at this time, or when so much log was written. */
   private long lookAtNanos = Long.MIN_VALUE;
@@ -72,7 +72,7 @@ final class Parking implements ParkedFiles.Listener {
     this.healing = healing;
     this.repairs = repairs;
     pauseNanos = config.timing().heartbeatNanos();
-    pauseBytes = config.limits().walSegmentBytes() / LOOKS;
+    segmentBytes = config.limits().walSegmentBytes();
   }
 
   /** Begins the next file, if one is due. The directory is at level 2. */
@@ -82,7 +82,7 @@ final class Parking implements ParkedFiles.Listener {
       return;
     }
     lookAtNanos = clock.nowNanos() + pauseNanos;
-    lookAtBytes = wal.writtenBytes() + pauseBytes;
+    lookAtBytes = wal.writtenBytes() + segmentBytes / LOOKS;
     if (wal.parked().bytes() > 0) {
       saveApplied();
     }
@@ -148,7 +148,34 @@ final class Parking implements ParkedFiles.Listener {
 
   @Override
   public boolean allows(long fileBytes) {
-    return room.canSpare(fileBytes);
+    return room.canSpare(fileBytes) || givesSegmentBack();
+  }
+
+  /**
+   * Whether only this group keeps a full log from giving a file back. It may then borrow the room
+   * of the next snapshot, because a peer's snapshot may be too large for that room.
+   */
+  private boolean givesSegmentBack() {
+    if (!wal.isFull() || !room.hasLogInExcess()) {
+      return false;
+    }
+    GroupSet all = groups.all();
+    for (int place = all.first(); place >= 0; place = all.next(place)) {
+      GroupView view = groups.at(place).view();
+      boolean isHeld =
+          view.group() == parkingGroup
+              ? view.appliedIndex() < view.commitIndex()
+              : wal.pinnedBytes(view.group(), 0) > wal.usedBytes() - segmentBytes;
+      if (isHeld) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public void clear(long fileBytes, Runnable then) {
+    room.clear(fileBytes, then);
   }
 
   /** A full log can't take a leader's entries in the place of its own, but a snapshot fits. */

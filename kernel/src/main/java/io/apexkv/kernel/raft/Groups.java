@@ -314,6 +314,11 @@ public final class Groups implements PeerReceiver {
     return unpromised.sumBytes();
   }
 
+  /** The part of the last {@link #unpromisedBytes} that was known. */
+  public long knownUnpromisedBytes() {
+    return unpromised.knownBytes();
+  }
+
   /** Bytes of all entries that no log batch has taken. */
   public long unstagedBytes() {
     long sum = 0;

@@ -43,6 +43,11 @@ final class Unpromised {
     return unknown > 0 ? Long.MAX_VALUE : sumBytes;
   }
 
+  /** The bytes of the groups of which they are known. */
+  long knownBytes() {
+    return sumBytes;
+  }
+
   private void add(long addedBytes, int sign) {
     if (addedBytes == Long.MAX_VALUE) {
       unknown += sign;

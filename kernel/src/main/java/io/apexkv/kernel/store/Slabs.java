@@ -193,7 +193,12 @@ public final class Slabs {
    * whoever does has not heard of all that is stored here.
    */
   public boolean isShort() {
-    long comingBytes = expectedBytes == Long.MAX_VALUE ? 0 : expectedBytes;
+    return isShort(0);
+  }
+
+  /** The same, but so many bytes are sure to come even if nobody knows how many will. */
+  public boolean isShort(long leastBytes) {
+    long comingBytes = expectedBytes == Long.MAX_VALUE ? leastBytes : expectedBytes;
     return freeBlockBytes() - comingBytes < reservedBytes / 2;
   }
 

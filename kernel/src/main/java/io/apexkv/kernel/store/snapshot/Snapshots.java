@@ -180,6 +180,21 @@ public final class Snapshots {
     return bytes;
   }
 
+  /** Payload that is still to be loaded into memory. */
+  public long unloadedBytes() {
+    if (unloaded.isEmpty()) {
+      return 0;
+    }
+    long bytes = 0;
+    for (GroupState state : unloaded) {
+      SnapshotHeader header = files.newest(state.group());
+      if (header != null) {
+        bytes += Math.max(0, header.payloadBytes() - SnapshotSave.itemBytes(state));
+      }
+    }
+    return bytes;
+  }
+
   /** The node has a group. */
   public void add(GroupState group) {
     groups.add(group);

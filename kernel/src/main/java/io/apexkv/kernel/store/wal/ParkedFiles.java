@@ -36,6 +36,11 @@ public final class ParkedFiles {
     default boolean allows(long fileBytes) {
       return true;
     }
+
+    /** Deletes what is in the way of a file that it allows, as far as it can. */
+    default void clear(long fileBytes, Runnable then) {
+      then.run();
+    }
   }
 
   private final Disk disk;
@@ -165,10 +170,10 @@ public final class ParkedFiles {
     isWriting = true;
     int mostBytes = Sectors.payloadCapacity(reader.window().capacity());
     ParkedDraft draft = new ParkedDraft(GroupLog.of(groups, group), mostBytes);
-    draft.gather(reader, () -> create(draft, listener));
+    draft.gather(reader, () -> findRoom(draft, listener));
   }
 
-  private void create(ParkedDraft draft, Listener listener) {
+  private void findRoom(ParkedDraft draft, Listener listener) {
     if (!draft.isOfLog()) {
       isWriting = false;
       return;
@@ -180,6 +185,10 @@ public final class ParkedFiles {
       listener.refused(header.fileBytes());
       return;
     }
+    listener.clear(header.fileBytes(), () -> create(file, draft, header, listener));
+  }
+
+  private void create(FileId file, ParkedDraft draft, ParkedHeader header, Listener listener) {
     disk.create(
         file,
         header.fileBytes(),

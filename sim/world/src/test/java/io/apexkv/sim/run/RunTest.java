@@ -149,10 +149,23 @@ class RunTest {
         "load-on-a-full-disk",
         "spare-segment-is-missing",
         "stuck-repair-and-scrub",
-        "full-log-of-old-entries"
+        "full-log-of-old-entries",
+        "parked-file-borrows-room"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aNodeThatLoadsTellsThatItsMemoryIsShort() {
+    assertNull(run(SavedPlans.read("loading-node-is-short")).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void aLaggingVoterAndAWrongClockEndNoKeyEarly() {
+    assertNull(run(SavedPlans.read("outdated-reading")).failure());
   }
 
   @Tag("full")
