@@ -20,7 +20,8 @@ final class SessionMutants {
               new Edit(
                   TABLE, "    fresh.add(row);", "    row.setHasWorked();\n    worked.add(row);"),
               new Edit(TABLE, "- row.usedMillis() > safeMillis;", "- row.usedMillis() >= 0;")),
-          Set.of(FaultFamily.HOARD),
+          // The sessions of a backup fill a small table too.
+          Set.of(FaultFamily.HOARD, FaultFamily.BACKUP),
           Checker.SESSIONS_IN_USE);
 
   static final List<Mutant> ALL = List.of(NEWEST_SESSION_WINS);

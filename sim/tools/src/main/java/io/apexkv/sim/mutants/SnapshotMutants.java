@@ -13,6 +13,16 @@ final class SnapshotMutants {
   private static final Set<FaultFamily> WHAT_ENDS_PROCESSES =
       Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS, FaultFamily.MEMORY);
 
+  /** A replica that has fallen behind loads one too. */
+  private static final Set<FaultFamily> WHAT_LOADS_SNAPSHOTS =
+      Set.of(
+          FaultFamily.CRASH,
+          FaultFamily.POWER_LOSS,
+          FaultFamily.PARTITION,
+          FaultFamily.NOISE,
+          FaultFamily.DISK,
+          FaultFamily.PAUSE);
+
   /** Two assertions go too, because they would stop the node before it writes a header. */
   private static final Mutant CHANGE_BEFORE_COPY =
       new Mutant(
@@ -65,7 +75,7 @@ final class SnapshotMutants {
                   SAVE,
                   "digest(digest, begun.digest()),",
                   "digest(digest, state.sessions().digest()),")),
-          WHAT_ENDS_PROCESSES,
+          WHAT_LOADS_SNAPSHOTS,
           Checker.SNAPSHOT_IMAGE);
 
   static final List<Mutant> ALL =
