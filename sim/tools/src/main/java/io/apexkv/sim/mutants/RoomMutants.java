@@ -22,15 +22,18 @@ final class RoomMutants {
 
   private static final Mutant NO_ROOM_FOR_SNAPSHOTS =
       new Mutant(
-          226,
-          "no-room-for-snapshots",
-          "The log and new values may take the room that the next snapshots need.",
-          "Snapshots get their room first (healing.md, Room on the disk).",
-          List.of(
-              new Edit(PLAN, "roomBytes - snapshots.usualBytes();", "roomBytes;"),
-              new Edit(PLAN, "logBytes - snapshots.roundBytes();", "logBytes;")),
-          Set.of(FaultFamily.DISK),
-          Checker.ROOM);
+              226,
+              "no-room-for-snapshots",
+              "The log and new values may take the room that the next snapshots need.",
+              "Snapshots get their room first (healing.md, Room on the disk).",
+              List.of(
+                  new Edit(PLAN, "roomBytes - snapshots.usualBytes();", "roomBytes;"),
+                  new Edit(PLAN, "logBytes - snapshots.roundBytes();", "logBytes;")),
+              Set.of(FaultFamily.DISK),
+              Checker.ROOM)
+          .alsoIn("small-disk-keeps-room")
+          .rareSince(
+              "Mostly the node only refuses values too early, and deletions still find room.");
 
   static final List<Mutant> ALL = List.of(FULL_FOR_GOOD, NO_ROOM_FOR_SNAPSHOTS);
 

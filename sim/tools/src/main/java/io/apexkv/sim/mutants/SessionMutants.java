@@ -20,8 +20,8 @@ final class SessionMutants {
               new Edit(
                   TABLE, "    fresh.add(row);", "    row.setHasWorked();\n    worked.add(row);"),
               new Edit(TABLE, "- row.usedMillis() > safeMillis;", "- row.usedMillis() >= 0;")),
-          // The sessions of a backup fill a small table too.
-          Set.of(FaultFamily.HOARD, FaultFamily.BACKUP),
+          // Clients that open a session twice fill a small table, whatever has delayed them.
+          Set.of(),
           Checker.SESSIONS_IN_USE);
 
   static final List<Mutant> ALL = List.of(NEWEST_SESSION_WINS);
