@@ -55,6 +55,11 @@ public final class Scrub {
 
   private boolean isUnderWay;
   private boolean isDemanded;
+  private boolean wasDemanded;
+
+  /** A scrub leaves out a log that is held. So another one follows the cut, at the same pace. */
+  private boolean owesLog;
+
   private boolean isWaitingForDisk;
   private long stepAtNanos;
   private long readBytes;
@@ -87,7 +92,10 @@ public final class Scrub {
     if (isWaitingForDisk) {
       return;
     }
-    if (isDemanded || (!isUnderWay && nowNanos >= pace.beginAtNanos())) {
+    if (owesLog && !wal.isHeld()) {
+      isDemanded |= wasDemanded;
+      begin(nowNanos);
+    } else if (isDemanded || (!isUnderWay && nowNanos >= pace.beginAtNanos())) {
       begin(nowNanos);
     } else if (isUnderWay && (hasReadAll() || nowNanos >= stepAtNanos)) {
       step(nowNanos, mayEnd);
@@ -129,7 +137,9 @@ public final class Scrub {
     suspects = false;
     stepAtNanos = nowNanos;
     isUnderWay = true;
+    wasDemanded = isDemanded;
     isDemanded = false;
+    owesLog = wal.isHeld();
     isWaitingForDisk = true;
     repairs.scrubbing(0, totalBytes);
     wal.notes().check(() -> isWaitingForDisk = false);

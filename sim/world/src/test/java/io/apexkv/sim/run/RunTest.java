@@ -150,7 +150,8 @@ class RunTest {
         "spare-segment-is-missing",
         "stuck-repair-and-scrub",
         "full-log-of-old-entries",
-        "parked-file-borrows-room"
+        "parked-file-borrows-room",
+        "scrub-of-a-held-log"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
