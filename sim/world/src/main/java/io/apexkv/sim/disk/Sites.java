@@ -138,14 +138,19 @@ public final class Sites {
         .toList();
   }
 
-  /** Whether the superblock says that the last batch was durable. */
-  public boolean isLastBatchKnownDurable() {
+  /** The damaged batches that end the log, but for those that the superblock knows as durable. */
+  public List<Spot> damagedEnd(DiskDamage damage) {
     files.readSuperblock();
-    List<Written> batches = batches();
-    return batches.isEmpty()
-        || Stream.of(0, 1)
-            .flatMap(id -> copies(id).stream().limit(1))
-            .allMatch(copy -> copy.payload.getLong(80) >= batches.getLast().sequence());
+    return batches().reversed().stream()
+        .takeWhile(batch -> damage.touches(batch.spot) && !isKnownDurable(batch))
+        .map(Written::spot)
+        .toList();
+  }
+
+  private boolean isKnownDurable(Written batch) {
+    return Stream.of(0, 1)
+        .flatMap(id -> copies(id).stream().limit(1))
+        .allMatch(copy -> copy.payload.getLong(80) >= batch.sequence());
   }
 
   /** Whether the cluster's level lets this node repair: only then does it have two superblocks. */

@@ -151,7 +151,8 @@ class RunTest {
         "stuck-repair-and-scrub",
         "full-log-of-old-entries",
         "parked-file-borrows-room",
-        "scrub-of-a-held-log"
+        "scrub-of-a-held-log",
+        "zeros-before-a-lost-batch"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());

@@ -12,7 +12,7 @@ import java.util.List;
  * written, so these two look like what a crash leaves:
  *
  * <ul>
- *   <li>Zeros in the last batch, unless the superblock says that it was durable.
+ *   <li>Zeros in a batch that no intact one follows, unless the superblock says it was durable.
  *   <li>Zeros in the newest copy of the superblock, while the other file's is damaged too.
  * </ul>
  *
@@ -25,7 +25,10 @@ final class Unnoticeable {
 
   /** Does that to a node that is about to start; false if it has no such damage. */
   static boolean expose(SimNode node, Sites sites) {
-    boolean wasThere = !sites.isLastBatchKnownDurable() && expose(node, of(sites, Site.LAST_BATCH));
+    boolean wasThere = false;
+    for (Spot batch : sites.damagedEnd(node.disk().damage())) {
+      wasThere |= node.disk().damage().spoilZeros(batch);
+    }
     List<Spot> first = of(sites, Site.SUPERBLOCK);
     List<Spot> second = of(sites, Site.SECOND_SUPERBLOCK);
     if (isDamaged(node, first) && isDamaged(node, second)) {
