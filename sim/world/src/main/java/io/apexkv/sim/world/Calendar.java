@@ -28,6 +28,9 @@ public final class Calendar {
   private long downNanos;
   private long excusedNanos;
 
+  /** A step of a clock that the next election may count as downtime. No key ages by it before. */
+  private long unseenNanos;
+
   /** No wall clock was ever further ahead of world time, by downtimes and by steps. */
   private long aheadMillis;
 
@@ -105,13 +108,17 @@ public final class Calendar {
    */
   void clocksWereSet(long unseenMillis) {
     if (stepped == 0 && !drifts) {
-      excusedNanos += unseenMillis * MILLI;
+      unseenNanos += unseenMillis * MILLI;
     } else {
       stepped = world.plan().cluster().everyNode();
     }
   }
 
   void traced(SimNode node, Trace event) {
+    if (event == Trace.LEADER) {
+      excusedNanos += unseenNanos;
+      unseenNanos = 0;
+    }
     if (event == Trace.RECOVERED && node.lives() > 1) {
       hasRestarted = true;
       doubtful |= stepped & 1 << (node.id() - 1);

@@ -475,7 +475,7 @@ public final class FaultDirector {
       SimNode node = world.node(id);
       long stepMillis = latestWallMillis - node.clock().wallMillis(world.nowNanos());
       node.clock().stepWall(stepMillis);
-      if (node.bootId() == 0) {
+      if (node.bootId() == 0 && node.lives() > 0) {
         unseenMillis = Math.max(unseenMillis, stepMillis);
       }
     }

@@ -87,9 +87,10 @@ class RunTest {
   }
 
   @Tag("full")
-  @Test
-  void clocksThatAreSetInADowntimeRaiseNoFalseAlarm() {
-    assertNull(run(SavedPlans.read("clocks-are-set-in-a-downtime")).failure());
+  @ParameterizedTest
+  @ValueSource(strings = {"clocks-are-set-in-a-downtime", "clocks-of-spares-are-set"})
+  void clocksThatAreSetOnStoppedNodesRaiseNoFalseAlarm(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
   }
 
   @Tag("full")
