@@ -153,7 +153,8 @@ class RunTest {
         "full-log-of-old-entries",
         "parked-file-borrows-room",
         "scrub-of-a-held-log",
-        "zeros-before-a-lost-batch"
+        "zeros-before-a-lost-batch",
+        "alteration-beside-a-full-disk"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
