@@ -63,16 +63,16 @@ final class ServerLiveness implements Liveness.Seen {
   }
 
   /**
-   * A server that leaves is waited for, unless it is dead or lost. Nor is one that has left group 0
-   * while it was dead: it gets no more maps, and so it would never say that it is done.
+   * A server that leaves is waited for: if it is dead, only while its hints may be the last trace
+   * of a write. One that has left group 0 gets no more maps, and would never say that it is done.
    */
   @Override
   public boolean mayHaveHints(int server) {
     ServerRow row = maps.map().server(server);
     return row != null
         && row.state() == ServerRow.State.LEAVING
-        && of(server) != Liveness.DEAD
         && maps.map().assignment(ClusterMap.GROUP).hasServer(server)
-        && keyspaces.mayHaveHints(server);
+        && keyspaces.mayHaveHints(server)
+        && (of(server) != Liveness.DEAD || keyspaces.mayNeedAbsentHints());
   }
 }

@@ -348,14 +348,12 @@ public final class QuorumNode {
 
   /** Whether a server may keep hints, or take some. */
   public boolean mayHaveHints(int server) {
-    KeyspaceReport report = neighbours.reportOf(server);
-    for (Keyspace keyspace : copyMap.map().keyspaces().rows()) {
-      Holding holding = report == null ? null : report.holding(keyspace.id());
-      if (keyspace.settings().isSloppy() && (holding == null || !holding.steps().isRetired())) {
-        return true;
-      }
-    }
-    return false;
+    return HintKeepers.mayHaveHints(copyMap.map(), neighbours.reportOf(server));
+  }
+
+  /** Whether a write may depend on the hints of servers that are away. */
+  public boolean mayNeedAbsentHints() {
+    return HintKeepers.mayNeedAbsent(copyMap.map(), neighbours::reportOf);
   }
 
   // The flush.

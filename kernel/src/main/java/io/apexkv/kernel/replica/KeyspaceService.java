@@ -125,4 +125,9 @@ public final class KeyspaceService implements PeerReceiver {
   public boolean mayHaveHints(int server) {
     return node != null && node.mayHaveHints(server);
   }
+
+  /** On the leader of group 0: whether a write may depend on hints of servers that are away. */
+  public boolean mayNeedAbsentHints() {
+    return node != null && node.mayNeedAbsentHints();
+  }
 }

@@ -167,7 +167,7 @@ final class Outlook {
       return needsSuccessor(id)
           ? (server.state() == ServerRow.State.LOST ? "is lost" : "leaves")
               + ", but no other server can take its replicas. They move when a server joins."
-          : undeliveredHints(id);
+          : undeliveredHints(server);
     }
     if (census.of(id) == Liveness.FULL) {
       return "is short of memory or disk space, so it gets no more replicas.";
@@ -185,8 +185,16 @@ final class Outlook {
             : "Its replicas are rebuilt elsewhere when it has been silent for " + after + ".");
   }
 
-  private String undeliveredHints(int server) {
-    long hints = census.keyspaces().hintsOn(server);
+  private String undeliveredHints(ServerRow server) {
+    if (server.state() == ServerRow.State.LEAVING
+        && !census.of(server.id()).answers()
+        && map.keyspaces().rows().stream().anyMatch(one -> one.settings().isSloppy())) {
+      return "does not answer, and may have hints of sloppy writes. Start it, or give them up"
+          + " with 'server replace "
+          + server.id()
+          + "'.";
+    }
+    long hints = census.keyspaces().hintsOn(server.id());
     return hints == 0
         ? ""
         : "leaves when it has delivered " + Amounts.count(hints, "hint") + " to their copies.";

@@ -102,6 +102,11 @@ class MapOutputTest {
             "Keyspace carts moves copies to server 2.",
             "Server 4 leaves when it has delivered 3 hints to their copies."),
         new Outlook(census(1, 2, 3, 4)).sentences());
+    assertEquals(
+        List.of(
+            "Server 4 does not answer, and may have hints of sloppy writes. Start it, or give them"
+                + " up with 'server replace 4'."),
+        new Outlook(census(1, 2, 3)).obstacles());
   }
 
   @Test

@@ -54,6 +54,13 @@ class KeyspaceRunTest {
     assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
   }
 
+  @Tag("full")
+  @Test
+  void aDeadServerThatLeavesStaysWhileItMayHaveTheOnlyHint() {
+    Plan plan = SavedPlans.read("dead-leaver-has-hints");
+    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
   @Test
   void theKeyspacesOfASeedAreValidAndItsScenarioKeepsThem() {
     for (long seed = 1; seed <= 30; seed++) {
