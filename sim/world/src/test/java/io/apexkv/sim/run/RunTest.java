@@ -95,7 +95,12 @@ class RunTest {
 
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"client-at-a-server-that-left", "stuck-disk-without-writes"})
+  @ValueSource(
+      strings = {
+        "client-at-a-server-that-left",
+        "stuck-disk-without-writes",
+        "stuck-disk-and-full-memory"
+      })
   void aUselessNodeHoldsUpNobody(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }

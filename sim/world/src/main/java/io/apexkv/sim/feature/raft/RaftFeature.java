@@ -14,6 +14,7 @@ import io.apexkv.sim.world.Subject;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.World;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The healed core elects leaders, and in the end has applied the same. The other checks that it
@@ -75,15 +76,19 @@ public final class RaftFeature implements Feature {
   }
 
   private boolean hasUntriedLeader() {
+    return IntStream.rangeClosed(1, scene.plan().cluster().groups()).anyMatch(this::isLedUntried);
+  }
+
+  /** With full memory and no deletions, such a leader may never write. It is as good as any. */
+  private boolean isLedUntried(int group) {
     for (int id = 1; id <= scene.world().size(); id++) {
       SimNode node = scene.world().node(id);
       Subject subject = node.subject();
-      if (node.disk().isStuckUntried() && subject != null && subject.bootId() != 0) {
-        for (int group = 1; group <= scene.plan().cluster().groups(); group++) {
-          if (subject.replica(group).leads()) {
-            return true;
-          }
-        }
+      if (node.disk().isStuckUntried()
+          && subject != null
+          && subject.bootId() != 0
+          && subject.replica(group).leads()) {
+        return true;
       }
     }
     return false;
@@ -95,7 +100,9 @@ public final class RaftFeature implements Feature {
       List<ReplicaView> core = scene.core(group);
       long term = core.stream().mapToLong(ReplicaView::term).max().orElse(0);
       long leaders = core.stream().filter(each -> each.term() == term && each.leads()).count();
-      found = scene.convergence().unelected(group, leaders, term);
+      if (leaders > 0 || !isLedUntried(group)) {
+        found = scene.convergence().unelected(group, leaders, term);
+      }
     }
     return found;
   }
