@@ -482,10 +482,10 @@ public final class Kernel implements Inputs {
     lags.flush(nowNanos, groups, wal.mostKeptBytes());
     hasMore = serve();
     diskKeeper.flush(nowNanos);
-    slabs.expect(groups.unpromisedBytes());
+    slabs.expect(
+        groups.unpromisedBytes(), groups.knownUnpromisedBytes() + snapshots.unloadedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
-    groups.setMemoryIsShort(
-        slabs.isShort(groups.knownUnpromisedBytes() + snapshots.unloadedBytes()));
+    groups.setMemoryIsShort(slabs.isShort());
     clocks.flush(nowNanos);
     boolean isDrained =
         life.state() == NodeState.STOPPING && admission.isIdle() && forwardAnswers.isIdle();

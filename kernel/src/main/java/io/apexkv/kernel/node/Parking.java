@@ -50,9 +50,6 @@ final class Parking implements ParkedFiles.Listener {
 
   private long lookAtBytes;
 
-  /** The group whose file was begun last. */
-  private long parkingGroup;
-
   Parking(
       Config config,
       KernelClock clock,
@@ -88,7 +85,6 @@ final class Parking implements ParkedFiles.Listener {
     }
     long group = wal.usedBytes() > wal.budgetBytes() / 2 ? furthest() : -1;
     if (group >= 0) {
-      parkingGroup = group;
       wal.parked().park(group, this);
     }
   }
@@ -147,15 +143,15 @@ final class Parking implements ParkedFiles.Listener {
   }
 
   @Override
-  public boolean allows(long fileBytes) {
-    return room.canSpare(fileBytes) || givesSegmentBack();
+  public boolean allows(long group, long fileBytes) {
+    return room.canSpare(fileBytes) || givesSegmentBack(group);
   }
 
   /**
    * Whether only this group keeps a full log from giving a file back. It may then borrow the room
    * of the next snapshot, because a peer's snapshot may be too large for that room.
    */
-  private boolean givesSegmentBack() {
+  private boolean givesSegmentBack(long group) {
     if (!wal.isFull() || !room.hasLogInExcess()) {
       return false;
     }
@@ -163,7 +159,7 @@ final class Parking implements ParkedFiles.Listener {
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
       boolean isHeld =
-          view.group() == parkingGroup
+          view.group() == group
               ? view.appliedIndex() < view.commitIndex()
               : wal.pinnedBytes(view.group(), 0) > wal.usedBytes() - segmentBytes;
       if (isHeld) {
@@ -180,12 +176,12 @@ final class Parking implements ParkedFiles.Listener {
 
   /** A full log can't take a leader's entries in the place of its own, but a snapshot fits. */
   @Override
-  public void refused(long fileBytes) {
+  public void refused(long group, long fileBytes) {
     lookAtNanos = clock.nowNanos() + FULL_PAUSE_NANOS;
     lookAtBytes = Long.MAX_VALUE;
-    GroupView view = groups.group(parkingGroup).view();
+    GroupView view = groups.group(group).view();
     boolean isUndecided = view.commitIndex() < view.lastIndex() && !view.isStalled();
-    if (wal.isFull() && isUndecided && parkingGroup != Config.LOCAL_GROUP) {
+    if (wal.isFull() && isUndecided && group != Config.LOCAL_GROUP) {
       healing.askPast(view);
     }
   }

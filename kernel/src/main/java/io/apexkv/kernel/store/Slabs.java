@@ -55,6 +55,9 @@ public final class Slabs {
   /** What will be stored although nobody here promised it. */
   private long expectedBytes;
 
+  /** The part of {@link #expectedBytes} that is known. */
+  private long comingBytes;
+
   /** By block number: the first block of the slab that the block is in. */
   private int[] slabOf = new int[0];
 
@@ -140,8 +143,14 @@ public final class Slabs {
    * @param bytes of log entries; {@link Long#MAX_VALUE} if nobody knows how many
    */
   public void expect(long bytes) {
+    expect(bytes, 0);
+  }
+
+  /** The same, with the bytes that are sure to come even if nobody knows how many will. */
+  public void expect(long bytes, long leastBytes) {
     // A slot is a little longer than its item, and a slab has something left over.
     expectedBytes = bytes == Long.MAX_VALUE ? bytes : bytes + bytes / 4;
+    comingBytes = bytes == Long.MAX_VALUE ? leastBytes : expectedBytes;
   }
 
   /**
@@ -193,12 +202,6 @@ public final class Slabs {
    * whoever does has not heard of all that is stored here.
    */
   public boolean isShort() {
-    return isShort(0);
-  }
-
-  /** The same, but so many bytes are sure to come even if nobody knows how many will. */
-  public boolean isShort(long leastBytes) {
-    long comingBytes = expectedBytes == Long.MAX_VALUE ? leastBytes : expectedBytes;
     return freeBlockBytes() - comingBytes < reservedBytes / 2;
   }
 

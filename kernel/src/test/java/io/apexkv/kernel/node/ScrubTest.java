@@ -130,7 +130,7 @@ final class ScrubTest {
           public void parked(long group, long firstIndex, int count) {}
 
           @Override
-          public void refused(long fileBytes) {}
+          public void refused(long group, long fileBytes) {}
         });
     cluster.await(() -> !parked.files().isEmpty(), "a parked file");
     FileId file = parked.files().getFirst().file();

@@ -42,30 +42,25 @@ class NewServersTest {
 
   @Test
   void aServerThatHasLeftUnawaresDoesNotHideTheOtherSeeds() {
-    ScriptedWorld fresh = new ScriptedWorld();
-    fresh.refusing.addAll(List.of(N2, N3));
-    fresh.submit(ClientRequest.get(bytes("k")));
-    SentFrame greeting = fresh.next(ClientCommand.DESCRIBE, N1);
-    fresh.deliver(
-        greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, List.of(N1)));
-    fresh.refusing.clear();
-    fresh.advance(100 * MILLI);
-    fresh.error(fresh.next(ClientCommand.GET, N1), "NO_LEADER: group 1 has no leader here");
-    assertTrue(
-        fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);
+    assertTriesSecondAfterFirstKnowsNoLeader(List.of(N1));
   }
 
   @Test
   void membersThatWereDownAtFirstAreTriedWhenTheOnlyOtherKnowsNoLeader() {
+    assertTriesSecondAfterFirstKnowsNoLeader(List.of(N1, N2, N3));
+  }
+
+  private static void assertTriesSecondAfterFirstKnowsNoLeader(List<String> members) {
     ScriptedWorld fresh = new ScriptedWorld();
     fresh.refusing.addAll(List.of(N2, N3));
     fresh.submit(ClientRequest.get(bytes("k")));
     SentFrame greeting = fresh.next(ClientCommand.DESCRIBE, N1);
-    fresh.deliver(
-        greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, List.of(N1, N2, N3)));
+    fresh.deliver(greeting, AnswerFrames.description(greeting.sequence(), 1, 16, 1, 0, members));
     fresh.refusing.clear();
     fresh.advance(100 * MILLI);
+
     fresh.error(fresh.next(ClientCommand.GET, N1), "NO_LEADER: group 1 has no leader here");
+
     assertTrue(
         fresh.sent.stream().anyMatch(sent -> sent.address().equals(N2)), fresh.sent::toString);
   }

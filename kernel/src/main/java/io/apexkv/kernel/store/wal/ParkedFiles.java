@@ -30,10 +30,10 @@ public final class ParkedFiles {
     void parked(long group, long firstIndex, int count);
 
     /** The disk has no room for a file of this size. */
-    void refused(long fileBytes);
+    void refused(long group, long fileBytes);
 
     /** Whether a file of this size may be made. If not, it is {@link #refused}. */
-    default boolean allows(long fileBytes) {
+    default boolean allows(long group, long fileBytes) {
       return true;
     }
 
@@ -180,9 +180,9 @@ public final class ParkedFiles {
     }
     FileId file = ParkedHeader.file(draft.log().group, ++lastNumber);
     ParkedHeader header = draft.header(file, nextSequence++);
-    if (!listener.allows(header.fileBytes())) {
+    if (!listener.allows(draft.log().group, header.fileBytes())) {
       isWriting = false;
-      listener.refused(header.fileBytes());
+      listener.refused(draft.log().group, header.fileBytes());
       return;
     }
     listener.clear(header.fileBytes(), () -> create(file, draft, header, listener));
@@ -196,7 +196,7 @@ public final class ParkedFiles {
           if (status == DiskStatus.NO_SPACE) {
             isWriting = false;
             delete(file); // a part of it may exist
-            listener.refused(header.fileBytes());
+            listener.refused(draft.log().group, header.fileBytes());
           } else if (succeeded(status, "creating", file, halt)) {
             reader.borrow(() -> writeEntries(draft, header, listener));
           }

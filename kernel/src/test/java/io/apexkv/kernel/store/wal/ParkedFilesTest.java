@@ -37,7 +37,7 @@ class ParkedFilesTest implements ParkedFiles.Listener {
   }
 
   @Override
-  public void refused(long fileBytes) {
+  public void refused(long group, long fileBytes) {
     refusals++;
   }
 

@@ -67,6 +67,8 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** A server needs room on its disk until its first start is over. */
   boolean needsRoom = true;
 
+  boolean saysDiskIsFull;
+
   /**
    * Whether a change has ever made it the only voter of a group; an older disk may say so still.
    */
@@ -224,6 +226,11 @@ public final class SimNode implements PeerPort, ServerPort, DatagramNetwork.Rece
   /** Whether its disk was ever damaged. */
   public boolean wasDamaged() {
     return isDamaged;
+  }
+
+  /** Whether its running kernel has said that the disk is full, and not taken that back. */
+  public boolean saysDiskIsFull() {
+    return saysDiskIsFull;
   }
 
   /** Whether its upgrade is still to come. */

@@ -360,6 +360,9 @@ public final class World {
     }
     traces[event.ordinal()]++;
     node.needsRoom &= event != Trace.RECOVERED;
+    if (event == Trace.DISK_FULL || event == Trace.DISK_HAS_ROOM) {
+      node.saysDiskIsFull = event == Trace.DISK_FULL;
+    }
     if (event == Trace.SERVER_GONE) {
       node.learnsGone((int) first);
     }
@@ -369,6 +372,7 @@ public final class World {
   }
 
   void processEnded(SimNode node) {
+    node.saysDiskIsFull = false;
     peers.processEnded(node.id());
     clients.processEnded(node.id());
     observerOf(node).died(node);

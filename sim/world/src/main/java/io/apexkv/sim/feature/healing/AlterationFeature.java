@@ -25,8 +25,6 @@ import io.apexkv.sim.world.WorldObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The fault {@link FaultKind#ALTER}: digests must find the altered replica, and no other. It must
@@ -60,9 +58,6 @@ public final class AlterationFeature implements Feature, WorldObserver {
   private final long timeoutNanos;
   private final Healed healed = new Healed();
 
-  /** These nodes take no entries, so they would lag at the next one. */
-  private final Set<Integer> fullDisks = new TreeSet<>();
-
   /** The node whose memory is altered now; 0 for none. */
   private int victim;
 
@@ -95,11 +90,6 @@ public final class AlterationFeature implements Feature, WorldObserver {
 
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
-    if (event == Trace.DISK_FULL) {
-      fullDisks.add(node.id());
-    } else if (event == Trace.DISK_HAS_ROOM) {
-      fullDisks.remove(node.id());
-    }
     if (event != Trace.DAMAGE_FOUND || DamagePlace.of(first).part() != DamagedPart.STATE) {
       return;
     }
@@ -109,11 +99,6 @@ public final class AlterationFeature implements Feature, WorldObserver {
     } else if (!node.wasDamaged() || victim != 0) {
       object(healed.invents(node, DamagePlace.of(first)));
     }
-  }
-
-  @Override
-  public void died(SimNode node) {
-    fullDisks.remove(node.id());
   }
 
   private void crashInRepair(int node) {
@@ -201,7 +186,7 @@ public final class AlterationFeature implements Feature, WorldObserver {
       if (!row.votes()
           || subject == null
           || subject.bootId() == 0
-          || fullDisks.contains(node.id())
+          || node.saysDiskIsFull() // it would lag at the next entry
           || subject.replica(group).isStateLost()
           || subject.replica(group).appliedIndex() != leader.lastIndex()) {
         return List.of();

@@ -2,7 +2,6 @@ package io.apexkv.sim.feature.room;
 
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -13,8 +12,7 @@ import io.apexkv.sim.plan.Ingredient;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
 import io.apexkv.sim.world.WorldObserver;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * The log's files stay within their bound on every disk. If disks are small, a client fills them in
@@ -31,9 +29,6 @@ public final class RoomFeature implements Feature, WorldObserver {
           .drawing(Ingredient.SMALL_DISKS, SmallDisks::draw);
 
   private final Scene scene;
-
-  /** The nodes that say that their disk is full. */
-  private final Set<Integer> full = new TreeSet<>();
 
   private RoomFeature(Scene scene) {
     this.scene = scene;
@@ -78,26 +73,14 @@ public final class RoomFeature implements Feature, WorldObserver {
     scene.await(FREE_NANOS, STEP_NANOS, this::fullNode);
   }
 
-  @Override
-  public void traced(SimNode node, Trace event, long group, long first, long second) {
-    if (event == Trace.DISK_FULL) {
-      full.add(node.id());
-    } else if (event == Trace.DISK_HAS_ROOM) {
-      full.remove(node.id());
-    }
-  }
-
-  @Override
-  public void died(SimNode node) {
-    full.remove(node.id());
-  }
-
   /** A majority takes values before the others have got the deletions. */
   private @Nullable Violation fullNode() {
-    return full.stream()
+    return IntStream.rangeClosed(1, scene.world().size())
+        .filter(id -> scene.world().node(id).saysDiskIsFull())
         .filter(id -> (scene.plan().core() & 1 << (id - 1)) != 0)
         .filter(id -> !scene.world().newestMap().isGone(id))
-        .map(id -> new Violation(NAME, "node " + id + " stays full, though the keys are deleted"))
+        .mapToObj(
+            id -> new Violation(NAME, "node " + id + " stays full, though the keys are deleted"))
         .findFirst()
         .orElse(null);
   }
