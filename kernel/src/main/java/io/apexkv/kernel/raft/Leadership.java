@@ -61,6 +61,11 @@ final class Leadership {
     beganNanos = nowNanos;
     standing.becomeLeader(log.lastIndex());
     standing.doubt().heard(log.commitIndex());
+    if (replicas.isAlone()) {
+      // Nobody is elected without its log. And a full log may have no room for the new entry
+      // before a snapshot has covered the old ones.
+      log.commitTo(Math.max(log.commitIndex(), log.heldIndex()));
+    }
   }
 
   /** Appends an entry with the log time of now; false if memory has no room. */

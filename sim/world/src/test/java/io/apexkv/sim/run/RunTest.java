@@ -158,6 +158,7 @@ class RunTest {
         "full-log-of-old-entries",
         "parked-file-borrows-room",
         "scrub-of-a-held-log",
+        "only-voter-with-a-full-log",
         "zeros-before-a-lost-batch",
         "alteration-beside-a-full-disk"
       })
