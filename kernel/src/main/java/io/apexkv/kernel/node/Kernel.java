@@ -155,6 +155,7 @@ public final class Kernel implements Inputs {
   private final ClockNotes clocks;
   private final Levels levels;
   private final RollbackGuard rollbackGuard;
+  private final LogEndNote logEnd = new LogEndNote();
   private final PeerRefusals refusals;
   private final OrderlyEnd ending;
   private final LogDoubt logDoubt;
@@ -476,6 +477,7 @@ public final class Kernel implements Inputs {
   private void act(long nowNanos) {
     if (!ending.hasBegun()) {
       rollbackGuard.flush(nowNanos);
+      logEnd.flush(nowNanos, wal.notes());
     }
     groups.time(nowNanos, clock.wallMillis());
     engines.time(nowNanos);
@@ -583,10 +585,12 @@ public final class Kernel implements Inputs {
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
     deadline = Math.min(deadline, healing.nextDeadlineNanos());
-    deadline = Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : scrubs.nextDeadlineNanos());
     deadline = Math.min(deadline, Math.min(gossip.nextDeadlineNanos(), clocks.nextDeadlineNanos()));
-    deadline =
-        Math.min(deadline, ending.hasBegun() ? Long.MAX_VALUE : membership.nextDeadlineNanos());
+    if (!ending.hasBegun()) {
+      deadline = Math.min(deadline, scrubs.nextDeadlineNanos());
+      deadline = Math.min(deadline, membership.nextDeadlineNanos());
+      deadline = Math.min(deadline, logEnd.nextDeadlineNanos());
+    }
     return Math.min(deadline, Math.min(wal.nextDeadlineNanos(), engines.nextDeadlineNanos()));
   }
 

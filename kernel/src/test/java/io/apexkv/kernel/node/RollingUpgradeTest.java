@@ -154,7 +154,8 @@ final class RollingUpgradeTest {
   }
 
   private int diskFormat(int node) {
-    return ByteBuffer.wrap(cluster.server(node).files.get(Superblock.FILE)).getShort(4);
+    ByteBuffer file = ByteBuffer.wrap(cluster.server(node).copyOfFiles().get(Superblock.FILE));
+    return Objects.requireNonNull(SuperblockFile.read(file).newest()).version();
   }
 
   @Test

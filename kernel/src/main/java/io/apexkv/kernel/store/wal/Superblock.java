@@ -251,6 +251,15 @@ public record Superblock(
     return but(copy -> copy.durableSequence = otherDurableSequence);
   }
 
+  /** The copy that follows this one, knowing that the log is durable up to a batch. */
+  Superblock next(long otherDurableSequence) {
+    return but(
+        copy -> {
+          copy.sequence++;
+          copy.durableSequence = otherDurableSequence;
+        });
+  }
+
   /** The same, knowing that the log of group 0 is committed up to an entry. */
   Superblock withMapCommitIndex(long index) {
     return but(copy -> copy.mapCommitIndex = index);
@@ -316,7 +325,11 @@ public record Superblock(
   }
 
   Superblock with(long newBootCounter, int newFlags) {
-    return but(copy -> copy.bootCounter = newBootCounter).but(copy -> copy.flags = newFlags);
+    return but(
+        copy -> {
+          copy.bootCounter = newBootCounter;
+          copy.flags = newFlags;
+        });
   }
 
   /** The components that change. */
@@ -364,6 +377,11 @@ public record Superblock(
    * @return how many bytes to write at {@link #slotOffset}, a multiple of 4,096
    */
   public int encode(ByteBuffer buffer, int offset) {
+    return encode(buffer, offset, Sectors.ofSuperblock(), ByteBuffer.allocate(SLOT_BYTES));
+  }
+
+  /** The same with tools that the caller keeps: {@code payload} has room for a slot. */
+  int encode(ByteBuffer buffer, int offset, Sectors sectors, ByteBuffer payload) {
     boolean hasNotes = has(AT_LEVEL_2) && !logNotes.equals(LogNotes.NONE);
     byte[] endedDoubts = (hasNotes ? endedDoubts() : EndedDoubts.NONE).encode();
     int rowsEnd =
@@ -378,7 +396,7 @@ public record Superblock(
     if (bytes > SLOT_BYTES) {
       throw new IllegalArgumentException("a superblock is at most a slot, but got " + bytes);
     }
-    ByteBuffer payload = ByteBuffer.allocate(contentBytes);
+    payload.clear();
     payload.putInt(MAGIC).putShort((short) version()).putShort((short) flags).putInt(contentBytes);
     payload.putInt(hardStates.size()).putLong(sequence);
     payload.putLong(cluster.high()).putLong(cluster.low()).putLong(node).putLong(bootCounter);
@@ -409,7 +427,7 @@ public record Superblock(
     stored.encode(payload);
     Sectors.spread(payload, 0, contentBytes, buffer, offset, 0);
     Sectors.pad(buffer, offset, bytes, contentBytes);
-    Sectors.ofSuperblock().stamp(FILE, slotOffset(sequence), buffer, offset, bytes, sequence);
+    sectors.stamp(FILE, slotOffset(sequence), buffer, offset, bytes, sequence);
     return bytes;
   }
 

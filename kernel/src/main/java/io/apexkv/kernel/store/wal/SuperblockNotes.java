@@ -169,9 +169,19 @@ public final class SuperblockNotes {
     }
   }
 
+  /** The last durable batch of the log; 0 if the superblock names it. */
+  public long unnotedBatch() {
+    return store.unnotedBatch();
+  }
+
+  /** Saves which batch is durable. The log does not wait for that. */
+  public void noteLastBatch() {
+    store.writeAgain();
+  }
+
   /** Saves which batch is durable. Later ones count only when that is on disk. */
   void saveLogEnd() {
-    awaitedVersion = store.write(store.current());
+    awaitedVersion = store.writeAgain();
   }
 
   long awaitedVersion() {

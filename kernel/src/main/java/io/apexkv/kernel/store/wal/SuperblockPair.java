@@ -35,6 +35,8 @@ final class SuperblockPair {
   private final SuperblockScan scan;
   private final Repairs repairs;
   private final Halt halt;
+  private final Sectors sectors = Sectors.ofSuperblock();
+  private final ByteBuffer payload = ByteBuffer.allocate(Superblock.SLOT_BYTES);
   private final Disk.Handler written = this::written;
 
   private final List<FileId> inUse = new ArrayList<>();
@@ -104,16 +106,19 @@ final class SuperblockPair {
     return writesUnderWay == 0 && checked == null && !inUse.isEmpty();
   }
 
-  void write(Superblock content) {
+  /** Returns the copy as it is written. */
+  Superblock write(Superblock content) {
     int flag = Superblock.IN_TWO_FILES;
-    Superblock next = inUse.contains(Superblock.SECOND_FILE) ? content.with(flag) : content;
+    boolean lacksFlag = inUse.contains(Superblock.SECOND_FILE) && !content.has(flag);
+    Superblock next = lacksFlag ? content.with(flag) : content;
     copy = next;
     hasEmptyFile = false;
-    int bytes = next.encode(buffer, 0);
+    int bytes = next.encode(buffer, 0, sectors, payload);
     writesUnderWay = inUse.size();
     for (FileId file : inUse) {
       disk.write(file, Superblock.slotOffset(next.sequence()), buffer, 0, bytes, true, written);
     }
+    return next;
   }
 
   private void written(DiskStatus status, @Nullable ByteBuffer ignored, int length) {

@@ -64,7 +64,12 @@ final class SuperblockStore implements SuperblockPair.Owner {
    * @return a version; the content is durable once {@link #durableVersion} has reached it
    */
   long write(Superblock content) {
-    current = content.withSequence(current.sequence());
+    amend(content);
+    return writeAgain();
+  }
+
+  /** The same for the present content, with the last batch that is durable. */
+  long writeAgain() {
     requested++;
     writeNext();
     return requested;
@@ -80,6 +85,11 @@ final class SuperblockStore implements SuperblockPair.Owner {
     logSequence = batchSequence;
   }
 
+  /** That batch, if no copy has been begun with it; else 0. */
+  long unnotedBatch() {
+    return logSequence > current.durableSequence() ? logSequence : 0;
+  }
+
   /** Everything up to this version is durable. */
   long durableVersion() {
     return durableVersion;
@@ -92,9 +102,8 @@ final class SuperblockStore implements SuperblockPair.Owner {
 
   private void writeNext() {
     if (requested > durableVersion && files.isReady()) {
-      current = current.withSequence(current.sequence() + 1).withDurableSequence(logSequence);
       writing = requested;
-      files.write(current);
+      current = files.write(current.next(logSequence));
     }
   }
 
