@@ -113,6 +113,18 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations: {summary: "The disk of a is full. Delete keys, or make room."}
 
+  - name: a disk that hangs is urgent, unless it goes on
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_disk_hangs{instance="a"}', values: 0 1x3}
+      - {series: 'apexkv_disk_hangs{instance="b"}', values: 0 1 0 1}
+    alert_rule_test:
+      - alertname: ApexKVDiskHangs
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "The disk of a hangs, so it stores no writes. Check the device."}
+
   - name: a peer lags on when its leader changes
     interval: 1m
     input_series:

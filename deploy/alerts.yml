@@ -56,6 +56,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full. Delete keys, or make room."
 
+      - alert: ApexKVDiskHangs
+        expr: apexkv_disk_hangs == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs, so it stores no writes. Check the device."
+
       - alert: ApexKVPeerLagging
         expr: max by (job, peer) (apexkv_peer_lagging) == 1
         for: 5m

@@ -12,17 +12,19 @@ import java.util.List;
  *
  * @param damages the open ones, the oldest first; at most {@link #MOST_DAMAGES}
  * @param laggingPeers followers that fall behind although this node slows writes down for them
+ * @param diskHangs whether a write of the log has been under way for a second or more
  */
 public record RepairReport(
     long found,
     long repaired,
     List<OpenDamage> damages,
     Scrubs scrubs,
-    List<Integer> laggingPeers) {
+    List<Integer> laggingPeers,
+    boolean diskHangs) {
 
   public static final int MOST_DAMAGES = 1024;
 
-  private static final int FIXED_BYTES = 6 * Long.BYTES + 1 + 2 * Integer.BYTES;
+  private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES;
   private static final int DAMAGE_BYTES = 4 * Long.BYTES + 1;
 
   /**
@@ -78,7 +80,7 @@ public record RepairReport(
       out.putLong(damage.place().code()).putLong(damage.group()).putLong(damage.offset());
       out.putLong(damage.ageMillis()).put(flag(damage.isStuck()));
     }
-    return out.flip();
+    return out.put(flag(diskHangs)).flip();
   }
 
   private static byte flag(boolean isSet) {
@@ -102,7 +104,7 @@ public record RepairReport(
       for (int left = in.getInt(); left != 0; left--) {
         laggingPeers.add(in.getInt());
       }
-      return new RepairReport(found, repaired, damages(in), scrubs, laggingPeers);
+      return new RepairReport(found, repaired, damages(in), scrubs, laggingPeers, in.get() != 0);
     } catch (BufferUnderflowException tooShort) {
       return null;
     }

@@ -146,6 +146,15 @@ public final class Repairs {
     }
   }
 
+  /** The same for all open damages of a group, which one repair would end together. */
+  public void stuck(long group) {
+    for (int i = 0; i < open.size(); i++) {
+      if (open.get(i).damage.group() == group) {
+        open.get(i).stuck();
+      }
+    }
+  }
+
   /** A scrub is under way, and has read so many bytes. Fewer than before begin a new one. */
   public void scrubbing(long readBytes, long totalBytes) {
     if (!isScrubbing || readBytes < scrubReadBytes) {
@@ -199,7 +208,7 @@ public final class Repairs {
   }
 
   /** What clients are told. */
-  public RepairReport report(List<Integer> laggingPeers) {
+  public RepairReport report(List<Integer> laggingPeers, boolean diskHangs) {
     List<OpenDamage> damages = new ArrayList<>();
     for (Open one : open().subList(0, Math.min(open.size(), RepairReport.MOST_DAMAGES))) {
       long ageMillis = millisSince(one.sinceNanos());
@@ -210,7 +219,7 @@ public final class Repairs {
             ? Scrubs.NEVER
             : Math.max(0, clock.wallMillis() - lastScrubWallMillis);
     Scrubs told = new Scrubs(scrubs, isScrubbing, scrubReadBytes, scrubTotalBytes, scrubAgeMillis);
-    return new RepairReport(foundCount(), repairedCount, damages, told, laggingPeers);
+    return new RepairReport(foundCount(), repairedCount, damages, told, laggingPeers, diskHangs);
   }
 
   /** Damages that were found, whether they are open or repaired. */

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.raft.DiskRoom;
 import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -19,10 +20,17 @@ public final class RepairRequests implements CommandHandler {
   private final Answers answers;
   private final Repairs repairs;
   private final LaggingPeers lags;
+  private final DiskRoom disk;
   private final Runnable beginScrub;
 
   public RepairRequests(
-      Lifecycle life, Answers answers, LaggingPeers lags, Repairs repairs, Runnable beginScrub) {
+      Lifecycle life,
+      Answers answers,
+      LaggingPeers lags,
+      DiskRoom disk,
+      Repairs repairs,
+      Runnable beginScrub) {
+    this.disk = disk;
     this.life = life;
     this.beginScrub = beginScrub;
     this.answers = answers;
@@ -41,7 +49,8 @@ public final class RepairRequests implements CommandHandler {
     } else if (isScrub && !life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      answers.whole(request, ClientAnswer.REPAIRS, repairs.report(lags.tooSlow()).encode());
+      ByteBuffer report = repairs.report(lags.tooSlow(), disk.hangs()).encode();
+      answers.whole(request, ClientAnswer.REPAIRS, report);
       if (isScrub) {
         beginScrub.run();
       }

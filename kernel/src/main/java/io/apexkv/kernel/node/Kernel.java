@@ -271,7 +271,7 @@ public final class Kernel implements Inputs {
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
             new SessionRequests(limits, admission, answers, routes),
             watches,
-            new RepairRequests(life, answers, lags, repairs, scrubs::demand),
+            new RepairRequests(life, answers, lags, diskWatch, repairs, scrubs::demand),
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
             new BackupRequests(clock, life, answers, routes, snapshots, transfers),
             new ClusterRequests(

@@ -133,7 +133,7 @@ final class Refill implements PeerReceiver {
             && !(step == Step.WAITS && node().isRefillInVain())
             && node().canRefill(lastKeyspace);
     if (hope.isGone(nowNanos, isPossible && !node().isAnyBeyondRefill(lastKeyspace))) {
-      repairs.stuck(DamagedPart.LOCAL_GROUP, Config.LOCAL_GROUP);
+      repairs.stuck(Config.LOCAL_GROUP);
     }
     if (step == Step.WAITS && isPossible && epochs.await(nowNanos, life.bootId())) {
       lastKeyspace = maps.map().keyspaces().highest();

@@ -1,12 +1,12 @@
 package io.apexkv.kernel.quorum;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.ServerRow;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Tells the leader of group 0 whether a server can go without taking a sloppy write with it. */
 final class HintKeepers {

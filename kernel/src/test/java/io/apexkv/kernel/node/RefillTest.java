@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
@@ -104,6 +105,22 @@ final class RefillTest {
     awaitRefilled(carts);
     carts.awaitServed();
     assertEquals("-", carts.put(2, "needs all three", "v"));
+  }
+
+  @Test
+  void withTwoDamagedCopiesOfThreeEveryDamageIsReportedAsStuck() {
+    filled(2, 2);
+    MiniServer second = cluster.server(2);
+    LostStateTest.save(cluster, second, Config.LOCAL_GROUP);
+    cluster.kill(second);
+    second.files.remove(second.kernel.snapshots().files().next(Config.LOCAL_GROUP));
+    SnapshotHarm.FLIPPED.strike(second, Config.LOCAL_GROUP);
+    damage();
+    cluster.restart(second);
+
+    cluster.await(() -> damaged.traced("REPAIR_STUCK " + Config.LOCAL_GROUP) == 2, "both parts");
+
+    assertTrue(damaged.kernel.repairs().open().stream().allMatch(Repairs.Open::isStuck));
   }
 
   /** Server 1 has refilled "carts", and has lost its copies of the returned keyspace. */

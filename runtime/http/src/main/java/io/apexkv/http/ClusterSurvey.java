@@ -4,6 +4,7 @@ import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import java.io.IOException;
@@ -121,6 +122,10 @@ final class ClusterSurvey {
           .ifPresentOrElse(told -> describe(one, told), () -> one.put("state", "unreachable"));
     }
     return all;
+  }
+
+  Optional<RepairReport> ownRepairs() {
+    return NodeRepairs.own(node);
   }
 
   static boolean isDiskFull(ClusterDescription told) {

@@ -39,6 +39,7 @@ final class NodeRepairs {
             .createObjectNode()
             .put("node", node)
             .put("repaired", report.repaired())
+            .put("diskHangs", report.diskHangs())
             .put("scrubbing", scrubs.isUnderWay())
             .put("scrubReadBytes", scrubs.readBytes())
             .put("scrubTotalBytes", scrubs.totalBytes())

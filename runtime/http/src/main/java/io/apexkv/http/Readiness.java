@@ -4,6 +4,7 @@ import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.client.core.ClusterDescription.Role;
 import io.apexkv.http.GroupReadiness.Verdict;
+import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
@@ -50,7 +51,8 @@ final class Readiness {
 
   private Verdict judge() {
     Optional<ClusterDescription> before = survey.own();
-    Optional<String> obstacle = stateObstacle(before).or(this::unloadedCopies);
+    Optional<String> obstacle =
+        stateObstacle(before).or(this::unloadedCopies).or(this::hangingDisk);
     if (obstacle.isPresent()) {
       return Verdict.no(obstacle.get());
     }
@@ -105,6 +107,11 @@ final class Readiness {
         .filter(member -> member.node() != own.node())
         .filter(member -> asksAll || leaders.contains(member.node()))
         .toList();
+  }
+
+  /** Its replicas still apply what the others commit, so they do not seem to lag. */
+  private Optional<String> hangingDisk() {
+    return survey.ownRepairs().filter(RepairReport::diskHangs).map(_ -> "has a disk that hangs");
   }
 
   private Optional<String> unloadedCopies() {

@@ -34,6 +34,10 @@ record RepairScrape(RepairReport report, ClusterDescription told) {
             "scrub_age_seconds",
             "Time since the last scrub ended; without one, since the node started.",
             scrubs.ageMillis() == Scrubs.NEVER ? told.upNanos() / 1e9 : scrubs.ageMillis() / 1e3),
+        gaugeOf(
+            "disk_hangs",
+            "1 if a write of the log has taken a second, and goes on.",
+            report.diskHangs() ? 1 : 0),
         lagging());
   }
 

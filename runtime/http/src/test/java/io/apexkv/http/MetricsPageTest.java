@@ -116,6 +116,7 @@ class MetricsPageTest {
     assertEquals(0, value("damages_found_total"));
     assertEquals(0, value("damages_stuck{part='local_group'}"));
     assertEquals(0, value("peer_lagging{peer='1'}"));
+    assertEquals(0, value("disk_hangs"));
     assertTrue(value("scrub_age_seconds") >= 0);
     assertTrue(value("disk_free_bytes") > 0);
     assertTrue(value("disk_free_bytes") < value("disk_size_bytes"));

@@ -91,7 +91,10 @@ final class Recovery {
     } else if (problem != null && superblocks.failedRead() != null) {
       halt.halt(
           HaltReason.DISK_FAILURE,
-          "reading the superblock failed with " + superblocks.failedRead());
+          "reading the superblock failed with "
+              + superblocks.failedRead()
+              + ", and no copy of it is sure to be the newest; check the device, or replace this"
+              + " server");
     } else if (problem != null) {
       damage(problem);
     } else if (found != null && isOurs(found)) {

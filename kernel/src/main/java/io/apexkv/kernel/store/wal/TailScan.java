@@ -186,7 +186,7 @@ final class TailScan {
   private Loss loss(int fileOffset, String found) {
     String expected =
         last.sequence == 0
-            ? "expected an empty log"
+            ? "expected the first batch of the log, or nothing"
             : "expected nothing, or what a crash left of the successor of batch "
                 + BatchRef.show(last.sequence)
                 + ", the last intact one, which ends at offset "

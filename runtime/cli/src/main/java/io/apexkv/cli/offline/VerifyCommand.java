@@ -138,8 +138,8 @@ public final class VerifyCommand extends ApexCommand {
     }
     if (!check.damages().isEmpty()) {
       return node
-          + " would start, because it does not need these bytes. But the device that lost them may"
-          + " lose others: copy the directory to another one.";
+          + " would start, because it does not need these bytes; from level 2 on it also repairs"
+          + " them. But the device that lost them may lose others: if that goes on, replace it.";
     }
     long keys =
         check.snapshots().stream()

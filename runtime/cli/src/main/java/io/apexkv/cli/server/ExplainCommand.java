@@ -7,6 +7,7 @@ import io.apexkv.cli.status.KeyspaceSurvey;
 import io.apexkv.cli.status.RepairSurvey;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Keyspace;
@@ -90,7 +91,12 @@ public final class ExplainCommand extends MapCommand {
       explainAll(census);
     } else {
       KeyspaceState state = census.keyspace(name);
-      tell(state.facts(), new KeyspaceStory(state).sentences());
+      List<String> sentences = new ArrayList<>(new KeyspaceStory(state).sentences());
+      RepairSurvey repairs = census.repairs();
+      for (int server : repairs.nodesWith(damage -> damage.group() == Config.LOCAL_GROUP)) {
+        sentences.addAll(asSentences(repairs.of(server).troubles("server")));
+      }
+      tell(state.facts(), sentences);
     }
   }
 

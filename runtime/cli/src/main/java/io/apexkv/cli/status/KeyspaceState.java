@@ -103,7 +103,9 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     List<Integer> idle = absent(reports.keySet());
     if (!idle.isEmpty()) {
       parts.add(
-          "not served by " + Amounts.numbered("server", idle) + " (loading, or out of memory)");
+          "not served by "
+              + Amounts.numbered("server", idle)
+              + " (loading, damaged, or out of memory)");
     }
     long full = serversWithoutMemory();
     if (full > 0) {

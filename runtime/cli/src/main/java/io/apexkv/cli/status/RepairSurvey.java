@@ -3,6 +3,7 @@ package io.apexkv.cli.status;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.http.NodeConnection;
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.FileId;
@@ -50,10 +51,11 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
     return new RepairSurvey(reports);
   }
 
-  /** Whether no node has an open damage, or a follower that lags. */
+  /** Whether no node has an open damage, a disk that hangs, or a follower that lags. */
   public boolean isWell() {
     return reports.values().stream()
-        .allMatch(report -> report.open() == 0 && report.laggingPeers().isEmpty());
+        .allMatch(
+            report -> report.open() == 0 && report.laggingPeers().isEmpty() && !report.diskHangs());
   }
 
   /** The nodes that have such an open damage. */
@@ -88,6 +90,10 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
           if (!stuck.isEmpty()) {
             troubles.add(subject + " can't repair " + places(stuck) + ": " + advice(stuck, noun));
           }
+          if (report.diskHangs()) {
+            troubles.add(
+                "the disk of " + subject + " hangs, so it stores no writes: check the device");
+          }
           for (int peer : report.laggingPeers()) {
             troubles.add(
                 "%s %d can't keep up, although %s slows writes down for it: check its disk and link"
@@ -98,13 +104,15 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
   }
 
   private static String advice(List<OpenDamage> stuck, String noun) {
-    boolean onlyCopies =
-        stuck.stream().allMatch(damage -> damage.place().part() == DamagedPart.LOCAL_GROUP);
-    return "start the "
+    if (stuck.stream().anyMatch(damage -> damage.place().part() == DamagedPart.SUPERBLOCK)) {
+      return "its disk is full. Free bytes or inodes outside the data directory";
+    }
+    boolean onlyCopies = stuck.stream().allMatch(damage -> damage.group() == Config.LOCAL_GROUP);
+    return "too few others have intact data. If "
         + noun
-        + "s that are down. If that does not help, "
+        + "s are down, start them. Otherwise "
         + (onlyCopies
-            ? "as with R or W of 1, stop it and run 'apex server replace', or drop the keyspace; "
+            ? "stop it and run 'apex server replace', which may lose writes, or drop the keyspace; "
             : "'apex refound' goes on, and may lose writes; ")
         + "see docs/guides/repair.md";
   }
@@ -193,6 +201,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         .add("damagesRepaired", report.repaired())
         .add("damages", report.damages().stream().map(RepairSurvey::facts).toList())
         .add("laggingPeers", report.laggingPeers())
+        .add("diskHangs", report.diskHangs())
         .add("scrubs", scrubs.ended())
         .add("scrubbing", scrubs.isUnderWay())
         .add("scrubReadBytes", scrubs.readBytes())

@@ -62,8 +62,8 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
           (fullDisks.size() == 1 ? "the disk of " : "the disks of ")
               + Amounts.numbered("node", fullDisks)
               + (fullDisks.size() == 1 ? " is" : " are")
-              + " full: delete keys, or make room outside the data directory; no restart is"
-              + " needed");
+              + " full: delete keys, or free bytes or inodes outside the data directory; no restart"
+              + " is needed");
     }
     for (NodeView node : view.nodes()) {
       String trouble = trouble(node);
@@ -93,7 +93,7 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
     }
     return List.of(
         screen.paint(Style.BAD, "damage stops " + RepairSurvey.named(stopped))
-            + ": too few intact nodes answer; see ./apex explain"
+            + ": too few nodes are up and intact; see ./apex explain"
             + (local ? toPaste : " --servers HOST:PORT"));
   }
 

@@ -24,13 +24,14 @@ import org.junit.jupiter.api.Test;
 class RepairSurveyTest {
 
   private static final Scrubs NEVER = new Scrubs(0, false, 0, 0, Scrubs.NEVER);
-  private static final RepairReport INTACT = new RepairReport(0, 0, List.of(), NEVER, List.of());
+  private static final RepairReport INTACT =
+      new RepairReport(0, 0, List.of(), NEVER, List.of(), false);
   private static final DamagePlace SEGMENT =
       new DamagePlace(DamagedPart.LOG, new FileId(FileId.Kind.WAL, 2));
 
   private static RepairReport damaged(boolean isStuck) {
     OpenDamage damage = new OpenDamage(SEGMENT, 0, 4096, 3_000, isStuck);
-    return new RepairReport(1, 0, List.of(damage), NEVER, List.of());
+    return new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false);
   }
 
   /** Three nodes; if none leads, the last two are in doubt. */
@@ -71,10 +72,31 @@ class RepairSurveyTest {
   }
 
   @Test
+  void aDiskThatHangsDegradesTheCluster() {
+    assertEquals(
+        List.of(
+            "degraded: 3 of 3 nodes serving; every key can still be read and written",
+            "the disk of node 2 hangs, so it stores no writes: check the device"),
+        remarks(cluster(1), INTACT, new RepairReport(0, 0, List.of(), NEVER, List.of(), true)));
+  }
+
+  @Test
+  void aSuperblockWaitsOnlyForRoom() {
+    DamagePlace place = new DamagePlace(DamagedPart.SUPERBLOCK, null);
+    OpenDamage damage = new OpenDamage(place, 0, 0, 3_000, true);
+    assertEquals(
+        List.of(
+            "node 1 can't repair its superblock, found 3s ago: its disk is full. Free bytes or"
+                + " inodes outside the data directory"),
+        survey(new RepairReport(1, 0, List.of(damage), NEVER, List.of(), false)).troubles("node"));
+  }
+
+  @Test
   void aGroupThatDamageStopsIsNamedWithTheWayOut() {
     List<String> remarks = remarks(cluster(0), INTACT, damaged(true), damaged(true));
     assertEquals(
-        "damage stops group 1: too few intact nodes answer; see ./apex explain", remarks.get(1));
+        "damage stops group 1: too few nodes are up and intact; see ./apex explain",
+        remarks.get(1));
     assertTrue(remarks.get(2).startsWith("node 2 can't repair its log"), remarks.get(2));
     assertTrue(remarks.get(2).contains("'apex refound' goes on"), remarks.get(2));
     assertEquals(4, remarks.size(), "their doubt is not that of a crash: " + remarks);
@@ -90,7 +112,11 @@ class RepairSurveyTest {
                 + " link",
             "node 1 has repaired 2 damages since its start; if that goes on, replace its disk",
             "last scrub: 2h0m ago (the next is at 40%) on node 1; none yet on nodes 2 and 3"),
-        remarks(cluster(1), new RepairReport(2, 2, List.of(), scrubs, List.of(3)), INTACT, INTACT));
+        remarks(
+            cluster(1),
+            new RepairReport(2, 2, List.of(), scrubs, List.of(3), false),
+            INTACT,
+            INTACT));
   }
 
   @Test

@@ -23,7 +23,8 @@ export function troubles(state, node) {
   return [
     others.length > 0 && element("p", "warning", `It is repairing damage in ${places(others)}.`),
     stuck.length > 0 &&
-      element("p", "bad", `It can't repair ${places(stuck)}. Start the nodes that are down, and see "apex explain".`),
+      element("p", "bad", `It can't repair ${places(stuck)}. If nodes are down, start them. See "apex explain".`),
+    repairsOf(state, node)?.diskHangs && element("p", "bad", "Its disk hangs, so it stores no writes. Check the device."),
     lags && element("p", "warning", "It can't keep up with its leader. Check its disk and link."),
   ].filter(Boolean);
 }

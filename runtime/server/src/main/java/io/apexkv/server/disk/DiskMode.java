@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.store.wal.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,7 +52,8 @@ public enum DiskMode {
 
   /**
    * Finds the mode of a directory by writing one block to a file that is deleted again. On a full
-   * disk it is enough that such a file can be opened.
+   * disk it is enough that such a file can be opened, and without free inodes that a superblock
+   * can.
    *
    * @throws IOException if nothing can be written there, with or without O_DIRECT
    */
@@ -87,10 +89,21 @@ public enum DiskMode {
               .limit(Memory.ALIGNMENT_BYTES);
       channel.write(block, 0);
     } catch (IOException failed) {
-      if (!Files.exists(probe) || !FreeSpace.isLessThan(Memory.ALIGNMENT_BYTES, probe)) {
+      if (!Files.exists(probe)) {
+        openSuperblock(probe, opener, mode, failed);
+      } else if (!FreeSpace.isLessThan(Memory.ALIGNMENT_BYTES, probe)) {
         throw failed;
       }
     }
+  }
+
+  private static void openSuperblock(Path probe, Opener opener, DiskMode mode, IOException failed)
+      throws IOException {
+    Path superblock = probe.resolveSibling(FileNames.of(Superblock.FILE));
+    if (!Files.isWritable(probe.resolveSibling(".")) || !Files.exists(superblock)) {
+      throw failed;
+    }
+    opener.open(superblock, mode.options(StandardOpenOption.WRITE)).close();
   }
 
   /** The given options, and O_DIRECT in the direct mode. */

@@ -43,14 +43,20 @@ final class DamageLog {
 
   static void stuck(long group, DamagePlace place, long offset) {
     at(LOG.atError(), group, place, offset)
-        .log(
-            "REPAIR_STUCK: this node needs intact servers to repair its "
-                + place.part().label()
-                + ". Start those that are down, and see 'apex status'"
-                + (place.part() == DamagedPart.LOCAL_GROUP
-                    ? ". If a keyspace has R or W of 1, stop this node and run 'apex server"
-                        + " replace', or drop that keyspace"
-                    : ""));
+        .log("REPAIR_STUCK: this node needs " + need(place.part()));
+  }
+
+  private static String need(DamagedPart part) {
+    if (part == DamagedPart.SUPERBLOCK) {
+      return "room on its disk to repair its superblock. Free bytes or inodes there";
+    }
+    return "intact servers to repair its "
+        + part.label()
+        + ". If servers are down, start them. See 'apex status'"
+        + (part == DamagedPart.LOCAL_GROUP
+            ? ". If too few copies are intact, as with R or W of 1, stop this node and run"
+                + " 'apex server replace', or drop that keyspace"
+            : "");
   }
 
   private static LoggingEventBuilder at(

@@ -99,6 +99,23 @@ class DirectoryTest {
   }
 
   @Test
+  void withoutFreeInodesTheSuperblockTellsTheMode() throws IOException {
+    DiskMode.Opener withoutInodes =
+        (path, options) -> {
+          if (!Files.exists(path)) {
+            throw new IOException("No space left on device");
+          }
+          return FileChannel.open(path, options);
+        };
+    assertThrows(IOException.class, () -> DiskMode.of(directory, withoutInodes));
+
+    Path superblock = Files.writeString(directory.resolve("superblock-0000000000000000"), "kept");
+
+    assertEquals(DiskMode.of(directory), DiskMode.of(directory, withoutInodes));
+    assertEquals("kept", Files.readString(superblock));
+  }
+
+  @Test
   void offLinuxEachDurableWriteIsForced() throws IOException {
     DiskMode mode = DiskMode.of(directory, DiskMode.Opener.SYSTEM, false);
     Path path = Files.write(directory.resolve("file"), new byte[4096]);
