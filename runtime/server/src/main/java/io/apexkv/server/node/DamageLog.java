@@ -55,7 +55,7 @@ final class DamageLog {
         + ". If servers are down, start them. See 'apex status'"
         + (part == DamagedPart.LOCAL_GROUP
             ? ". If too few copies are intact, as with R or W of 1, stop this node and run"
-                + " 'apex server replace', or drop that keyspace"
+                + " 'apex server replace', which may lose writes, or drop that keyspace"
             : "");
   }
 
