@@ -13,6 +13,8 @@ import io.apexkv.kernel.wire.ClientCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,16 +80,26 @@ final class FullMemoryTest {
     assertEquals(FULL, answer);
   }
 
-  /** Lets a single server restart when it is full, and writes while it applies its log. */
-  private void floodARestartedServer(int tailBytes, int chunks) {
-    MiniCluster cluster = cluster(1, 1, tailBytes, chunks);
-    MiniServer server = cluster.elect(1);
-    MiniClient before = new MiniClient(cluster, server, 1);
-    fill(server, before, 1);
-    long full = server.kernel.view(1).lastIndex();
+  /** Returns the next leader at once. Unless it is the only voter, it has committed nothing yet. */
+  private static MiniServer restartAll(MiniCluster cluster) {
+    List.of(cluster.servers).forEach(cluster::kill);
+    for (MiniServer server : cluster.servers) {
+      server.isDead = false;
+      server.boot();
+    }
+    cluster.connectAll();
+    cluster.await(() -> cluster.leader(1) != null, "a leader");
+    return Objects.requireNonNull(cluster.leader(1));
+  }
 
-    cluster.restart(server);
-    cluster.await(() -> cluster.leader(1) == server, "it leads");
+  /** Lets the servers restart when they are full, and writes while the leader applies its log. */
+  private void floodARestartedServer(int nodes, int tailBytes, int chunks) {
+    MiniCluster cluster = cluster(nodes, 1, tailBytes, chunks);
+    MiniServer first = cluster.elect(1);
+    fill(first, new MiniClient(cluster, first, 1), 1);
+    long full = first.kernel.view(1).lastIndex();
+
+    MiniServer server = restartAll(cluster);
     MiniClient after = new MiniClient(cluster, server, 2);
     int asked = 0;
     for (int i = 0; i < 300 && server.kernel.view(1).appliedIndex() < full; i++) {
@@ -140,22 +152,19 @@ final class FullMemoryTest {
 
   @Test
   void aRestartedServerPromisesNoRoomThatItsLogNeeds() {
-    floodARestartedServer(SMALL_TAIL_BYTES, 60);
+    floodARestartedServer(1, SMALL_TAIL_BYTES, 60);
   }
 
   @Test
   void aRestartedServerPromisesNoRoomThatEntriesInMemoryNeed() {
-    floodARestartedServer(LARGE_TAIL_BYTES, 110);
+    floodARestartedServer(3, LARGE_TAIL_BYTES, 110);
   }
 
   @Test
   void aRestartedServerWithRoomTakesWritesAtOnce() {
-    MiniCluster cluster = cluster(1, 1, LARGE_TAIL_BYTES, 120);
-    MiniServer server = cluster.elect(1);
-    MiniClient before = new MiniClient(cluster, server, 1);
-    before.write("key1", VALUE);
-    cluster.restart(server);
-    cluster.await(() -> cluster.leader(1) == server, "it leads");
+    MiniCluster cluster = cluster(3, 1, LARGE_TAIL_BYTES, 120);
+    new MiniClient(cluster, cluster.elect(1), 1).write("key1", VALUE);
+    MiniServer server = restartAll(cluster);
     assertEquals(0, server.kernel.view(1).appliedIndex());
     new MiniClient(cluster, server, 2).write("key1", VALUE);
   }
