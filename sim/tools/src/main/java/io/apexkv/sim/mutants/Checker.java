@@ -19,8 +19,12 @@ public enum Checker {
   DURABILITY("durability", false, Set.of("canonical-history"), Set.of(FaultFamily.POWER_LOSS)),
   NEVER_BACK("never-back", false, Set.of(), Set.of()),
   SESSIONS_IN_USE("sessions-in-use", false, Set.of(), Set.of()),
-  /** Looks at what a loss of power would leave, like {@link #DURABILITY}. */
-  SNAPSHOT_IMAGE("snapshot-image", false, Set.of(), Set.of(FaultFamily.POWER_LOSS)),
+  /**
+   * Looks at what a loss of power would leave, like {@link #DURABILITY}. Like {@link
+   * #STATE_DIGEST}, it needs to be told what unsafe durability has lost.
+   */
+  SNAPSHOT_IMAGE(
+      "snapshot-image", false, Set.of("canonical-history"), Set.of(FaultFamily.POWER_LOSS)),
   CONNECTION_ORDER("connection-order", true, Set.of(), Set.of()),
   LINEARIZABLE("linearizable", true, Set.of(), Set.of()),
   SERIALIZABLE("serializable", true, Set.of(), Set.of()),
@@ -34,7 +38,7 @@ public enum Checker {
   PLACEMENT("placement", false, Set.of(), Set.of()),
   FALSE_DEATH("false-death", false, Set.of(), Set.of()),
   CONVERGENCE("convergence", false, Set.of(), Set.of()),
-  STATE_DIGEST("state-digest", false, Set.of(), Set.of()),
+  STATE_DIGEST("state-digest", false, Set.of("canonical-history"), Set.of()),
   HEALED("healed", false, Set.of(), Set.of()),
   ROOM("room", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),

@@ -87,7 +87,9 @@ class MutantsTest {
       boolean toldWhatIsCommitted =
           checker == Checker.DURABILITY
               || checker == Checker.LEADER_COMPLETENESS
-              || checker == Checker.HOSTING;
+              || checker == Checker.HOSTING
+              || checker == Checker.SNAPSHOT_IMAGE
+              || checker == Checker.STATE_DIGEST;
       assertEquals(toldWhatIsCommitted ? 2 : 1, on.size(), checker.check());
     }
   }
