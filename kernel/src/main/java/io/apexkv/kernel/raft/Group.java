@@ -519,7 +519,7 @@ public final class Group {
       boolean canTakeOver) {
     if (isAnswerToLeader(nowNanos, from, term)) {
       readIndex.answered(from, readRound);
-      from.memoryLevel = memoryLevel;
+      replication.heardMemory(nowNanos, from, memoryLevel);
       from.diskLevel = diskLevel;
       from.canTakeOver = canTakeOver;
     }

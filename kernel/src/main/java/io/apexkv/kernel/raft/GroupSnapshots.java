@@ -58,7 +58,7 @@ final class GroupSnapshots {
     standing.follow(nowNanos, from, term);
     standing.doubt().heard(SnapshotOffer.commit(buffer, body));
     long index = SnapshotOffer.index(buffer, body);
-    if (lacks(index, SnapshotOffer.term(buffer, body)) || closesHole(index)) {
+    if (needs(index, SnapshotOffer.term(buffer, body))) {
       transfer.offered(nowNanos, group, from.node(), buffer, body, bodyBytes);
     } else {
       log.commitTo(Math.max(log.commitIndex(), index));
@@ -66,8 +66,20 @@ final class GroupSnapshots {
     }
   }
 
+  /** Whether a snapshot of an entry that is committed gets this replica further than its log. */
+  boolean needs(long index, long term) {
+    return lacks(index, term) || closesHole(index) || passesStall(index);
+  }
+
+  /** See {@link Stall}. The replica may also be stalled in the load of its newest snapshot. */
+  private boolean passesStall(long index) {
+    return standing.reluctance().isStalled()
+        && !loss.isOn()
+        && index > Math.max(log.appliedIndex(), transfer.newestIndex(group));
+  }
+
   /** Whether the state after an entry that is committed would close a hole. */
-  boolean closesHole(long index) {
+  private boolean closesHole(long index) {
     return index > log.holes().wholeTo();
   }
 

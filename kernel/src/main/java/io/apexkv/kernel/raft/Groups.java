@@ -378,9 +378,7 @@ public final class Groups implements PeerReceiver {
     Group found = groups.find(group);
     return found != null
         && !found.replicas().isVacant()
-        && (found.snapshots().lacks(index, term)
-            || found.snapshots().closesHole(index)
-            || found.stateLoss().isEndedBy(index, term));
+        && (found.snapshots().needs(index, term) || found.stateLoss().isEndedBy(index, term));
   }
 
   /**

@@ -49,7 +49,9 @@ final class Replica {
   /** The same of the disk under its log. */
   int diskLevel;
 
-  /** Whether its full disk has refused entries, and a snapshot could take their place. */
+  final Stall stall = new Stall();
+
+  /** Whether it has no disk or no memory for entries, and a snapshot could take their place. */
   boolean isOfferOwed;
 
   /** Whether it said last, in this term, that the leader may hand over to it. */

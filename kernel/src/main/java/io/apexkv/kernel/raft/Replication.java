@@ -20,6 +20,7 @@ final class Replication {
   private final RaftListener listener;
   private final SnapshotTransfer transfer;
   private final int appendBytes;
+  private final long electionTimeoutNanos;
 
   /** A part of what a full disk keeps for deletions. */
   private final int mostLagBytes;
@@ -32,6 +33,7 @@ final class Replication {
     listener = node.listener();
     transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
+    electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
   }
 
@@ -51,6 +53,7 @@ final class Replication {
       follower.takeoverFailedNanos = Long.MIN_VALUE;
       follower.diskLevel = RoomLevel.ENOUGH;
       follower.memoryLevel = RoomLevel.ENOUGH;
+      follower.stall.end();
       follower.heardNanos = nowNanos; // an elected leader has just been heard by a majority
     }
   }
@@ -76,6 +79,17 @@ final class Replication {
   long majorityHeardNanos(long nowNanos) {
     replicas.self().heardNanos = nowNanos;
     return replicas.voters().reachedByMajority(voter -> voter.heardNanos);
+  }
+
+  /** A follower has told the {@link RoomLevel} of its memory. */
+  void heardMemory(long nowNanos, Replica follower, int level) {
+    follower.memoryLevel = level;
+    if (level != RoomLevel.NONE) {
+      follower.stall.end();
+      return;
+    }
+    long index = follower.stall.heard(nowNanos, electionTimeoutNanos, log.appliedIndex());
+    follower.isOfferOwed |= index > 0 && transfer.hasBeyond(group, index - 1);
   }
 
   /** Whether a majority, as far as this leader was told, has less memory than enough. */
@@ -145,17 +159,19 @@ final class Replication {
         follower.progress.restart();
         boolean isFull =
             follower.diskLevel != RoomLevel.ENOUGH && follower.memoryLevel != RoomLevel.NONE;
-        follower.isOfferOwed =
+        follower.isOfferOwed |=
             (isFull || follower.progress.nextIndex() < log.firstIndex())
                 && transfer.hasBeyond(group, follower.progress.assumedIndex());
       }
     }
   }
 
-  /** Whether every follower has the whole log, and no answer is awaited. */
+  /** Whether every follower has the whole log and can apply it, and no answer is awaited. */
   boolean isComplete() {
     for (Replica follower : replicas.followers()) {
-      if (follower.progress.matchIndex() < log.lastIndex() || follower.progress.wantsAppend(0)) {
+      if (follower.progress.matchIndex() < log.lastIndex()
+          || follower.progress.wantsAppend(0)
+          || follower.memoryLevel == RoomLevel.NONE) {
         return false;
       }
     }

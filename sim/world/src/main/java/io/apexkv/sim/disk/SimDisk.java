@@ -108,11 +108,11 @@ public final class SimDisk implements DurableImage {
     return capacityBytes > 0;
   }
 
-  /** What further files may take. */
+  /** What further files may take. A file that is cut short or missing has given its room back. */
   public long freeBytes() {
     long bytes = capacityBytes;
     for (SimFile file : files.values()) {
-      bytes -= file.sizeBytes();
+      bytes -= file.damage.isMissing() ? 0 : file.damage.sizeBytes();
     }
     return full ? 0 : Math.max(0, bytes);
   }

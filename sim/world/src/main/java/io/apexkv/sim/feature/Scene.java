@@ -124,6 +124,11 @@ public final class Scene {
     livenessBeganNanos = world.nowNanos();
   }
 
+  /** So much time was work that the bounds do not cover. */
+  public void delayLiveness(long nanos) {
+    livenessBeganNanos += nanos;
+  }
+
   /** Damage has stopped the cluster, as the rules allow. From now on it owes only safety. */
   public void stop() {
     isStopped = true;

@@ -161,10 +161,24 @@ class RunTest {
         "only-voter-with-a-full-log",
         "zeros-before-a-lost-batch",
         "alteration-beside-a-full-disk",
-        "snapshot-over-dropped-entries"
+        "snapshot-over-dropped-entries",
+        "lost-snapshots-on-a-full-disk"
       })
   void damageAndFullDisksHeal(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"stall-after-a-refounding", "stall-after-uneven-memory"})
+  void aSnapshotLeadsAReplicaPastItsStall(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @Test
+  void theReplayOfALongLogIsNoLackOfService() {
+    assertNull(run(SavedPlans.read("slow-restart-with-full-memory")).failure());
   }
 
   @Tag("full")

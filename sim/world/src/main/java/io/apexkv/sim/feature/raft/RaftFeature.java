@@ -31,6 +31,11 @@ public final class RaftFeature implements Feature {
   private static final long FIRST_WRITE_NANOS = 4_000 * MILLI;
   private static final long APPLY_NANOS = 6_000 * MILLI;
 
+  /** The bounds of liveness cover a replay of so many entries. */
+  private static final long LONG_REPLAY_ENTRIES = 1_000;
+
+  private static final long REPLAY_STEP_NANOS = 500 * MILLI;
+
   public static final FeatureKind KIND =
       new FeatureKind(
           Needs.NOTHING,
@@ -62,6 +67,33 @@ public final class RaftFeature implements Feature {
     long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
     long bound = noticedNanos() + RECOVERY_NANOS + ELECTION_TIMEOUTS * timeoutNanos;
     scene.await(bound - scene.world().nowNanos(), 10 * MILLI, this::unelected);
+    awaitReplay();
+  }
+
+  /**
+   * A leader serves when it has applied its log, and no constant bounds the time for that. So the
+   * time does not count while leaders are far behind, but only as long as they gain.
+   */
+  private void awaitReplay() {
+    World world = scene.world();
+    for (long left = unappliedByLeaders(); left > LONG_REPLAY_ENTRIES; ) {
+      world.runUntil(world.nowNanos() + REPLAY_STEP_NANOS);
+      long before = left;
+      left = unappliedByLeaders();
+      if (left >= before) {
+        return;
+      }
+      scene.delayLiveness(REPLAY_STEP_NANOS);
+    }
+  }
+
+  private long unappliedByLeaders() {
+    return IntStream.rangeClosed(1, scene.plan().cluster().groups())
+        .mapToObj(scene::core)
+        .flatMap(List::stream)
+        .filter(ReplicaView::leads)
+        .mapToLong(leader -> leader.lastIndex() - leader.appliedIndex())
+        .sum();
   }
 
   /** A leader can't notice that its disk is stuck before a client makes it write. */
