@@ -38,8 +38,8 @@ public interface Host {
   /** Closes a client connection once the replies already given to the host are written. */
   void closeConnection(long connection);
 
-  /** Preallocates and zero-fills a file; complete when file and directory entry are durable. */
-  void diskCreate(long ticket, FileId file, long sizeBytes);
+  /** Makes a file and fills it; complete when file and directory entry are durable. */
+  void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content);
 
   /**
    * Writes {@code length} bytes at {@code fileOffset}, all multiples of {@link

@@ -24,7 +24,7 @@ public abstract class SilentHost implements Host {
   public void closeConnection(long connection) {}
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {}
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {}
 
   @Override
   public void diskWrite(

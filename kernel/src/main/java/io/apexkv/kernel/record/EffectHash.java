@@ -1,5 +1,6 @@
 package io.apexkv.kernel.record;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
@@ -105,9 +106,9 @@ public final class EffectHash implements Host {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     begin(DISK_CREATE).u64(ticket).file(file).u64(sizeBytes).end();
-    target.diskCreate(ticket, file, sizeBytes);
+    target.diskCreate(ticket, file, sizeBytes, content);
   }
 
   @Override

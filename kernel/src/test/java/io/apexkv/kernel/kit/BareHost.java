@@ -1,5 +1,6 @@
 package io.apexkv.kernel.kit;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
@@ -40,7 +41,7 @@ public abstract class BareHost implements Host {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     throw new AssertionError();
   }
 

@@ -8,7 +8,9 @@ import io.apexkv.kernel.AdminOrder;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.PeerFrame;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -85,8 +87,8 @@ class LogDoubtTest {
     cluster.kill(server);
     byte[] log = Objects.requireNonNull(server.files.get(new FileId(FileId.Kind.WAL, 1)));
     int end = log.length;
-    while (log[end - 1] == 0) {
-      end--;
+    while (Sectors.sequence(ByteBuffer.wrap(log), end - Sectors.SECTOR_BYTES) == 0) {
+      end -= Sectors.SECTOR_BYTES;
     }
     Arrays.fill(log, end - 8_000, end, (byte) 1);
     cluster.restart(server);

@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Trace;
@@ -189,13 +190,19 @@ final class MiniServer extends BareHost {
     orders.add("close " + connection);
   }
 
+  private static byte[] filled(FileContent content, int bytes) {
+    ByteBuffer file = ByteBuffer.allocate(bytes);
+    content.put(0, file, bytes);
+    return file.array();
+  }
+
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     if (sizeBytes > Math.min(largestFileBytes, diskBytes - usedBytes())) {
       Kernel owner = kernel;
       diskDone.add(() -> owner.diskDone(cluster.now, ticket, DiskStatus.NO_SPACE, null, 0));
     } else {
-      done(ticket, null, 0, () -> files.put(file, new byte[(int) sizeBytes]));
+      done(ticket, null, 0, () -> files.put(file, filled(content, (int) sizeBytes)));
     }
   }
 

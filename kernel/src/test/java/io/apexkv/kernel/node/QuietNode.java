@@ -2,6 +2,7 @@ package io.apexkv.kernel.node;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
@@ -148,7 +149,7 @@ final class QuietNode extends BareHost {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     done(ticket, null, 0);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
@@ -35,11 +36,11 @@ final class EffectHashTest {
           to -> to.pauseReading(2),
           to -> to.resumeReading(1),
           to -> to.closeConnection(1),
-          to -> to.diskCreate(1, FILE, 8),
-          to -> to.diskCreate(2, FILE, 8),
-          to -> to.diskCreate(1, new FileId(FileId.Kind.SUPERBLOCK, 3), 8),
-          to -> to.diskCreate(1, new FileId(FileId.Kind.WAL, 4), 8),
-          to -> to.diskCreate(1, FILE, 9),
+          to -> to.diskCreate(1, FILE, 8, FileContent.ZEROS),
+          to -> to.diskCreate(2, FILE, 8, FileContent.ZEROS),
+          to -> to.diskCreate(1, new FileId(FileId.Kind.SUPERBLOCK, 3), 8, FileContent.ZEROS),
+          to -> to.diskCreate(1, new FileId(FileId.Kind.WAL, 4), 8, FileContent.ZEROS),
+          to -> to.diskCreate(1, FILE, 9, FileContent.ZEROS),
           to -> to.diskWrite(1, FILE, 8, BYTES, 0, 2, true),
           to -> to.diskWrite(1, FILE, 8, BYTES, 0, 2, false),
           to -> to.diskWrite(1, FILE, 9, BYTES, 0, 2, true),

@@ -2,6 +2,7 @@ package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.SilentHost;
 import io.apexkv.kernel.base.LongQueue;
@@ -87,7 +88,7 @@ final class KernelTrio {
     }
 
     @Override
-    public void diskCreate(long ticket, FileId file, long sizeBytes) {
+    public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
       done(ticket, NONE, 0);
     }
 

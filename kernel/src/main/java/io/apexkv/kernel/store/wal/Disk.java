@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Check;
@@ -65,6 +66,7 @@ public final class Disk {
     @Nullable ByteBuffer buffer;
     int offset;
     long length;
+    FileContent content = FileContent.ZEROS;
     boolean durable;
     @Nullable Handler handler;
   }
@@ -86,8 +88,13 @@ public final class Disk {
 
   /** Creates a zero-filled file; done when it and its directory entry are durable. */
   public void create(FileId file, long sizeBytes, Handler handler) {
+    create(file, sizeBytes, FileContent.ZEROS, handler);
+  }
+
+  /** The same with any content. */
+  public void create(FileId file, long sizeBytes, FileContent content, Handler handler) {
     space.creating(file, sizeBytes);
-    add(Kind.CREATE, file, 0, null, 0, sizeBytes, false, handler);
+    add(Kind.CREATE, file, 0, null, 0, sizeBytes, false, handler).content = content;
   }
 
   /**
@@ -201,7 +208,7 @@ public final class Disk {
     }
   }
 
-  private void add(
+  private Operation add(
       Kind kind,
       @Nullable FileId file,
       long fileOffset,
@@ -230,11 +237,12 @@ public final class Disk {
     operation.handler = handler;
     waiting.add(operation);
     note(operation);
+    return operation;
   }
 
   private static void emit(Host host, Operation op) {
     switch (op.kind) {
-      case CREATE -> host.diskCreate(op.ticket, file(op), op.length);
+      case CREATE -> host.diskCreate(op.ticket, file(op), op.length, op.content);
       case WRITE ->
           host.diskWrite(
               op.ticket,

@@ -63,7 +63,7 @@ public final class LogCheck {
   private void check(FileId file, long segment) {
     LogFileScan scan = new LogFileScan(superblock.cluster(), superblock.node(), image, file);
     while (scan.next()) {
-      if (scan.kind() == LogFileScan.Kind.DAMAGED) {
+      if (scan.isDamaged(superblock)) {
         DamagedRange.add(damages, file, scan.offset(), scan.bytes());
       } else if (scan.kind() == LogFileScan.Kind.BATCH && scan.segment() == segment) {
         batch(scan);

@@ -12,7 +12,7 @@ import java.util.List;
  * WAITS    nothing, until somebody can refill the log   the same loss, or the whole log
  * NOTES    the superblock: in doubt from damage, and    a log that ends before its durable
  *          a durable sequence above all old batches     batch, so it cuts again
- * WIPES    zeros over damaged blocks; lost files anew   the same
+ * WIPES    blanks over damaged blocks; lost files anew  the same
  * REJOINS  a batch. All that was cut is older than it   an intact log, and the doubt
  * </pre>
  */

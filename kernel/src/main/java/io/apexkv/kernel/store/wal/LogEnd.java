@@ -11,7 +11,7 @@ import java.util.List;
  * @param isTorn whether a crash has left a part of a batch there
  * @param loss null if no durable batch can have been there
  * @param lostFiles those that are missing, or have the wrong size and no batch of the log
- * @param blocks those that have to be zero before the log goes on, also behind the end of a short
+ * @param blocks those that have to be blank before the log goes on, also behind the end of a short
  *     file; more may be added
  */
 record LogEnd(
@@ -23,4 +23,8 @@ record LogEnd(
 
   /** Of a log without segments. */
   static final LogEnd EMPTY = new LogEnd(0, false, null, List.of(), List.of());
+
+  boolean isUndamaged() {
+    return loss == null && lostFiles.isEmpty() && blocks.isEmpty();
+  }
 }

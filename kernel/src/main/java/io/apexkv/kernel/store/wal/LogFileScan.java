@@ -14,9 +14,12 @@ public final class LogFileScan {
   public enum Kind {
     /** A whole batch. */
     BATCH,
-    /** A sector that was never written. */
+    /** A sector of zeros. */
     ZERO,
-    /** An intact sector that belongs to no whole batch: a crash left it, or it is out of use. */
+    /**
+     * An intact sector that belongs to no whole batch: a blank, or what a crash or an earlier use
+     * left.
+     */
     REMNANT,
     /** A sector whose checksum does not match, or a batch that contradicts itself. */
     DAMAGED
@@ -107,6 +110,11 @@ public final class LogFileScan {
   /** What stands here. */
   public Kind kind() {
     return kind;
+  }
+
+  /** Whether that is damage, in a directory with this superblock. */
+  public boolean isDamaged(Superblock superblock) {
+    return kind == Kind.DAMAGED || (kind == Kind.ZERO && superblock.has(Superblock.BLANK_LOG));
   }
 
   /** Where in the file. */

@@ -32,13 +32,23 @@ public final class LogProbe {
   private final BatchRef last;
   private final int segmentBytes;
 
+  /** See {@link Superblock#BLANK_LOG}. */
+  private final boolean isBlank;
+
   /** The last durable batch when the window was asked for. */
   private final BatchRef asked = new BatchRef();
 
   private Chain chain = Chain.NONE;
   private Chain next = Chain.NONE;
 
-  LogProbe(Sectors sectors, Segments segments, LogReader reader, BatchRef last, int segmentBytes) {
+  LogProbe(
+      Sectors sectors,
+      Segments segments,
+      LogReader reader,
+      BatchRef last,
+      int segmentBytes,
+      boolean isBlank) {
+    this.isBlank = isBlank;
     this.sectors = sectors;
     this.segments = segments;
     this.reader = reader;
@@ -78,6 +88,11 @@ public final class LogProbe {
   public @Nullable Break follow(FileId file, long offset, int length) {
     long segment = segments.recordedSegment(file);
     next = Chain.NONE;
+    for (int at = 0; isBlank && at < length; at += Sectors.SECTOR_BYTES) {
+      if (Sectors.isZero(window(), at)) {
+        return new Break(file, offset + at);
+      }
+    }
     if (segment < segments.begin() || segment > asked.segment) {
       return null;
     }

@@ -3,11 +3,10 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.DiskStatus;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
-import io.apexkv.kernel.base.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Makes a file of the log empty that holds nothing of use, while the node runs. It writes zeros in
+ * Makes a file of the log empty that holds nothing of use, while the node runs. It writes blanks in
  * slices, and so needs no room on the disk. Only a lost file is made anew.
  */
 final class LogRenewal {
@@ -15,6 +14,7 @@ final class LogRenewal {
   private static final int SLICE_BYTES = 256 << 10;
 
   private final Disk disk;
+  private final Sectors sectors;
   private final LogReader reader;
   private final Segments segments;
   private final int segmentBytes;
@@ -22,8 +22,15 @@ final class LogRenewal {
 
   private boolean isBusy;
 
-  LogRenewal(Disk disk, LogReader reader, Segments segments, int segmentBytes, Halt halt) {
+  LogRenewal(
+      Disk disk,
+      Sectors sectors,
+      LogReader reader,
+      Segments segments,
+      int segmentBytes,
+      Halt halt) {
     this.disk = disk;
+    this.sectors = sectors;
     this.reader = reader;
     this.segments = segments;
     this.segmentBytes = segmentBytes;
@@ -46,13 +53,13 @@ final class LogRenewal {
   private void wipe(FileId file, int offset, Runnable renewed) {
     reader.borrow(
         () -> {
-          ByteBuffer zeros = reader.window();
-          int bytes = Math.min(Math.min(SLICE_BYTES, zeros.capacity()), segmentBytes - offset);
-          Bytes.zero(zeros, 0, bytes);
+          ByteBuffer slice = reader.window();
+          int bytes = Math.min(Math.min(SLICE_BYTES, slice.capacity()), segmentBytes - offset);
+          sectors.blanks(file).put(offset, slice, bytes);
           disk.write(
               file,
               offset,
-              zeros,
+              slice,
               0,
               bytes,
               true,
@@ -86,7 +93,11 @@ final class LogRenewal {
         file,
         (deletion, none, zero) -> {
           if (deletion == DiskStatus.OK || deletion == DiskStatus.NO_SUCH_FILE) {
-            disk.create(file, segmentBytes, (status, _, _) -> created(file, status, renewed));
+            disk.create(
+                file,
+                segmentBytes,
+                sectors.blanks(file),
+                (status, _, _) -> created(file, status, renewed));
           } else {
             failed("deleting", file, deletion);
           }

@@ -124,7 +124,7 @@ final class LogScan {
   }
 
   /**
-   * A short file with batches of the log is not made anew. Zeros behind them make it whole, unless
+   * A short file with batches of the log is not made anew. Blanks behind them make it whole, unless
    * holes stand there: then it is renewed after those.
    */
   private void keepShortFiles(List<FileId> lost, List<DamagedRange> blocks) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
- * writes zeros over blocks, also over those that a short file lacks. One operation is under way at
+ * writes blanks over blocks, also over those that a short file lacks. One operation is under way at
  * a time. On a full disk it waits for room.
  */
 final class LogWipe {
@@ -18,6 +18,7 @@ final class LogWipe {
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final Disk disk;
+  private final Sectors sectors;
   private final ByteBuffer buffer;
   private final int segmentBytes;
   private final Halt halt;
@@ -30,8 +31,9 @@ final class LogWipe {
   /**
    * @param buffer is its own until it has ended
    */
-  LogWipe(Disk disk, ByteBuffer buffer, int segmentBytes, Halt halt) {
+  LogWipe(Disk disk, Sectors sectors, ByteBuffer buffer, int segmentBytes, Halt halt) {
     this.disk = disk;
+    this.sectors = sectors;
     this.buffer = buffer;
     this.segmentBytes = segmentBytes;
     this.halt = halt;
@@ -50,7 +52,7 @@ final class LogWipe {
       for (long at = range.offset(); at < range.end(); at += buffer.capacity()) {
         long offset = at;
         int bytes = (int) Math.min(buffer.capacity(), range.end() - at);
-        steps.add(() -> writeZeros(range.file(), offset, bytes));
+        steps.add(() -> writeBlanks(range.file(), offset, bytes));
       }
     }
     next();
@@ -71,8 +73,8 @@ final class LogWipe {
 
   /** A creation that was refused may have left a part of the file. */
   private void remake(FileId file) {
-    steps.addFirst(
-        () -> disk.create(file, segmentBytes, (status, none, length) -> created(file, status)));
+    Disk.Handler created = (status, none, length) -> created(file, status);
+    steps.addFirst(() -> disk.create(file, segmentBytes, sectors.blanks(file), created));
     steps.addFirst(() -> disk.delete(file, (status, none, length) -> deleted(file, status)));
   }
 
@@ -85,10 +87,8 @@ final class LogWipe {
     }
   }
 
-  private void writeZeros(FileId file, long offset, int bytes) {
-    for (int at = 0; at < bytes; at += Long.BYTES) {
-      buffer.putLong(at, 0);
-    }
+  private void writeBlanks(FileId file, long offset, int bytes) {
+    sectors.blanks(file).put(offset, buffer, bytes);
     disk.write(
         file,
         offset,
@@ -101,7 +101,7 @@ final class LogWipe {
 
   private void written(FileId file, long offset, int bytes, DiskStatus status) {
     if (status == DiskStatus.NO_SPACE) {
-      steps.addFirst(() -> writeZeros(file, offset, bytes));
+      steps.addFirst(() -> writeBlanks(file, offset, bytes));
       awaitRoom();
     } else {
       disk.space().reaches(file, offset + bytes);

@@ -13,6 +13,10 @@ final class LostBatches {
     batches.add(batch);
   }
 
+  boolean isEmpty() {
+    return batches.isEmpty();
+  }
+
   /** Where the first batch from this place on begins that is not lost. */
   int skip(long segment, int offset) {
     int next = offset;

@@ -7,7 +7,7 @@ package io.apexkv.kernel.store.wal;
  * <pre>
  * the first block has                  a durable successor would reach
  * -----------------------------------  ----------------------------------------------------
- * an older sector                      nowhere: it would have overwritten that sector
+ * an older sector, or a blank          nowhere: it would have overwritten that sector
  * sector 0 of a successor              as far as that sector says
  * else, if a successor has any sector  as far as the longest batch
  * else                                 over the first block; it would have left no zeros there

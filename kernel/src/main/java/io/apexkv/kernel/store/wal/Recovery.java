@@ -24,7 +24,6 @@ final class Recovery {
 
   private final Config config;
   private final Disk disk;
-  private final Sectors sectors;
   private final LogWindow window;
   private final SuperblockPair superblocks;
   private final LogReplay replay;
@@ -33,6 +32,7 @@ final class Recovery {
   private final Halt halt;
   private final int segmentBytes;
 
+  private Sectors sectors;
   private FileList files = FileList.read(ByteBuffer.allocate(0), 0, 0);
   private long nextSuperblock;
 
@@ -118,6 +118,7 @@ final class Recovery {
   }
 
   private void readLog(Superblock found) {
+    sectors = found.has(Superblock.BLANK_LOG) ? sectors.withoutZeros() : sectors;
     LogFiles log = found.log();
     int notedBytes = found.logNotes().segmentBytes();
     long bytes = notedBytes == 0 ? files.sizeOfSegments(log) : notedBytes;
@@ -221,7 +222,17 @@ final class Recovery {
     }
   }
 
+  /** Zeros beside damage may be evidence, so they stay until a later boot. */
   private void settle(Superblock found, LogEnd end) {
+    if (found.has(Superblock.BLANK_LOG) || !end.isUndamaged() || !replay.lost().isEmpty()) {
+      settle(found, end, List.of());
+    } else {
+      Superblock blank = found.with(Superblock.BLANK_LOG);
+      new ZeroScan(window, found.log().files(), zeros -> settle(blank, end, zeros)).begin();
+    }
+  }
+
+  private void settle(Superblock found, LogEnd end, List<DamagedRange> zeros) {
     boolean isUnrecorded = files.segmentBytes(found.log().unrecorded()) >= 0;
     long bootCounter = Math.max(found.bootCounter(), end.highestBoot()) + 1;
     Superblock known = found.voters().isEmpty() ? found.withVoters(members()) : found;
@@ -231,7 +242,7 @@ final class Recovery {
     if (end.loss() != null) {
       booted = LogCut.held(booted, replay.last(), segmentBytes);
     }
-    settling.begin(booted, nextSuperblock, isUnrecorded, end);
+    settling.begin(booted, nextSuperblock, isUnrecorded, end, zeros);
   }
 
   private boolean isOurs(Superblock found) {

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Crc;
@@ -50,18 +51,38 @@ public final class Sectors {
   private final Crc crc = new Crc();
   private final ByteBuffer context = ByteBuffer.allocate(CONTEXT_BYTES);
 
-  private Sectors(long clusterHigh, long clusterLow, long node) {
+  private final Kind ofZeros;
+
+  private Sectors(long clusterHigh, long clusterLow, long node, Kind ofZeros) {
+    this.ofZeros = ofZeros;
     context.putLong(0, clusterHigh).putLong(8, clusterLow).putLong(16, node);
   }
 
   /** Stamps of the log and the snapshots of one node of a cluster. */
   public static Sectors ofLog(ClusterId cluster, long node) {
-    return new Sectors(cluster.high(), cluster.low(), node);
+    return new Sectors(cluster.high(), cluster.low(), node, Kind.ZERO);
   }
 
   /** Stamps of superblocks, which tell whose directory it is and so don't presume it. */
   public static Sectors ofSuperblock() {
-    return new Sectors(0, 0, 0);
+    return new Sectors(0, 0, 0, Kind.ZERO);
+  }
+
+  /** The same stamps in files that were filled with {@link #blanks}: there zeros are invalid. */
+  Sectors withoutZeros() {
+    return new Sectors(context.getLong(0), context.getLong(8), context.getLong(16), Kind.INVALID);
+  }
+
+  /**
+   * What a file holds where nothing was written yet: valid sectors of sequence 0, none of which has
+   * number 0. So a sector that a device has erased differs from one that a crash left unwritten.
+   */
+  FileContent blanks(FileId file) {
+    Sectors own = withoutZeros(); // another thread may use it
+    return (fileOffset, buffer, length) -> {
+      Bytes.zero(buffer, 0, length);
+      own.stamp(file, fileOffset, buffer, 0, length, 0, (int) (fileOffset / SECTOR_BYTES) + 1);
+    };
   }
 
   /** Bytes on disk of a payload: whole sectors, padded to a whole block. */
@@ -111,7 +132,7 @@ public final class Sectors {
   /** Tells what the 512 bytes are, given where they were read from. */
   public Kind classify(FileId file, long fileOffset, ByteBuffer buffer, int offset) {
     if (isZero(buffer, offset)) {
-      return Kind.ZERO;
+      return ofZeros;
     }
     boolean verifies = buffer.getInt(offset + CRC_AT) == checksum(file, fileOffset, buffer, offset);
     return verifies ? Kind.VALID : Kind.INVALID;
@@ -188,7 +209,7 @@ public final class Sectors {
     return crc.begin().add(context, 0, CONTEXT_BYTES).add(buffer, sector, CRC_AT).value();
   }
 
-  private static boolean isZero(ByteBuffer buffer, int offset) {
+  static boolean isZero(ByteBuffer buffer, int offset) {
     for (int at = offset; at < offset + SECTOR_BYTES; at += Long.BYTES) {
       if (buffer.getLong(at) != 0) {
         return false;

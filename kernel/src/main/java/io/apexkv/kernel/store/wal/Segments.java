@@ -33,6 +33,7 @@ final class Segments {
   private static final int SECOND_FILE_AT_BYTES = 1 << 20;
 
   private final Disk disk;
+  private final Sectors sectors;
   private final SuperblockStore superblocks;
   private final int segmentBytes;
   private final int maxBatchBytes;
@@ -73,8 +74,15 @@ final class Segments {
 
   private long retryAtNanos = TimerQueue.NONE;
 
-  Segments(Disk disk, SuperblockStore superblocks, int segmentBytes, int maxBatchBytes, Halt halt) {
+  Segments(
+      Disk disk,
+      Sectors sectors,
+      SuperblockStore superblocks,
+      int segmentBytes,
+      int maxBatchBytes,
+      Halt halt) {
     this.disk = disk;
+    this.sectors = sectors;
     this.superblocks = superblocks;
     this.segmentBytes = segmentBytes;
     this.maxBatchBytes = maxBatchBytes;
@@ -255,7 +263,7 @@ final class Segments {
 
   private void create() {
     if (files.files().size() < limit.mostFiles()) {
-      disk.create(files.unrecorded(), segmentBytes, created);
+      disk.create(files.unrecorded(), segmentBytes, sectors.blanks(files.unrecorded()), created);
     } else {
       refuse();
     }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The end of a recovery: makes the disk what the superblock is about to say, then writes that. A
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 final class Settling {
 
   private final Disk disk;
+  private final Sectors sectors;
   private final LogReplay replay;
   private final int segmentBytes;
   private final SuperblockPair superblockFiles;
@@ -26,11 +28,13 @@ final class Settling {
   private @Nullable Superblock content;
   private long sequence;
   private LogEnd end = LogEnd.EMPTY;
+  private List<DamagedRange> zeros = List.of();
   private boolean unrecorded;
   private @Nullable SuperblockStore superblocks;
 
   Settling(
       Disk disk,
+      Sectors sectors,
       LogReplay replay,
       int segmentBytes,
       SuperblockPair superblockFiles,
@@ -39,6 +43,7 @@ final class Settling {
       Wal wal,
       Halt halt) {
     this.disk = disk;
+    this.sectors = sectors;
     this.replay = replay;
     this.segmentBytes = segmentBytes;
     this.superblockFiles = superblockFiles;
@@ -54,8 +59,11 @@ final class Settling {
    * @param content the superblock to end with, but for a first segment and hard states
    * @param sequence of its copy
    * @param unrecorded whether a segment exists that was created but never recorded
+   * @param zeros what {@link ZeroScan} has found
    */
-  void begin(Superblock content, long sequence, boolean unrecorded, LogEnd end) {
+  void begin(
+      Superblock content, long sequence, boolean unrecorded, LogEnd end, List<DamagedRange> zeros) {
+    this.zeros = zeros;
     this.content = content;
     this.sequence = sequence;
     this.end = end;
@@ -83,7 +91,7 @@ final class Settling {
     if (log.isEmpty()) {
       FileId first = log.next();
       content = content().withLog(log.extended());
-      disk.create(first, segmentBytes, this::firstCreated);
+      disk.create(first, segmentBytes, sectors.blanks(first), this::firstCreated);
     } else if (end.loss() == null) {
       wipeUnused();
     } else {
@@ -99,7 +107,7 @@ final class Settling {
     for (DamagedRange range : end.blocks()) {
       repairs.found(DamagedPart.LOG, 0, range.file(), range.offset());
     }
-    wipe.begin(end.lostFiles(), end.blocks(), this::endRepairs);
+    wipe.begin(end.lostFiles(), zeros.isEmpty() ? end.blocks() : zeros, this::endRepairs);
   }
 
   private void endRepairs() {

@@ -130,6 +130,9 @@ public record Superblock(
   /** A flag: the same holds for group 0 and the local group. */
   private static final int RESTORED_KEYSPACES = 2048;
 
+  /** A flag: no file of the log has a sector of zeros, but by damage. A release clears it. */
+  static final int BLANK_LOG = 4096;
+
   /** A flag: the second file was there when this copy was written. */
   static final int IN_TWO_FILES = 128;
 
@@ -304,7 +307,8 @@ public record Superblock(
   Superblock booted(long newBootCounter, DurabilityMode durability) {
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
-    int kept = LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
+    int kept =
+        BLANK_LOG | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }

@@ -59,17 +59,22 @@ public record SuperblockFiles(SuperblockFile first, SuperblockFile second) {
       return "the two files of the superblock are of different nodes";
     }
     long next = newest.sequence() + 1;
-    if (rulesOut(first, next) || rulesOut(second, next)) {
+    if (rulesOut(first, newest) || rulesOut(second, newest)) {
       return null;
     }
     return "the superblock at offset "
-        + (first.newest() == null ? second : first).slotOf(next).damagedAt()
-        + " holds neither zeros nor what was written there, so that a newer copy than the intact"
+        + Math.max(
+            Superblock.slotOffset(next),
+            (first.newest() == null ? second : first).slotOf(next).damagedAt())
+        + " does not hold what was written there, so that a newer copy than the intact"
         + " one may be lost";
   }
 
-  private static boolean rulesOut(SuperblockFile file, long sequence) {
-    return file.newest() != null && !file.slotOf(sequence).mayHideCopy();
+  /** The second file was made of blanks. So if there is one, no crash leaves zeros in both. */
+  private static boolean rulesOut(SuperblockFile file, Superblock newest) {
+    SuperblockSlot next = file.slotOf(newest.sequence() + 1);
+    boolean mayBeErased = next.mayBeErased() && newest.has(Superblock.IN_TWO_FILES);
+    return file.newest() != null && !next.mayHideCopy() && !mayBeErased;
   }
 
   private static boolean isOfAnother(@Nullable Superblock copy, Superblock newest) {

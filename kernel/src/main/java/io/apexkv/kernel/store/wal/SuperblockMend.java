@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.Nullable;
@@ -16,8 +17,8 @@ import java.util.List;
  *   <li>Sync. What can be read need not be durable, if the last process was killed.
  *   <li>Write the newest copy to a file that lacks it. The next copy overwrites the one before, and
  *       the file must not fall back behind that one.
- *   <li>Write zeros over damage. That comes last, because an empty slot says that nothing newer was
- *       written.
+ *   <li>Write blanks over damage. That comes last, because an empty slot says that nothing newer
+ *       was written.
  * </ol>
  */
 final class SuperblockMend {
@@ -26,6 +27,7 @@ final class SuperblockMend {
   private final ByteBuffer buffer;
   private final Halt halt;
   private final Runnable then;
+  private final FileContent blanks = Sectors.ofSuperblock().blanks(Superblock.FILE);
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
 
   /**
@@ -61,29 +63,23 @@ final class SuperblockMend {
     }
     for (SuperblockSlot slot : lacksNewest ? List.of(other) : List.of(own, other)) {
       if (slot.damagedAt() >= 0) {
-        steps.add(() -> writeZeros(file, slot.damagedAt() & -Sectors.BLOCK_BYTES));
+        steps.add(() -> writeBlanks(file, slot.damagedAt() & -Sectors.BLOCK_BYTES));
       }
     }
   }
 
   private void writeCopy(FileId file, Superblock copy) {
-    clearBuffer();
-    copy.encode(buffer, 0);
     long offset = Superblock.slotOffset(copy.sequence());
+    blanks.put(offset, buffer, Superblock.SLOT_BYTES);
+    copy.encode(buffer, 0);
     disk.write(file, offset, buffer, 0, Superblock.SLOT_BYTES, true, this::done);
   }
 
   /** Up to the end of the slot. */
-  private void writeZeros(FileId file, long offset) {
-    clearBuffer();
+  private void writeBlanks(FileId file, long offset) {
     int bytes = (int) (Superblock.SLOT_BYTES - offset % Superblock.SLOT_BYTES);
+    blanks.put(offset, buffer, bytes);
     disk.write(file, offset, buffer, 0, bytes, true, this::done);
-  }
-
-  private void clearBuffer() {
-    for (int at = 0; at < Superblock.SLOT_BYTES; at += Long.BYTES) {
-      buffer.putLong(at, 0);
-    }
   }
 
   private void done(DiskStatus status, @Nullable ByteBuffer ignored, int length) {

@@ -157,7 +157,11 @@ final class SuperblockPair {
 
   private void deleted(FileId file, DiskStatus deletion) {
     if (deletion == DiskStatus.OK || deletion == DiskStatus.NO_SUCH_FILE) {
-      disk.create(file, Superblock.FILE_BYTES, (status, ignored, length) -> created(file, status));
+      disk.create(
+          file,
+          Superblock.FILE_BYTES,
+          sectors.blanks(Superblock.FILE),
+          (status, ignored, length) -> created(file, status));
     } else {
       failed("deleting a file of", deletion);
     }

@@ -13,20 +13,23 @@ import java.nio.ByteBuffer;
  * @param highestSequence the highest that any valid sector states, 0 if there is none; a later copy
  *     must be above it, so that it can't complete itself with sectors of a torn one
  * @param mayHideCopy whether the damage may have destroyed a copy that was written whole
+ * @param mayBeErased whether zeros may have done that. A crash leaves the same in a slot that was
+ *     not filled with {@linkplain Sectors#blanks blanks}
  */
 public record SuperblockSlot(
     @Nullable Superblock copy,
     int otherVersion,
     long damagedAt,
     long highestSequence,
-    boolean mayHideCopy) {
+    boolean mayHideCopy,
+    boolean mayBeErased) {
 
   /** A slot of zeros. */
-  static final SuperblockSlot EMPTY = new SuperblockSlot(null, 0, -1, 0, false);
+  static final SuperblockSlot EMPTY = new SuperblockSlot(null, 0, -1, 0, false, false);
 
   /** A slot that the device can't read. */
   static SuperblockSlot unreadable(int slot) {
-    return new SuperblockSlot(null, 0, (long) slot * Superblock.SLOT_BYTES, 0, true);
+    return new SuperblockSlot(null, 0, (long) slot * Superblock.SLOT_BYTES, 0, true, false);
   }
 
   /** Reads a slot of {@link Superblock#SLOT_BYTES} bytes; the buffer's content is used up. */
@@ -36,12 +39,16 @@ public record SuperblockSlot(
     long sequence = Sectors.sequence(buffer, offset);
     long highestSequence = 0;
     long damagedAt = -1;
+    int zeroAt = Superblock.SLOT_BYTES;
     int ofFirst = 0; // leading sectors that are of one copy, in order
     for (int at = 0; at < Superblock.SLOT_BYTES; at += Sectors.SECTOR_BYTES) {
       int sector = offset + at;
       Sectors.Kind kind = sectors.classify(Superblock.FILE, fileOffset + at, buffer, sector);
       if (kind == Sectors.Kind.INVALID && damagedAt < 0) {
         damagedAt = fileOffset + at;
+      }
+      if (kind == Sectors.Kind.ZERO) {
+        zeroAt = Math.min(zeroAt, at);
       }
       if (kind != Sectors.Kind.VALID) {
         continue;
@@ -53,7 +60,7 @@ public record SuperblockSlot(
               && Sectors.sequence(buffer, sector) == sequence;
       ofFirst += next ? 1 : 0;
     }
-    return content(buffer, offset, sequence, ofFirst, damagedAt, highestSequence);
+    return content(buffer, offset, sequence, ofFirst, damagedAt, zeroAt, highestSequence);
   }
 
   private static SuperblockSlot content(
@@ -62,6 +69,7 @@ public record SuperblockSlot(
       long sequence,
       int sectorCount,
       long damagedAt,
+      int zeroAt,
       long highestSequence) {
     int contentBytes = buffer.getInt(offset + 8);
     boolean begins =
@@ -72,9 +80,11 @@ public record SuperblockSlot(
     int copyBytes = begins ? Sectors.sectoredBytes(contentBytes) : Superblock.SLOT_BYTES;
     boolean whole = begins && copyBytes <= sectorCount * Sectors.SECTOR_BYTES;
     boolean mayHideCopy = damagedAt >= 0 && damagedAt % Superblock.SLOT_BYTES < copyBytes;
+    boolean mayBeErased = zeroAt < (begins ? copyBytes : Sectors.SECTOR_BYTES);
     int version = buffer.getShort(offset + 4) & 0xFFFF;
     if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_AT_LEVEL_2)) {
-      return new SuperblockSlot(null, version, damagedAt, highestSequence, mayHideCopy);
+      return new SuperblockSlot(
+          null, version, damagedAt, highestSequence, mayHideCopy, mayBeErased);
     }
     Superblock copy = null;
     if (whole && contentBytes >= Superblock.HEADER_BYTES) {
@@ -82,7 +92,8 @@ public record SuperblockSlot(
       copy = Superblock.decodePayload(buffer, offset, contentBytes);
     }
     boolean intact = copy != null && copy.sequence() == sequence;
-    return new SuperblockSlot(intact ? copy : null, 0, damagedAt, highestSequence, mayHideCopy);
+    return new SuperblockSlot(
+        intact ? copy : null, 0, damagedAt, highestSequence, mayHideCopy, mayBeErased);
   }
 
   /** The sequence of the intact copy, 0 if there is none. */

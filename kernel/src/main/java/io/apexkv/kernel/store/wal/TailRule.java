@@ -16,6 +16,9 @@ package io.apexkv.kernel.store.wal;
  * valid    beyond a next attempt's                                            LATER_BATCH
  * </pre>
  *
+ * <p>Only a log of an earlier release has zeros. In any other they are {@linkplain
+ * Sectors#withoutZeros invalid}.
+ *
  * <p>At most one batch is in flight, so what a crash leaves is some sectors of one attempt to write
  * the next batch, for each boot that died so: numbered last + 1 in the last batch's boot, or first
  * in a later boot. Any later batch was begun after a batch that is not here any more had been

@@ -106,7 +106,7 @@ public final class Wal implements LogGauge {
     this.superblockFiles = new SuperblockPair(disk, take(memory), repairs, halt);
     this.sectors = Sectors.ofLog(config.cluster(), config.node());
     this.writer = new BatchWriter(batch, maxBatchBytes, config.groups());
-    this.wipe = new LogWipe(disk, batch, segmentBytes, halt);
+    this.wipe = new LogWipe(disk, sectors, batch, segmentBytes, halt);
   }
 
   /** Begins recovery; its end is {@link RecoverySink#recovered} or a halt. */
@@ -116,7 +116,8 @@ public final class Wal implements LogGauge {
     LogReplay replay =
         new LogReplay(config.groups(), sink, new ParkedScan(disk, sectors, window, halt));
     Settling settling =
-        new Settling(disk, replay, segmentBytes, superblockFiles, wipe, repairs, this, halt);
+        new Settling(
+            disk, sectors, replay, segmentBytes, superblockFiles, wipe, repairs, this, halt);
     new Recovery(config, disk, sectors, window, superblockFiles, replay, settling, repairs, halt)
         .begin();
   }
@@ -191,6 +192,9 @@ public final class Wal implements LogGauge {
       }
       if (serving && !isHeld() && !notes().isClosing()) {
         segments.giveBack(last.sequence == 0 ? segment : last.segment, last.end());
+        if (last.end() > 0 && segments.shouldLeave(segment)) {
+          leaveEarly();
+        }
       }
       restoreHardStates(); // they may fit now that the disk is known to be full
     }
@@ -407,18 +411,12 @@ public final class Wal implements LogGauge {
       owesHardStates |= bareVotes().submit();
       return;
     }
-    boolean leaves =
-        last.end() > 0 && segments().shouldLeave(segment) && segments().hasNext(segment);
-    if (leaves && writer.isEmpty()) {
-      GroupLog any = group(1); // only a batch moves the log on
-      writer.hardState(any.group, any.term, any.votedFor, any.life);
-    }
     if (writer.isEmpty()) {
       return;
     }
     Check.that(isIdle(), "one batch is under way");
     int offset = last.end();
-    if (leavesEarly || leaves || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
+    if (leavesEarly || offset + writer.sectoredBytes(offset == 0) > segmentBytes) {
       segment++;
       offset = 0;
     }
@@ -481,11 +479,7 @@ public final class Wal implements LogGauge {
     salvage().unreadable(group, index);
   }
 
-  /**
-   * Begins the next segment as soon as it can, if the log ends in a spoiled one; nothing is staged.
-   * A boot expects no batch there. So this one holds nothing new, and later ones count only when a
-   * superblock names it.
-   */
+  /** Leaves the last segment as soon as it can, if that is spoiled; nothing is staged. */
   public void leaveSpoiledFile() {
     if (isHeld()) {
       return;
@@ -494,7 +488,17 @@ public final class Wal implements LogGauge {
     if (!underWay) {
       segments().logReached(segment, isSpoiled ? segmentBytes : last.end());
     }
-    if (isSpoiled && idle() && segments().hasNext(segment)) {
+    if (isSpoiled) {
+      leaveEarly();
+    }
+  }
+
+  /**
+   * Begins the next segment, if it can. A boot expects no batch there. So this one holds nothing
+   * new, and later ones count only when a superblock names it.
+   */
+  private void leaveEarly() {
+    if (idle() && segments().hasNext(segment)) {
       GroupLog log = group(1);
       leavesEarly = writer.hardState(log.group, log.term, log.votedFor, log.life);
       submit();
@@ -569,7 +573,7 @@ public final class Wal implements LogGauge {
     writer.follow(replay.directory());
     segment = last.sequence == 0 ? store.current().log().first() : last.segment;
     nextSequence = BatchRef.firstOf(bootCounter);
-    segments = new Segments(disk, store, segmentBytes, maxBatchBytes, halt);
+    segments = new Segments(disk, sectors, store, segmentBytes, maxBatchBytes, halt);
     segments.limit(limit);
     front =
         new LogFront(
@@ -577,9 +581,10 @@ public final class Wal implements LogGauge {
     logReader =
         new LogReader(
             disk, sectors, window, segments, replay.lost(), segmentBytes, this::unreadable);
-    LogRenewal renewal = new LogRenewal(disk, logReader, segments, segmentBytes, halt);
+    LogRenewal renewal = new LogRenewal(disk, sectors, logReader, segments, segmentBytes, halt);
     salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
-    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes);
+    boolean isBlank = store.current().has(Superblock.BLANK_LOG);
+    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes, isBlank);
     long lastNumber = replay.parked().highestNumber();
     parked =
         new ParkedFiles(

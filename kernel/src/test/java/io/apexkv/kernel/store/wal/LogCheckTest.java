@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,10 @@ class LogCheckTest {
       ModelDisk.Pending batch = batches.get(lost);
       ModelDisk disk = ModelDisk.holding(files);
       int from = (int) batch.offset();
-      Arrays.fill(disk.bytes(batch.file()), from, from + (int) batch.length(), (byte) 0);
+      ByteBuffer place = ByteBuffer.wrap(disk.bytes(batch.file())).position(from).slice();
+      Sectors.ofLog(config.cluster(), config.node())
+          .blanks(batch.file())
+          .put(from, place, (int) batch.length());
       List<DamagedRange> found = damages(disk);
       assertEquals(1, found.size(), found::toString);
       assertEquals(batch.offset(), found.getFirst().offset());

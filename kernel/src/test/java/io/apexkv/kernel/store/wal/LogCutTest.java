@@ -43,7 +43,8 @@ class LogCutTest {
         disk -> disk.segment(1)[100] ^= 1,
         disk -> Arrays.fill(disk.segment(2), 0, 20_480, (byte) 1), // one batch would be a hole
         disk -> disk.segment(2)[end - 1] ^= 1,
-        disk -> disk.segment(2)[end + 600] ^= 1,
+        disk -> Arrays.fill(disk.segment(2), end - 512, end, (byte) 0),
+        disk -> Arrays.fill(disk.segment(2), end, end + 4_096, (byte) 0),
         disk -> Arrays.fill(disk.segment(1), 8_192, 40_960, (byte) 0),
         disk -> Arrays.fill(disk.segment(2), (byte) 0),
         disk -> disk.files.remove(WalNode.segment(1)),

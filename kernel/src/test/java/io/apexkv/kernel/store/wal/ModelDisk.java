@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.wal;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.BareHost;
@@ -118,7 +119,7 @@ public class ModelDisk extends BareHost {
     switch (op.kind()) {
       case "create" -> {
         check(!files.containsKey(op.file()), "a new file is new: " + op.file());
-        files.put(op.file(), new byte[(int) op.length()]);
+        files.put(op.file(), op.bytes().array().clone());
         cachedDeletions.remove(op.file());
         cachedCreations.remove(op.file());
       }
@@ -366,8 +367,10 @@ public class ModelDisk extends BareHost {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
-    pending.add(new Pending(ticket, "create", file, 0, null, 0, sizeBytes, NOTHING));
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
+    ByteBuffer bytes = ByteBuffer.allocate((int) sizeBytes);
+    content.put(0, bytes, bytes.capacity());
+    pending.add(new Pending(ticket, "create", file, 0, null, 0, sizeBytes, bytes));
   }
 
   @Override

@@ -188,7 +188,8 @@ class RingTest {
     Halt halt = (reason, message) -> {};
     SuperblockPair pair = new SuperblockPair(disk, buffer, Repairs.detached(), halt);
     SuperblockStore store = new SuperblockStore(pair, block, 3, () -> {});
-    Segments segments = new Segments(disk, store, SEGMENT_BYTES, 4096, halt);
+    Segments segments =
+        new Segments(disk, Sectors.ofSuperblock(), store, SEGMENT_BYTES, 4096, halt);
     segments.logReached(files.size(), SEGMENT_BYTES);
     assertTrue(segments.isFull());
     assertEquals(0, disk.pending(), "no file is made");

@@ -71,6 +71,16 @@ class SuperblockPairTest {
   }
 
   @Test
+  void aNewestCopyThatIsErasedInBothFilesIsNotTakenForUnwritten() {
+    riseAndPromise();
+    int at = (int) Superblock.slotOffset(newest());
+    Arrays.fill(disk.bytes(Superblock.FILE), at, at + 4096, (byte) 0);
+    assertNull(SuperblockFiles.read(disk.image()).problem());
+    Arrays.fill(disk.bytes(SECOND_FILE), at + 512, at + 1024, (byte) 0);
+    assertEquals(HaltReason.DAMAGE, WalNode.boot(disk, config).haltReason);
+  }
+
+  @Test
   void bothWritesAreUnderWayAtOnceAndBothCount() {
     riseAndPromise();
     node.wal.notes().mapCommitted(++promised, 1);

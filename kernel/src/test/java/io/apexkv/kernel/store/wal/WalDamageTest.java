@@ -66,7 +66,7 @@ class WalDamageTest {
       for (int sector = 0; sector < WalNode.SEGMENT_BYTES / 512; sector++) {
         int at = 512 * sector;
         WalNode damaged = bootWith(WalNode.segment(segment), at + random.nextInt(512), random);
-        if (at >= (segment == 1 ? gap : end + Sectors.BLOCK_BYTES)) {
+        if (at >= (segment == 1 ? gap : end)) {
           assertNull(damaged.haltReason, damaged.haltMessage);
           assertTrue(damaged.recovered.hasEntriesOf(node.durable));
         } else {
@@ -106,11 +106,11 @@ class WalDamageTest {
   }
 
   @Test
-  void aLostSectorOfAnyBatchButTheLastIsFoundByTheBatchBehindIt() {
+  void anErasedSectorOfAnyBatchIsFound() {
     for (int at = 0; at < gap; at += 5 * 512) {
       assertDamage(bootWithZeros(1, at, 512));
     }
-    for (int at = 0; at < lastBatch; at += 512) {
+    for (int at = 0; at < end; at += 512) {
       assertDamage(bootWithZeros(2, at, 512));
     }
   }
@@ -122,7 +122,7 @@ class WalDamageTest {
     Arrays.fill(disk.segment(2), (byte) 0);
     WalNode lost = WalNode.boot(disk, config);
     assertDamage(lost);
-    assertTrue(lost.haltMessage.contains("was durable"), lost.haltMessage);
+    assertTrue(lost.haltMessage.contains("offset 0: expected the first batch"), lost.haltMessage);
   }
 
   @Test
@@ -149,7 +149,7 @@ class WalDamageTest {
   @Test
   void nothingIsWrittenBeforeDamageIsReported() {
     ModelDisk disk = ModelDisk.holding(files);
-    disk.segment(2)[end + 5] ^= 1;
+    disk.segment(2)[end - 5] ^= 1;
     Map<FileId, byte[]> before = disk.copyOfFiles();
     assertDamage(WalNode.boot(disk, config));
     before.forEach((file, bytes) -> assertTrue(Arrays.equals(bytes, disk.bytes(file))));

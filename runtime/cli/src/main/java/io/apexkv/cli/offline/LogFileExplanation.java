@@ -27,6 +27,7 @@ final class LogFileExplanation implements LogVisitor {
   }
 
   private final LogFileScan scan;
+  private final Superblock superblock;
   private final Consumer<Facts> rows;
   private final Map<Long, Run> groups = new TreeMap<>();
   private List<Facts> records = new ArrayList<>();
@@ -36,7 +37,8 @@ final class LogFileExplanation implements LogVisitor {
   private long batchBytes;
   private long damagedBytes;
 
-  private LogFileExplanation(LogFileScan scan, Consumer<Facts> rows) {
+  private LogFileExplanation(LogFileScan scan, Superblock superblock, Consumer<Facts> rows) {
+    this.superblock = superblock;
     this.scan = scan;
     this.rows = rows;
   }
@@ -52,7 +54,7 @@ final class LogFileExplanation implements LogVisitor {
     int place = log.files().indexOf(file);
     boolean isUsed = place >= 0 && place < log.segments();
     LogFileScan scan = new LogFileScan(newest.cluster(), newest.node(), files, file);
-    LogFileExplanation found = new LogFileExplanation(scan, rows);
+    LogFileExplanation found = new LogFileExplanation(scan, newest, rows);
     found.read(log.first() + place);
     Facts facts = new Facts().add("kind", "log file").add("state", isUsed ? "used" : "spare");
     if (isUsed) {
@@ -65,7 +67,7 @@ final class LogFileExplanation implements LogVisitor {
   /** Batches of other segments are from before the file was used again. */
   private void read(long segment) {
     while (scan.next()) {
-      if (scan.kind() == LogFileScan.Kind.DAMAGED) {
+      if (scan.isDamaged(superblock)) {
         damagedBytes += scan.bytes();
       } else if (scan.kind() == LogFileScan.Kind.BATCH && scan.segment() == segment) {
         batch();

@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import java.nio.ByteBuffer;
@@ -13,8 +14,8 @@ import java.nio.ByteBuffer;
  */
 public interface AsyncDisk extends AutoCloseable {
 
-  /** Preallocates and zero-fills a file; complete when file and directory entry are durable. */
-  void create(long ticket, FileId file, long sizeBytes);
+  /** Makes a file and fills it; complete when file and directory entry are durable. */
+  void create(long ticket, FileId file, long sizeBytes, FileContent content);
 
   /** Writes a range; durable at its completion if {@code durable}, else after a later sync. */
   void write(

@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import java.io.IOException;
@@ -14,9 +15,9 @@ import java.nio.file.StandardOpenOption;
  * Creates one file slice by slice, so that the log's own writes can run in between: creating a
  * segment of 64 MiB takes as long as hundreds of them.
  *
- * <p>The file is really filled with zeros, not only reserved. A later write to a block that was
- * written before needs no change of the file system's metadata. A write to a block that was only
- * reserved does, and costs as much as growing the file.
+ * <p>The file is really filled, not only reserved. A later write to a block that was written before
+ * needs no change of the file system's metadata. A write to a block that was only reserved does,
+ * and costs as much as growing the file.
  */
 final class Creation implements SlicedWork {
 
@@ -25,9 +26,14 @@ final class Creation implements SlicedWork {
 
   private static final ByteBuffer ZEROS = DirectMemory.allocate(SLICE_BYTES);
 
+  /** For any other content. */
+  private static final ThreadLocal<ByteBuffer> SLICES =
+      ThreadLocal.withInitial(() -> DirectMemory.allocate(SLICE_BYTES));
+
   private final Path directory;
   private final Path path;
   private final long sizeBytes;
+  private final FileContent content;
   private final DiskMode.Opener opener;
   private final DiskCounters counters;
   private final FileChannel channel;
@@ -42,6 +48,7 @@ final class Creation implements SlicedWork {
       Path directory,
       String name,
       long sizeBytes,
+      FileContent content,
       DiskMode mode,
       DiskMode.Opener opener,
       DiskCounters counters)
@@ -56,6 +63,7 @@ final class Creation implements SlicedWork {
     this.directory = directory;
     this.path = directory.resolve(name);
     this.sizeBytes = sizeBytes;
+    this.content = content;
     this.opener = opener;
     this.counters = counters;
     this.channel =
@@ -71,7 +79,7 @@ final class Creation implements SlicedWork {
   public boolean step() throws IOException {
     try {
       int slice = (int) Math.min(SLICE_BYTES, sizeBytes - filledBytes);
-      OpenFile.writeFully(channel, ZEROS.duplicate().limit(slice), filledBytes);
+      OpenFile.writeFully(channel, nextSlice(slice), filledBytes);
       filledBytes += slice;
       if (filledBytes < sizeBytes) {
         return false;
@@ -85,6 +93,15 @@ final class Creation implements SlicedWork {
       abandon(failed);
       throw failed;
     }
+  }
+
+  private ByteBuffer nextSlice(int bytes) {
+    if (content.equals(FileContent.ZEROS)) {
+      return ZEROS.duplicate().limit(bytes);
+    }
+    ByteBuffer slice = SLICES.get().clear();
+    content.put(filledBytes, slice, bytes);
+    return slice.limit(bytes);
   }
 
   /** Leaves no half-made file behind, if the disk still allows that. */

@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.ByteViews;
 import io.apexkv.kernel.base.Nullable;
@@ -75,9 +76,9 @@ final class DataFiles implements Closeable {
   }
 
   /** Begins to make a file; the caller steps it to its end. */
-  SlicedWork create(FileId file, long sizeBytes) throws IOException {
+  SlicedWork create(FileId file, long sizeBytes, FileContent content) throws IOException {
     Creation creation =
-        new Creation(directory, FileNames.of(file), sizeBytes, mode, opener, counters);
+        new Creation(directory, FileNames.of(file), sizeBytes, content, mode, opener, counters);
     close(file); // one that somebody else has deleted
     return () -> {
       boolean isMade = creation.step();

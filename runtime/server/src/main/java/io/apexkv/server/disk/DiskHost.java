@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import java.nio.ByteBuffer;
@@ -29,8 +30,8 @@ public abstract class DiskHost implements Host {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
-    disk.create(ticket, file, sizeBytes);
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
+    disk.create(ticket, file, sizeBytes, content);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -29,6 +30,8 @@ final class DiskOperation {
 
   /** Size of the file to create, or where in the file to write or read, in bytes. */
   long at;
+
+  FileContent content = FileContent.ZEROS;
 
   /** Null where no bytes are transferred. */
   @Nullable ByteBuffer buffer;

@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Memory;
@@ -103,8 +104,8 @@ public final class FileDisk implements AsyncDisk {
   }
 
   @Override
-  public void create(long ticket, FileId file, long sizeBytes) {
-    ask(DiskOperation.Kind.CREATE, ticket, file, sizeBytes);
+  public void create(long ticket, FileId file, long sizeBytes, FileContent content) {
+    ask(DiskOperation.Kind.CREATE, ticket, file, sizeBytes).content = content;
   }
 
   @Override

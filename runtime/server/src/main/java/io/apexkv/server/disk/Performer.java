@@ -37,7 +37,7 @@ class Performer {
     try {
       switch (operation.kind) {
         case CREATE -> {
-          operation.rest = files.create(file(operation), operation.at);
+          operation.rest = files.create(file(operation), operation.at, operation.content);
           return false;
         }
         case WRITE -> {

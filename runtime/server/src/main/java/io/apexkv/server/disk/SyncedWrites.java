@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -48,7 +49,8 @@ public final class SyncedWrites {
     DiskMode.Opener opener = DiskMode.Opener.SYSTEM;
     Path path = directory.resolve(FILE_NAME);
     Files.deleteIfExists(path);
-    Creation creation = new Creation(directory, FILE_NAME, FILE_BYTES, mode, opener, counters);
+    Creation creation =
+        new Creation(directory, FILE_NAME, FILE_BYTES, FileContent.ZEROS, mode, opener, counters);
     while (!creation.step()) {
       // slice by slice
     }

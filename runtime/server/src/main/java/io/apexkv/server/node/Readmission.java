@@ -56,7 +56,7 @@ public final class Readmission {
 
   private static void write(Path file, Superblock copy) throws IOException {
     ByteBuffer slot = ByteBuffer.allocate(Superblock.SLOT_BYTES);
-    copy.encode(slot, 0);
+    slot.limit(copy.encode(slot, 0));
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true); // the other slot must be durable before this one is overwritten
       FileWrites.write(channel.position(Superblock.slotOffset(copy.sequence())), slot);

@@ -1,6 +1,7 @@
 package io.apexkv.server.offline;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.SilentHost;
@@ -79,7 +80,7 @@ final class ReadOnlyHost extends SilentHost {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     add(ticket, DiskStatus.OK, null, 0);
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.InvariantViolation;
@@ -87,7 +88,7 @@ class FileDiskTest {
   @Test
   void creatingAFileThatExistsIsRefusedAndLeavesItAlone() throws Exception {
     create(SEGMENT, 8 * BLOCK);
-    disk.create(2, SEGMENT, BLOCK);
+    disk.create(2, SEGMENT, BLOCK, FileContent.ZEROS);
     assertEquals(DiskStatus.NO_SUCH_FILE, bench.await(disk).status());
     assertEquals(8 * BLOCK, Files.size(directory.resolve("wal-000000000000002a")));
   }
@@ -216,7 +217,7 @@ class FileDiskTest {
   @Test
   void theLogIsWrittenWhileAFileIsMade() throws Exception {
     create(SEGMENT, 8 * BLOCK);
-    disk.create(2, new FileId(FileId.Kind.WAL, 43), 64 << 20);
+    disk.create(2, new FileId(FileId.Kind.WAL, 43), 64 << 20, FileContent.ZEROS);
     disk.write(3, SEGMENT, 0, buffer, 0, BLOCK, true);
     bench.await(disk, 3);
     assertEquals(3, bench.done.get(1).ticket(), "the write did not wait for the file");
@@ -251,7 +252,7 @@ class FileDiskTest {
   }
 
   private void create(FileId file, long sizeBytes) throws InterruptedException {
-    disk.create(1, file, sizeBytes);
+    disk.create(1, file, sizeBytes, FileContent.ZEROS);
     assertEquals(DiskStatus.OK, bench.await(disk).status());
   }
 }

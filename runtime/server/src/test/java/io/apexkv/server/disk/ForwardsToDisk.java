@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import java.nio.ByteBuffer;
 
@@ -9,8 +10,8 @@ public abstract class ForwardsToDisk {
   /** The disk, which need not always be the same. */
   protected abstract AsyncDisk disk();
 
-  public void create(long ticket, FileId file, long sizeBytes) {
-    disk().create(ticket, file, sizeBytes);
+  public void create(long ticket, FileId file, long sizeBytes, FileContent content) {
+    disk().create(ticket, file, sizeBytes, content);
   }
 
   public void write(

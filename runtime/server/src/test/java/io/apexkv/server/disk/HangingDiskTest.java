@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
@@ -121,10 +122,10 @@ class HangingDiskTest {
   void aFileThatIsBeingMadeIsNotFilledAnyFurther() throws InterruptedException {
     Device device = new Device(DiskOperation.Kind.CREATE);
     AsyncDisk disk = disk(device, Duration.ZERO);
-    disk.create(1, SEGMENT, 8 << 20);
+    disk.create(1, SEGMENT, 8 << 20, FileContent.ZEROS);
     disk.begin();
     device.awaitHanging();
-    disk.create(2, new FileId(FileId.Kind.WAL, 2), 8 << 20);
+    disk.create(2, new FileId(FileId.Kind.WAL, 2), 8 << 20, FileContent.ZEROS);
     disk.begin();
     disk.close();
     assertTrue(disk.mayStillWrite());
@@ -137,7 +138,7 @@ class HangingDiskTest {
     Device device = new Device(DiskOperation.Kind.WRITE);
     AsyncDisk disk = disk(device, Duration.ZERO);
     int length = Creation.SLICE_BYTES; // with so much written, three slices are due after it
-    disk.create(1, SEGMENT, 8 << 20);
+    disk.create(1, SEGMENT, 8 << 20, FileContent.ZEROS);
     disk.write(2, SEGMENT, 0, DirectMemory.allocate(length), 0, length, true);
     disk.begin();
     device.awaitHanging();
@@ -168,7 +169,7 @@ class HangingDiskTest {
       disk.sync(1, new FileId(FileId.Kind.SNAPSHOT, 256));
       disk.begin();
       device.awaitHanging();
-      disk.create(2, SEGMENT, BLOCK);
+      disk.create(2, SEGMENT, BLOCK, FileContent.ZEROS);
       assertEquals(2, bench.await(disk).ticket());
       device.letGo.countDown();
     }

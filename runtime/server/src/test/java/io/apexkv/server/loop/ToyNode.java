@@ -1,6 +1,7 @@
 package io.apexkv.server.loop;
 
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Member;
@@ -153,7 +154,7 @@ final class ToyNode implements AutoCloseable {
   /** For kernels that use none. */
   private static final class NoDisk implements AsyncDisk {
     @Override
-    public void create(long ticket, FileId file, long sizeBytes) {}
+    public void create(long ticket, FileId file, long sizeBytes, FileContent content) {}
 
     @Override
     public void write(

@@ -147,6 +147,19 @@ final class LossMutants {
               Checker.LEADER_COMPLETENESS)
           .alsoIn("doubt-outlives-the-cut");
 
+  private static final Mutant ZEROS_ARE_UNWRITTEN =
+      new Mutant(
+              232,
+              "zeros-are-unwritten",
+              "A boot takes zeros at the end of the log for space that was never written.",
+              "Unwritten space holds blanks, so zeros are damage (disk-format.md, Recovery).",
+              List.of(
+                  new Edit(
+                      "io.apexkv.kernel.store.wal.Recovery", "sectors.withoutZeros()", "sectors")),
+              Set.of(FaultFamily.DAMAGE),
+              Checker.LEADER_COMPLETENESS)
+          .alsoIn("erased-end-of-the-log");
+
   static final List<Mutant> ALL =
       List.of(
           OLD_DISK_WELCOME,
@@ -157,7 +170,8 @@ final class LossMutants {
           STRICT_IGNORED,
           STRANGER_BELIEVED,
           DAMAGED_REPLICA_VOTES,
-          CUT_WITHOUT_DOUBT);
+          CUT_WITHOUT_DOUBT,
+          ZEROS_ARE_UNWRITTEN);
 
   private LossMutants() {}
 }

@@ -1,6 +1,7 @@
 package io.apexkv.sim.replay;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Inputs;
@@ -51,7 +52,7 @@ final class ReplayHost extends SilentHost implements InputDecoder.DiskData {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     operations.put(ticket, WITHOUT_BUFFER);
   }
 

@@ -100,12 +100,6 @@ public final class DiskDamage {
     return new SparedImage(written, this);
   }
 
-  /** Makes the zeroed sectors of a spot invalid; false if it has none. */
-  public boolean spoilZeros(Spot spot) {
-    SimFile file = Objects.requireNonNull(files.get(spot.file()), "a spot is in a file");
-    return file.damage.spoilZeros(spot.offset(), spot.bytes());
-  }
-
   /** The files that have any damage, ascending. */
   public List<FileId> files() {
     List<FileId> damaged = new ArrayList<>();

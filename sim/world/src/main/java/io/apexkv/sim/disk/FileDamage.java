@@ -3,7 +3,6 @@ package io.apexkv.sim.disk;
 import static io.apexkv.sim.disk.SimFile.SECTOR_BYTES;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,18 +44,6 @@ final class FileDamage {
 
   void zero(long offset) {
     replace(offset, ZEROS);
-  }
-
-  /** Sets a bit in each zeroed sector among these bytes; false if there is none. */
-  boolean spoilZeros(long offset, long bytes) {
-    boolean hasZeros = false;
-    for (Map.Entry<Long, byte[]> sector : within(wrong, offset, bytes).entrySet()) {
-      if (Arrays.equals(sector.getValue(), ZEROS)) {
-        sector.setValue(Arrays.copyOf(new byte[] {1}, SECTOR_BYTES));
-        hasZeros = true;
-      }
-    }
-    return hasZeros;
   }
 
   void makeUnreadable(long offset) {

@@ -1,6 +1,7 @@
 package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.base.Check;
@@ -157,9 +158,11 @@ public final class SimDisk implements DurableImage {
   }
 
   /** See {@link Host#diskCreate}. */
-  public void create(long startNanos, long ticket, FileId file, long sizeBytes) {
+  public void create(
+      long startNanos, long ticket, FileId file, long sizeBytes, FileContent content) {
     Check.that(sizeBytes > 0 && sizeBytes % SimFile.PAGE_BYTES == 0, "a file's size is aligned");
-    submit(startNanos, Kind.CREATE, ticket, file, sizeBytes, null, 0, 0, NO_BYTES);
+    submit(startNanos, Kind.CREATE, ticket, file, sizeBytes, null, 0, 0, NO_BYTES).content =
+        content;
   }
 
   /** See {@link Host#diskWrite}. */
@@ -424,6 +427,7 @@ public final class SimDisk implements DurableImage {
       made.entryDurable = false;
       return DiskStatus.NO_SPACE;
     }
+    made.fill(operation.content);
     return DiskStatus.OK;
   }
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.sim.event.Event;
@@ -35,6 +36,9 @@ final class SimDiskOperation extends Event {
 
   /** What a write carries, as it was when the operation began. */
   final byte[] bytes;
+
+  /** Of a creation. */
+  FileContent content = FileContent.ZEROS;
 
   /** Of a sync: what it will make durable. */
   TreeMap<Long, byte[]> toSync = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.apexkv.sim.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.Memory;
 import io.apexkv.sim.event.Luck;
 import io.apexkv.sim.event.Purpose;
@@ -207,6 +208,16 @@ final class SimFile {
   private static void copySector(long sector, byte[] sourcePage, byte[] targetPage) {
     int at = (int) (sector * SECTOR_BYTES % PAGE_BYTES);
     System.arraycopy(sourcePage, at, targetPage, at, SECTOR_BYTES);
+  }
+
+  /** Gives a new file its content. */
+  void fill(FileContent content) {
+    for (int number = 0; !content.equals(FileContent.ZEROS) && number < live.length; number++) {
+      ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+      content.put((long) number * PAGE_BYTES, page, PAGE_BYTES);
+      durable[number] = page.array();
+      live[number] = page.array();
+    }
   }
 
   /** Arbitrary content, as an unfinished creation may leave it. */

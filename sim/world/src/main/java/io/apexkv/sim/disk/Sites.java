@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Finds each {@link Site} in what was written to one disk, by the description of the format. */
 public final class Sites {
@@ -138,19 +137,9 @@ public final class Sites {
         .toList();
   }
 
-  /** The damaged batches that end the log, but for those that the superblock knows as durable. */
-  public List<Spot> damagedEnd(DiskDamage damage) {
-    files.readSuperblock();
-    return batches().reversed().stream()
-        .takeWhile(batch -> damage.touches(batch.spot) && !isKnownDurable(batch))
-        .map(Written::spot)
-        .toList();
-  }
-
-  private boolean isKnownDurable(Written batch) {
-    return Stream.of(0, 1)
-        .flatMap(id -> copies(id).stream().limit(1))
-        .allMatch(copy -> copy.payload.getLong(80) >= batch.sequence());
+  /** The version of the map that the node would have after a crash. */
+  public long savedMapVersion() {
+    return copies(0).stream().limit(1).mapToLong(copy -> copy.payload.getLong(96)).sum();
   }
 
   /** Whether the cluster's level lets this node repair: only then does it have two superblocks. */

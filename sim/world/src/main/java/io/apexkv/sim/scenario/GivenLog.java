@@ -2,6 +2,7 @@ package io.apexkv.sim.scenario;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Repairs;
@@ -94,8 +95,8 @@ final class GivenLog extends SilentHost implements DiskListener, RecoverySink, W
   public void synced(FileId file) {}
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
-    simDisk.create(world.nowNanos(), ticket, file, sizeBytes);
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
+    simDisk.create(world.nowNanos(), ticket, file, sizeBytes, content);
   }
 
   @Override

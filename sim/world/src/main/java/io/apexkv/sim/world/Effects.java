@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Host;
@@ -188,9 +189,9 @@ final class Effects implements Host {
   }
 
   @Override
-  public void diskCreate(long ticket, FileId file, long sizeBytes) {
+  public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     if (happens(7, ticket, file.id() ^ sizeBytes << 32)) {
-      node.disk().create(startNanos, ticket, file, sizeBytes);
+      node.disk().create(startNanos, ticket, file, sizeBytes, content);
     }
   }
 

@@ -53,14 +53,22 @@ final class Refounding {
     this.then = then;
   }
 
-  /** Whether a survivor has committed the newest map. No check can judge a map that goes back. */
+  /**
+   * Whether a survivor has committed the newest map. No check can judge a map that goes back. A
+   * server that has joined does not serve before it has saved its first one.
+   */
   boolean keepsTheMap() {
     long version = world.maps().newestVersion();
     return survivors().stream()
         .anyMatch(
             id ->
                 serves(id)
+                    && (isFounder(id) || world.wounds().sites(id).savedMapVersion() > 0)
                     && (version == 0 || (has(id, 0) && view(id, 0).commitIndex() >= version)));
+  }
+
+  private boolean isFounder(int id) {
+    return id <= world.size() - world.plan().cluster().spares();
   }
 
   void begin() {

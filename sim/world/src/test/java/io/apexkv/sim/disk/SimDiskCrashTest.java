@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
@@ -195,7 +196,7 @@ class SimDiskCrashTest {
     FileId made = new FileId(FileId.Kind.WAL, 2);
     for (long seed = 0; seed < 200; seed++) {
       SimDisk disk = disk(seed);
-      disk.create(queue.nowNanos(), ++ticket, made, PAGE);
+      disk.create(queue.nowNanos(), ++ticket, made, PAGE, FileContent.ZEROS);
       disk.losePower();
       if (disk.sizeBytes(made) < 0) {
         absent++;

@@ -1,6 +1,7 @@
 package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.DiskStatus;
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.contract.DiskContract;
@@ -38,7 +39,7 @@ class SimDiskTest extends DiskContract {
 
     @Override
     public void create(long ticket, FileId file, long sizeBytes) {
-      disk.create(queue.nowNanos(), ticket, file, sizeBytes);
+      disk.create(queue.nowNanos(), ticket, file, sizeBytes, FileContent.ZEROS);
     }
 
     @Override

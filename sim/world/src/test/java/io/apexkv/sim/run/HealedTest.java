@@ -52,10 +52,10 @@ class HealedTest {
   }
 
   @Test
-  void oneNodeHealsAlsoFromZerosThatThePlanHasMadeInvalid() {
+  void oneNodeHealsAlsoFromZeros() {
     RunResult result = run(2, ONE.replace("flipped", "erased"), KernelSubject.FACTORY).run();
     assertNull(result.failure());
-    assertTrue(result.marks().keySet().containsAll(Set.of("zeros exposed", "damage repaired")));
+    assertTrue(result.marks().keySet().containsAll(Set.of("damage found", "damage repaired")));
   }
 
   @Test

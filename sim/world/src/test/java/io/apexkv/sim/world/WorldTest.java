@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Trace;
@@ -153,7 +154,7 @@ class WorldTest {
     factory.inFlush =
         (kernel, host) -> {
           if (kernel.flushes.size() == 1) {
-            host.diskCreate(1, LOG, 4096);
+            host.diskCreate(1, LOG, 4096, FileContent.ZEROS);
           } else if (kernel.heard.contains("done 1 OK") && kernel.flushes.size() > 40) {
             host.diskWrite(2, LOG, 0, ByteBuffer.allocate(4096), 0, 4096, true);
           }
@@ -171,7 +172,7 @@ class WorldTest {
         (kernel, host) -> {
           int flushes = kernel.flushes.size();
           if (flushes == 1) {
-            host.diskCreate(1, LOG, 4096);
+            host.diskCreate(1, LOG, 4096, FileContent.ZEROS);
           } else if (kernel.heard.contains("done 1 OK") && flushes > 40) {
             ByteBuffer bytes = ByteBuffer.allocate(4096);
             host.diskWrite(flushes, LOG, 0, bytes, 0, 4096, true);

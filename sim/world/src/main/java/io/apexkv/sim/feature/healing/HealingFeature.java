@@ -52,10 +52,6 @@ public final class HealingFeature implements Feature, WorldObserver {
       KIND.mark("crash in repair", "a process died while it was repairing");
   static final Mark STOPPED_BY_DAMAGE =
       KIND.mark("stopped by damage", "the rules allowed no repair, and a node said so");
-  static final Mark ZEROS_EXPOSED =
-      KIND.mark(
-          "zeros exposed",
-          "the simulator made zeros invalid, which no node could have told from a crash");
 
   private final Scene scene;
   private final World world;
@@ -81,13 +77,6 @@ public final class HealingFeature implements Feature, WorldObserver {
     scrubs = new ScrubOrders(world);
     timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
     world.observe(this);
-  }
-
-  @Override
-  public void booted(SimNode node) {
-    if (node.wasDamaged() && Unnoticeable.expose(node, world.wounds().sites(node.id()))) {
-      world.mark(ZEROS_EXPOSED);
-    }
   }
 
   @Override

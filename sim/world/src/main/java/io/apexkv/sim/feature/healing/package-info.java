@@ -8,7 +8,6 @@
  *   <li>{@link io.apexkv.sim.feature.healing.Healed} says what a damaged cluster owes.
  *   <li>{@link io.apexkv.sim.feature.healing.Stops} says when the rules allow no repair.
  *   <li>{@link io.apexkv.sim.feature.healing.Injuries} knows what the simulator has hit.
- *   <li>{@link io.apexkv.sim.feature.healing.Unnoticeable} has the damage that no node can see.
  * </ul>
  */
 package io.apexkv.sim.feature.healing;

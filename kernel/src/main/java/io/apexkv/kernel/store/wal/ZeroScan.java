@@ -1,0 +1,47 @@
+package io.apexkv.kernel.store.wal;
+
+import io.apexkv.kernel.FileId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Finds the zeros that an earlier release has left in the files of an undamaged log. No block with
+ * a sector of zeros is part of a batch there, so {@linkplain Sectors#blanks blanks} may replace it.
+ */
+final class ZeroScan {
+
+  private final LogWindow window;
+  private final ArrayDeque<FileId> files;
+  private final Consumer<List<DamagedRange>> ended;
+  private final List<DamagedRange> blocks = new ArrayList<>();
+
+  ZeroScan(LogWindow window, List<FileId> files, Consumer<List<DamagedRange>> ended) {
+    this.window = window;
+    this.files = new ArrayDeque<>(files);
+    this.ended = ended;
+  }
+
+  void begin() {
+    if (files.isEmpty()) {
+      ended.accept(blocks);
+    } else {
+      window.read(files.remove(), 0, this::look);
+    }
+  }
+
+  private void look() {
+    for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
+      if (Sectors.isZero(window.buffer(), at)) {
+        DamagedRange.addBlock(blocks, window.file(), window.offset() + at);
+      }
+    }
+    int next = window.offset() + window.bytes();
+    if (next < window.segmentBytes()) {
+      window.read(window.file(), next, this::look);
+    } else {
+      begin();
+    }
+  }
+}
