@@ -33,6 +33,7 @@ type cluster struct {
 	known          identity
 	roll           *rollCall // nil while none is under way
 	settledAt      time.Time
+	unsureAt       time.Time
 	members        map[uint32]*node // nil until a node has described the cluster
 	newestMember   uint32           // a server that joins gets a higher number
 	tellsAddresses bool             // the last node that described the members calls itself by the address that was used
@@ -106,7 +107,7 @@ func (c *cluster) described(from *node, d *Description) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.known.excludes(d.identity()) {
-		c.known.learn(d.identity())
+		c.learnIdentity(d.identity())
 		c.learnMembers(d, from)
 		c.learnGroups(d)
 	} else if from.isConnected() {

@@ -58,9 +58,16 @@ func (i identity) excludes(other identity) bool {
 	return !i.mayBecome(other) && !other.mayBecome(i) && !i.admits(other)
 }
 
-func (i *identity) learn(other identity) {
-	if i.mayBecome(other) && other.isSure {
-		*i = other
+// learnIdentity takes over the first incarnation. Nodes that stay unsure may have left the cluster before it got one,
+// so the client gets unsure too.
+func (c *cluster) learnIdentity(told identity) {
+	late := time.Since(c.unsureAt)
+	switch {
+	case !c.known.mayBecome(told):
+	case told.isSure || (late >= 0 && late < settlingTime):
+		c.known, c.unsureAt = told, time.Time{}
+	case late >= 0:
+		c.unsureAt = time.Now().Add(settlingTime)
 	}
 }
 
@@ -230,7 +237,7 @@ func (c *cluster) adopt(best greeting) {
 }
 
 func (c *cluster) welcome(g greeting) {
-	c.known.learn(g.identity)
+	c.learnIdentity(g.identity)
 	g.from.isTrusted, g.from.hasAnswered, g.from.failures = true, true, 0
 	if g.description.newestMember() >= c.newestMember { // else the node may be behind; the next refresh tells
 		c.learnMembers(g.description, g.from)

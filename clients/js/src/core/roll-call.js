@@ -55,6 +55,7 @@ class RollCall {
   #held = new Map(); // by link: { link, description, identity }
   #grace = new Timer({ keepsAlive: false });
   #settledAt = Infinity;
+  #unsureAt = -Infinity;
 
   constructor(core) {
     this.#core = core;
@@ -160,8 +161,16 @@ class RollCall {
     link.admit();
   }
 
+  /** Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure too. */
   #learn(identity) {
-    if (this.#known?.mayBecome(identity) && identity.isSure) this.#known = identity;
+    if (!this.#known?.mayBecome(identity)) return;
+    const lateMillis = now() - this.#unsureAt;
+    if (identity.isSure || (lateMillis >= 0 && lateMillis < SETTLING_MILLIS)) {
+      this.#known = identity;
+      this.#unsureAt = -Infinity;
+    } else if (lateMillis >= 0) {
+      this.#unsureAt = now() + SETTLING_MILLIS;
+    }
   }
 
   /** Ends the roll call; returns what was held. */

@@ -66,7 +66,7 @@ class RollCall:
         self._is_direct = False  # a node calls itself by a seed's address: no forwarded port is between
         self._awaited: set[Link] = set()
         self._held: dict[Link, _Greeting] = {}
-        self._grace_ends_at = self._settled_at = NEVER
+        self._grace_ends_at = self._settled_at = self._unsure_at = NEVER
 
     def described(self, link: Link, description: wire.ClusterDescription, identity: Identity) -> None:
         """A node has described itself, on a new connection or on an open one."""
@@ -155,10 +155,19 @@ class RollCall:
 
     def _welcome(self, answer: _Greeting) -> None:
         link, description, identity = answer
-        if self._known is not None and self._known.may_become(identity) and identity.is_sure:
-            self._known = identity
+        self._learn(identity)
         self._is_direct |= link.is_seed and description.members.get(description.node) == link.address
         self._core.welcome(link, description)
+
+    def _learn(self, told: Identity) -> None:
+        """Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure."""
+        if self._known is None or not self._known.may_become(told):
+            return
+        now = self._core.timers.now
+        if told.is_sure or self._unsure_at <= now < self._unsure_at + SETTLING_SECONDS:
+            self._known, self._unsure_at = told, NEVER
+        elif self._unsure_at == NEVER or now >= self._unsure_at:
+            self._unsure_at = now + SETTLING_SECONDS
 
     def _end(self) -> dict[Link, _Greeting]:
         """Ends the roll call; returns what was held."""

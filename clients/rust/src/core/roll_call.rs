@@ -69,12 +69,20 @@ pub struct RollCall {
     held: BTreeMap<usize, ClusterDescription>,
     is_in_grace: bool,
     settled_at: Option<Instant>,
+    unsure_since: Option<Instant>,
 }
 
 impl RollCall {
-    fn learn(&mut self, told: Identity) {
-        if told.is_sure && self.known.map_or(false, |known| known.may_become(told)) {
+    /// Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure too.
+    fn learn(&mut self, told: Identity, now: Instant) {
+        if !self.known.map_or(false, |known| known.may_become(told)) {
+            return;
+        }
+        let since = self.unsure_since.filter(|&since| now < since + 2 * SETTLING_TIME).unwrap_or(now);
+        self.unsure_since = Some(since);
+        if told.is_sure || now >= since + SETTLING_TIME {
             self.known = Some(told);
+            self.unsure_since = None;
         }
     }
 }
@@ -83,7 +91,7 @@ impl Core {
     /// A node has described itself on an open connection. False if its cluster was refounded.
     pub(super) fn is_still_ours(&mut self, description: &ClusterDescription) -> bool {
         let told = Identity::of(description);
-        self.roll_call.learn(told);
+        self.roll_call.learn(told, self.now);
         !self.roll_call.known.map_or(false, |known| known.excludes(told))
     }
 
@@ -92,7 +100,7 @@ impl Core {
         let told = Identity::of(&description);
         match self.roll_call.known {
             Some(known) if known.admits(told) => {
-                self.roll_call.learn(told);
+                self.roll_call.learn(told, self.now);
                 self.roll_call.awaited.remove(&link);
                 self.welcome(link, &description);
                 self.turn_all_away();

@@ -61,6 +61,9 @@ final class RollCall {
   private long graceEndsNanos = TimerQueue.NONE;
   private long firstDisagreedNanos = TimerQueue.NONE;
 
+  /** Since when the client's nodes have been unsure of its cluster. */
+  private long unsureSinceNanos = TimerQueue.NONE;
+
   RollCall(NodeLinks links, Topology topology, Core core) {
     this.links = links;
     this.topology = topology;
@@ -94,15 +97,33 @@ final class RollCall {
       links.dismiss(link, 0, nowNanos);
       return false;
     }
-    known = known == null ? null : known.with(told);
+    learn(told, nowNanos);
     return true;
+  }
+
+  /**
+   * Takes over the first incarnation. Nodes that stay unsure may have left the cluster before it
+   * got one, so the client gets unsure too.
+   */
+  private void learn(ToldIdentity told, long nowNanos) {
+    if (known == null || !known.mayBecome(told)) {
+      return;
+    }
+    if (unsureSinceNanos == TimerQueue.NONE
+        || nowNanos - unsureSinceNanos >= 2 * ToldIdentity.SETTLING_NANOS) {
+      unsureSinceNanos = nowNanos;
+    }
+    if (told.isSure() || nowNanos - unsureSinceNanos >= ToldIdentity.SETTLING_NANOS) {
+      known = told;
+      unsureSinceNanos = TimerQueue.NONE;
+    }
   }
 
   /** A node has described itself on a new connection. */
   void greeted(NodeLink link, ClusterDescription description, long nowNanos) {
     Held answer = new Held(link, description, ToldIdentity.of(description));
     if (known != null && known.admits(answer.identity)) {
-      known = known.with(answer.identity);
+      learn(answer.identity, nowNanos);
       List<Held> others = end();
       core.welcome(link, description);
       others.forEach(other -> turnAway(other, nowNanos));

@@ -12,7 +12,7 @@ import io.apexkv.kernel.base.Mix;
 public record ToldIdentity(long high, long low, long incarnation, boolean isSure) {
 
   /** How long nodes may take to learn the incarnation that their cluster has just got. */
-  private static final long SETTLING_NANOS = 2_000_000_000L;
+  static final long SETTLING_NANOS = 2_000_000_000L;
 
   /** What a node has told of itself. */
   public static ToldIdentity of(ClusterDescription told) {
@@ -49,11 +49,6 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
   /** Whether this may be the same cluster, before it got the other one's incarnation. */
   boolean mayBecome(ToldIdentity other) {
     return hasIdOf(other) && incarnation == 0;
-  }
-
-  /** What is known after a node of this cluster has told the other identity. */
-  ToldIdentity with(ToldIdentity other) {
-    return mayBecome(other) && other.isSure ? other : this;
   }
 
   /** How a {@link WatchPosition} names this cluster, the same in all clients; never 0. */

@@ -176,6 +176,13 @@ class RunTest {
   }
 
   @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"departed-node-holds-a-client", "only-survivor-has-just-joined"})
+  void theClusterServesAfterItsFoundersAreGone(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
   @Test
   void theReplayOfALongLogIsNoLackOfService() {
     assertNull(run(SavedPlans.read("slow-restart-with-full-memory")).failure());
