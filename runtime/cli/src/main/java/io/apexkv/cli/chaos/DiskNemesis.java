@@ -122,7 +122,7 @@ final class DiskNemesis implements Callable<Void> {
     FileHarm harm = FileHarm.values()[random.nextInt(FileHarm.values().length)];
     WrittenSectors sectors =
         WrittenSectors.read(directory, KINDS.get(random.nextInt(KINDS.size())));
-    Stamped sector = sectors.choose(harm, random).orElse(null);
+    Stamped sector = sectors.choose(random).orElse(null);
     Stamped other = sector == null ? null : sectors.besides(sector, random).orElse(null);
     if (sector == null || other == null) {
       return Optional.empty();

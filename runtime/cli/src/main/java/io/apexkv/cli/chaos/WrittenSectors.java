@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The stamped sectors in a node's files of one kind, and the choice of one to harm. Most bytes of a
- * data directory are zeros or old, so a blind choice would seldom matter.
+ * data directory are unwritten or old, so a blind choice would seldom matter.
  *
  * @param all ascending by sequence
  */
@@ -50,26 +50,24 @@ record WrittenSectors(List<Stamped> all) {
   }
 
   /**
-   * Chooses among all sectors, among the newer ones, or among those of the last write. Only zeros
-   * spare the log's last batch: no node can tell them from a write that a crash has torn.
+   * Chooses among all sectors, among the newer ones, or among those of the last write.
    *
    * @return empty if there is none
    */
-  Optional<Stamped> choose(FileHarm harm, RandomGenerator random) {
+  Optional<Stamped> choose(RandomGenerator random) {
     if (all.isEmpty()) {
       return Optional.empty();
     }
     Stamped last = all.getLast();
     int older = (int) all.stream().filter(one -> one.sequence() < last.sequence()).count();
-    boolean sparesLast = harm == FileHarm.ZERO && last.file().kind() == FileId.Kind.WAL;
-    int end = sparesLast ? older : all.size();
+    int end = all.size();
     int begin =
         switch (random.nextInt(4)) {
           case 0 -> 0;
-          case 1 -> sparesLast ? 0 : older;
+          case 1 -> older;
           default -> end - end / 8 - 1;
         };
-    return end == 0 ? Optional.empty() : Optional.of(all.get(random.nextInt(begin, end)));
+    return Optional.of(all.get(random.nextInt(begin, end)));
   }
 
   /** Another sector of the same file; empty if it has only this one. */

@@ -53,16 +53,15 @@ class FileHarmTest {
   }
 
   @Test
-  void onlyWrittenSectorsAreChosenAndZerosSpareTheLastBatch() throws IOException {
+  void onlyWrittenSectorsAreChosen() throws IOException {
     segment(sectors(8, 9, 9, 0, 4));
-    assertEquals(List.of(4L, 8L, 9L), chosen(FileHarm.FLIP));
-    assertEquals(List.of(4L, 8L), chosen(FileHarm.ZERO));
+    assertEquals(List.of(4L, 8L, 9L), chosen());
   }
 
-  private List<Long> chosen(FileHarm harm) throws IOException {
+  private List<Long> chosen() throws IOException {
     WrittenSectors sectors = WrittenSectors.read(directory, FileId.Kind.WAL);
     Random random = new Random(1);
-    return Stream.generate(() -> sectors.choose(harm, random).orElseThrow().sequence())
+    return Stream.generate(() -> sectors.choose(random).orElseThrow().sequence())
         .limit(200)
         .distinct()
         .sorted()

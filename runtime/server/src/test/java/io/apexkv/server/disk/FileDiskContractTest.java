@@ -1,5 +1,6 @@
 package io.apexkv.server.disk;
 
+import io.apexkv.kernel.FileContent;
 import io.apexkv.kernel.contract.DiskContract;
 import io.apexkv.kernel.contract.DiskUnderTest;
 import java.nio.ByteBuffer;
@@ -26,6 +27,10 @@ class FileDiskContractTest extends DiskContract {
   }
 
   private final class Driver extends ForwardsToDisk implements DiskUnderTest {
+    @Override
+    public void create(long ticket, FileId file, long sizeBytes) {
+      create(ticket, file, sizeBytes, FileContent.ZEROS);
+    }
 
     private final DiskBench bench = new DiskBench();
     private AsyncDisk disk = openDisk();
