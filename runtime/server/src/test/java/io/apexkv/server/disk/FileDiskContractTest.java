@@ -1,6 +1,7 @@
 package io.apexkv.server.disk;
 
 import io.apexkv.kernel.FileContent;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.contract.DiskContract;
 import io.apexkv.kernel.contract.DiskUnderTest;
 import java.nio.ByteBuffer;
