@@ -158,7 +158,8 @@ final class LossMutants {
                       "io.apexkv.kernel.store.wal.Recovery", "sectors.withoutZeros()", "sectors")),
               Set.of(FaultFamily.DAMAGE),
               Checker.LEADER_COMPLETENESS)
-          .alsoIn("erased-end-of-the-log");
+          .alsoIn("erased-end-of-the-log")
+          .rareSince("A crash must erase a bare majority's entry before the superblock notes it.");
 
   static final List<Mutant> ALL =
       List.of(

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 /** A new command, clause kind or input fails this test until a simulated client or host uses it. */
 @Tag("full")
 class EverythingIsSentTest {
-  private static final int MOST_RUNS = 4;
+  private static final int MOST_RUNS = 8;
 
   /** The faults that some command or input needs. The others would only take time. */
   private static final List<FaultKind> KINDS =
