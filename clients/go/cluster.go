@@ -33,7 +33,7 @@ type cluster struct {
 	known          identity
 	roll           *rollCall // nil while none is under way
 	settledAt      time.Time
-	unsureAt       time.Time
+	unsure         unsureness
 	members        map[uint32]*node // nil until a node has described the cluster
 	newestMember   uint32           // a server that joins gets a higher number
 	tellsAddresses bool             // the last node that described the members calls itself by the address that was used
@@ -107,7 +107,8 @@ func (c *cluster) described(from *node, d *Description) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.known.excludes(d.identity()) {
-		c.learnIdentity(d.identity())
+		c.known.learn(d.identity())
+		c.unsure.heard(d.identity())
 		c.learnMembers(d, from)
 		c.learnGroups(d)
 	} else if from.isConnected() {

@@ -58,17 +58,29 @@ func (i identity) excludes(other identity) bool {
 	return !i.mayBecome(other) && !other.mayBecome(i) && !i.admits(other)
 }
 
-// learnIdentity takes over the first incarnation. Nodes that stay unsure may have left the cluster before it got one,
-// so the client gets unsure too.
-func (c *cluster) learnIdentity(told identity) {
-	late := time.Since(c.unsureAt)
-	switch {
-	case !c.known.mayBecome(told):
-	case told.isSure || (late >= 0 && late < settlingTime):
-		c.known, c.unsureAt = told, time.Time{}
-	case late >= 0:
-		c.unsureAt = time.Now().Add(settlingTime)
+func (i *identity) learn(other identity) {
+	if i.mayBecome(other) && other.isSure {
+		*i = other
 	}
+}
+
+// Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that.
+type unsureness struct{ first, last time.Time }
+
+func (u *unsureness) heard(told identity) {
+	now := time.Now()
+	switch {
+	case told.isSure:
+		*u = unsureness{}
+	case now.Sub(u.last) >= settlingTime:
+		*u = unsureness{now, now}
+	default:
+		u.last = now
+	}
+}
+
+func (u *unsureness) lasts() bool {
+	return u.last.Sub(u.first) >= settlingTime && time.Since(u.last) < settlingTime
 }
 
 // An era is the time that a client spends with one cluster. Another cluster may give out the same tokens and lease ids,
@@ -107,9 +119,16 @@ func (c *cluster) greeted(from *node, n *connection, d *Description) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	g := greeting{d.identity(), from, n, d}
+	isInDoubt := c.members != nil && c.known.mayBecome(g.identity) && c.unsure.lasts()
+	for _, each := range c.nodes {
+		if isInDoubt && g.incarnation != 0 && each.isConnected() {
+			each.connection.fail(errors.New("it stays unsure of its cluster"))
+		}
+	}
+	cannotDecide := isInDoubt && !g.isSure && c.roll != nil
 	switch {
 	case n.life.Err() != nil:
-	case c.members != nil && c.known.admits(g.identity):
+	case c.members != nil && c.known.admits(g.identity) && !cannotDecide:
 		others := c.endRollCall()
 		c.welcome(g)
 		c.turnAway(others...)
@@ -237,7 +256,8 @@ func (c *cluster) adopt(best greeting) {
 }
 
 func (c *cluster) welcome(g greeting) {
-	c.learnIdentity(g.identity)
+	c.known.learn(g.identity)
+	c.unsure.heard(g.identity)
 	g.from.isTrusted, g.from.hasAnswered, g.from.failures = true, true, 0
 	if g.description.newestMember() >= c.newestMember { // else the node may be behind; the next refresh tells
 		c.learnMembers(g.description, g.from)

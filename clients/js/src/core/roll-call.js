@@ -38,6 +38,22 @@ class Identity {
   }
 }
 
+/** Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that. */
+class Unsureness {
+  #first = 0;
+  #last = -Infinity;
+
+  /** @param {Identity} told */
+  heard(told) {
+    if (now() - this.#last >= SETTLING_MILLIS) this.#first = now();
+    this.#last = told.isSure ? -Infinity : now();
+  }
+
+  get lasts() {
+    return this.#last - this.#first >= SETTLING_MILLIS && now() - this.#last < SETTLING_MILLIS;
+  }
+}
+
 /**
  * Decides which cluster the client belongs to, and so which new connections may carry requests. See "The right cluster"
  * in docs/reference/wire-protocol.md.
@@ -51,11 +67,11 @@ class RollCall {
   /** @type {Identity | null} */
   #known = null;
   #isDirect = false; // a node calls itself by a seed's address: no forwarded port is between
+  #unsureness = new Unsureness();
   #awaited = new Set();
   #held = new Map(); // by link: { link, description, identity }
   #grace = new Timer({ keepsAlive: false });
   #settledAt = Infinity;
-  #unsureAt = -Infinity;
 
   constructor(core) {
     this.#core = core;
@@ -77,7 +93,12 @@ class RollCall {
   /** A node has described itself on a new connection. */
   greeted(link, description) {
     const answer = { link, description, identity: new Identity(description) };
-    if (this.#known?.admits(answer.identity)) {
+    const isInDoubt = this.#known?.mayBecome(answer.identity) && this.#unsureness.lasts;
+    if (isInDoubt && answer.identity.incarnation !== '') {
+      for (const each of this.#topology.links) if (each.isOpen) each.fail('it stays unsure of its cluster');
+    }
+    const cannotDecide = isInDoubt && !answer.identity.isSure && this.#held.size > 0;
+    if (this.#known?.admits(answer.identity) && !cannotDecide) {
       const others = this.#end();
       this.#welcome(answer);
       this.#turnAway(others);
@@ -161,16 +182,9 @@ class RollCall {
     link.admit();
   }
 
-  /** Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure too. */
   #learn(identity) {
-    if (!this.#known?.mayBecome(identity)) return;
-    const lateMillis = now() - this.#unsureAt;
-    if (identity.isSure || (lateMillis >= 0 && lateMillis < SETTLING_MILLIS)) {
-      this.#known = identity;
-      this.#unsureAt = -Infinity;
-    } else if (lateMillis >= 0) {
-      this.#unsureAt = now() + SETTLING_MILLIS;
-    }
+    this.#unsureness.heard(identity);
+    if (this.#known?.mayBecome(identity) && identity.isSure) this.#known = identity;
   }
 
   /** Ends the roll call; returns what was held. */

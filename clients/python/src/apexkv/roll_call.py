@@ -53,6 +53,22 @@ class Identity(NamedTuple):
         return not (self.may_become(other) or other.may_become(self) or self.admits(other))
 
 
+class _Unsureness:
+    """Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that."""
+
+    def __init__(self) -> None:
+        self._is_on = False
+        self._first = self._last = 0.0
+
+    def heard(self, told: Identity, now: float) -> None:
+        if not self._is_on or now - self._last >= SETTLING_SECONDS:
+            self._first = now
+        self._last, self._is_on = now, not told.is_sure
+
+    def lasts(self, now: float) -> bool:
+        return self._is_on and now - self._last < SETTLING_SECONDS <= self._last - self._first
+
+
 class _Greeting(NamedTuple):
     link: Link
     description: wire.ClusterDescription
@@ -64,19 +80,25 @@ class RollCall:
         self._core = core
         self._known: Identity | None = None
         self._is_direct = False  # a node calls itself by a seed's address: no forwarded port is between
+        self._unsureness = _Unsureness()
         self._awaited: set[Link] = set()
         self._held: dict[Link, _Greeting] = {}
-        self._grace_ends_at = self._settled_at = self._unsure_at = NEVER
+        self._grace_ends_at = self._settled_at = NEVER
 
     def described(self, link: Link, description: wire.ClusterDescription, identity: Identity) -> None:
         """A node has described itself, on a new connection or on an open one."""
         known, answer = self._known, _Greeting(link, description, identity)
+        is_in_doubt = known is not None and known.may_become(identity) and self._unsureness.lasts(self._core.timers.now)
+        if is_in_doubt and identity.incarnation and not link.connected:
+            for each in [each for each in self._core.links.all() if each.connected]:
+                self._core.links.close(each, "it stays unsure of its cluster")
+        cannot_decide = is_in_doubt and not identity.is_sure and bool(self._held)
         if known is not None and link.connected:
             if known.excludes(identity):  # the cluster was refounded
                 self._core.links.close(link, FOREIGN)
             else:
                 self._welcome(answer)
-        elif known is not None and known.admits(identity):
+        elif known is not None and known.admits(identity) and not cannot_decide:
             others = self._end()
             self._welcome(answer)
             self._turn_away(*others.values())
@@ -155,19 +177,11 @@ class RollCall:
 
     def _welcome(self, answer: _Greeting) -> None:
         link, description, identity = answer
-        self._learn(identity)
+        if self._known is not None and self._known.may_become(identity) and identity.is_sure:
+            self._known = identity
+        self._unsureness.heard(identity, self._core.timers.now)
         self._is_direct |= link.is_seed and description.members.get(description.node) == link.address
         self._core.welcome(link, description)
-
-    def _learn(self, told: Identity) -> None:
-        """Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure."""
-        if self._known is None or not self._known.may_become(told):
-            return
-        now = self._core.timers.now
-        if told.is_sure or self._unsure_at <= now < self._unsure_at + SETTLING_SECONDS:
-            self._known, self._unsure_at = told, NEVER
-        elif self._unsure_at == NEVER or now >= self._unsure_at:
-            self._unsure_at = now + SETTLING_SECONDS
 
     def _end(self) -> dict[Link, _Greeting]:
         """Ends the roll call; returns what was held."""

@@ -69,20 +69,21 @@ pub struct RollCall {
     held: BTreeMap<usize, ClusterDescription>,
     is_in_grace: bool,
     settled_at: Option<Instant>,
-    unsure_since: Option<Instant>,
+    /// The first and the last of the unsure answers in a row.
+    unsure: Option<(Instant, Instant)>,
 }
 
 impl RollCall {
-    /// Nodes that stay unsure may have left the cluster before it got its incarnation, so the client gets unsure too.
+    /// Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that.
+    fn stays_unsure(&self, now: Instant) -> bool {
+        self.unsure.map_or(false, |(first, last)| last >= first + SETTLING_TIME && now < last + SETTLING_TIME)
+    }
+
     fn learn(&mut self, told: Identity, now: Instant) {
-        if !self.known.map_or(false, |known| known.may_become(told)) {
-            return;
-        }
-        let since = self.unsure_since.filter(|&since| now < since + 2 * SETTLING_TIME).unwrap_or(now);
-        self.unsure_since = Some(since);
-        if told.is_sure || now >= since + SETTLING_TIME {
+        let first = self.unsure.filter(|&(_, last)| now < last + SETTLING_TIME).map_or(now, |(first, _)| first);
+        self.unsure = if told.is_sure { None } else { Some((first, now)) };
+        if told.is_sure && self.known.map_or(false, |known| known.may_become(told)) {
             self.known = Some(told);
-            self.unsure_since = None;
         }
     }
 }
@@ -98,8 +99,16 @@ impl Core {
     /// A node has described itself on a new connection.
     pub(super) fn greeted(&mut self, link: usize, description: ClusterDescription) {
         let told = Identity::of(&description);
+        let may_become = self.roll_call.known.map_or(false, |known| known.may_become(told));
+        let is_in_doubt = may_become && self.roll_call.stays_unsure(self.now);
+        for each in 0..self.topology.links.len() {
+            if is_in_doubt && told.incarnation != 0 && self.topology.links[each].is_open {
+                self.fail(each, "it stays unsure of its cluster");
+            }
+        }
+        let cannot_decide = is_in_doubt && !told.is_sure && !self.roll_call.held.is_empty();
         match self.roll_call.known {
-            Some(known) if known.admits(told) => {
+            Some(known) if known.admits(told) && !cannot_decide => {
                 self.roll_call.learn(told, self.now);
                 self.roll_call.awaited.remove(&link);
                 self.welcome(link, &description);

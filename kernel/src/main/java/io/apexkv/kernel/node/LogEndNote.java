@@ -4,7 +4,7 @@ import io.apexkv.kernel.store.wal.SuperblockNotes;
 
 /**
  * Tells the superblock soon how far the log is durable. Until then, last batches that a device
- * turns into zeros look as if they were never written. No request waits for this.
+ * drops look as if they were never written. No request waits for this.
  */
 final class LogEndNote {
 

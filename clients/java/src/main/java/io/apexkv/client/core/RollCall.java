@@ -56,13 +56,11 @@ final class RollCall {
   private final Core core;
   private final List<NodeLink> awaited = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
+  private final Unsureness unsureness = new Unsureness();
   private @Nullable ToldIdentity known;
   private Era era = new Era();
   private long graceEndsNanos = TimerQueue.NONE;
   private long firstDisagreedNanos = TimerQueue.NONE;
-
-  /** Since when the client's nodes have been unsure of its cluster. */
-  private long unsureSinceNanos = TimerQueue.NONE;
 
   RollCall(NodeLinks links, Topology topology, Core core) {
     this.links = links;
@@ -97,33 +95,23 @@ final class RollCall {
       links.dismiss(link, 0, nowNanos);
       return false;
     }
-    learn(told, nowNanos);
+    known = known == null ? null : known.with(told);
+    unsureness.heard(told, nowNanos);
     return true;
-  }
-
-  /**
-   * Takes over the first incarnation. Nodes that stay unsure may have left the cluster before it
-   * got one, so the client gets unsure too.
-   */
-  private void learn(ToldIdentity told, long nowNanos) {
-    if (known == null || !known.mayBecome(told)) {
-      return;
-    }
-    if (unsureSinceNanos == TimerQueue.NONE
-        || nowNanos - unsureSinceNanos >= 2 * ToldIdentity.SETTLING_NANOS) {
-      unsureSinceNanos = nowNanos;
-    }
-    if (told.isSure() || nowNanos - unsureSinceNanos >= ToldIdentity.SETTLING_NANOS) {
-      known = told;
-      unsureSinceNanos = TimerQueue.NONE;
-    }
   }
 
   /** A node has described itself on a new connection. */
   void greeted(NodeLink link, ClusterDescription description, long nowNanos) {
     Held answer = new Held(link, description, ToldIdentity.of(description));
-    if (known != null && known.admits(answer.identity)) {
-      learn(answer.identity, nowNanos);
+    boolean isInDoubt =
+        known != null && known.mayBecome(answer.identity) && unsureness.lasts(nowNanos);
+    if (isInDoubt && answer.identity.incarnation() != 0) {
+      closeOpenLinks(nowNanos);
+    }
+    boolean cannotDecide = isInDoubt && !answer.identity.isSure() && !held.isEmpty();
+    if (known != null && known.admits(answer.identity) && !cannotDecide) {
+      known = known.with(answer.identity);
+      unsureness.heard(answer.identity, nowNanos);
       List<Held> others = end();
       core.welcome(link, description);
       others.forEach(other -> turnAway(other, nowNanos));
@@ -141,6 +129,15 @@ final class RollCall {
       held.add(answer);
       links.hold(link);
       decide(nowNanos);
+    }
+  }
+
+  /** The client never uses nodes with and without an incarnation together. */
+  private void closeOpenLinks(long nowNanos) {
+    for (NodeLink link : List.copyOf(links.all())) {
+      if (link.state == NodeLink.State.CONNECTED) {
+        links.dismiss(link, 0, nowNanos);
+      }
     }
   }
 

@@ -51,6 +51,11 @@ public record ToldIdentity(long high, long low, long incarnation, boolean isSure
     return hasIdOf(other) && incarnation == 0;
   }
 
+  /** What is known after a node of this cluster has told the other identity. */
+  ToldIdentity with(ToldIdentity other) {
+    return mayBecome(other) && other.isSure ? other : this;
+  }
+
   /** How a {@link WatchPosition} names this cluster, the same in all clients; never 0. */
   int digest() {
     return incarnation == 0 ? digestOfId() : (int) Mix.mix64(mixedId() ^ incarnation) | 1;

@@ -114,7 +114,7 @@ public final class LogFileScan {
 
   /** Whether that is damage, in a directory with this superblock. */
   public boolean isDamaged(Superblock superblock) {
-    return kind == Kind.DAMAGED || (kind == Kind.ZERO && superblock.has(Superblock.BLANK_LOG));
+    return kind == Kind.DAMAGED || (kind == Kind.ZERO && superblock.has(Superblock.HAS_BLANKS));
   }
 
   /** Where in the file. */

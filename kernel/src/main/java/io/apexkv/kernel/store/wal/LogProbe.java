@@ -32,8 +32,8 @@ public final class LogProbe {
   private final BatchRef last;
   private final int segmentBytes;
 
-  /** See {@link Superblock#BLANK_LOG}. */
-  private final boolean isBlank;
+  /** See {@link Superblock#HAS_BLANKS}. */
+  private final boolean hasBlanks;
 
   /** The last durable batch when the window was asked for. */
   private final BatchRef asked = new BatchRef();
@@ -47,8 +47,8 @@ public final class LogProbe {
       LogReader reader,
       BatchRef last,
       int segmentBytes,
-      boolean isBlank) {
-    this.isBlank = isBlank;
+      boolean hasBlanks) {
+    this.hasBlanks = hasBlanks;
     this.sectors = sectors;
     this.segments = segments;
     this.reader = reader;
@@ -88,7 +88,7 @@ public final class LogProbe {
   public @Nullable Break follow(FileId file, long offset, int length) {
     long segment = segments.recordedSegment(file);
     next = Chain.NONE;
-    for (int at = 0; isBlank && at < length; at += Sectors.SECTOR_BYTES) {
+    for (int at = 0; hasBlanks && at < length; at += Sectors.SECTOR_BYTES) {
       if (Sectors.isZero(window(), at)) {
         return new Break(file, offset + at);
       }

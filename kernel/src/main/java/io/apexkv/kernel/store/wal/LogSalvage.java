@@ -14,7 +14,7 @@ import java.util.List;
  * leave    if the log ends in it, the next batch begins the next segment
  * cover    snapshots cover the entries up to there; the node sees to that
  * forget   the log gives up the segment, and a superblock says so
- * renew    the file is filled with zeros (LogRenewal); the log does not enter it before
+ * renew    the file is filled with blanks (LogRenewal); the log does not enter it before
  * </pre>
  *
  * <p>The damage is repaired after the last step, so no later boot meets it. Nothing of this is

@@ -118,7 +118,7 @@ final class Recovery {
   }
 
   private void readLog(Superblock found) {
-    sectors = found.has(Superblock.BLANK_LOG) ? sectors.withoutZeros() : sectors;
+    sectors = found.has(Superblock.HAS_BLANKS) ? sectors.withoutZeros() : sectors;
     LogFiles log = found.log();
     int notedBytes = found.logNotes().segmentBytes();
     long bytes = notedBytes == 0 ? files.sizeOfSegments(log) : notedBytes;
@@ -224,10 +224,10 @@ final class Recovery {
 
   /** Zeros beside damage may be evidence, so they stay until a later boot. */
   private void settle(Superblock found, LogEnd end) {
-    if (found.has(Superblock.BLANK_LOG) || !end.isUndamaged() || !replay.lost().isEmpty()) {
+    if (found.has(Superblock.HAS_BLANKS) || !end.isUndamaged() || !replay.lost().isEmpty()) {
       settle(found, end, List.of());
     } else {
-      Superblock blank = found.with(Superblock.BLANK_LOG);
+      Superblock blank = found.with(Superblock.HAS_BLANKS);
       new ZeroScan(window, found.log().files(), zeros -> settle(blank, end, zeros)).begin();
     }
   }

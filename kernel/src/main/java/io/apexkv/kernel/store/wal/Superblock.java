@@ -131,7 +131,7 @@ public record Superblock(
   private static final int RESTORED_KEYSPACES = 2048;
 
   /** A flag: no file of the log has a sector of zeros, but by damage. A release clears it. */
-  static final int BLANK_LOG = 4096;
+  static final int HAS_BLANKS = 4096;
 
   /** A flag: the second file was there when this copy was written. */
   static final int IN_TWO_FILES = 128;
@@ -308,7 +308,7 @@ public record Superblock(
     int doubt = has(RUNS_UNSAFE) || has(IN_DOUBT) ? IN_DOUBT : 0;
     int unsafe = durability == DurabilityMode.UNSAFE ? RUNS_UNSAFE : 0;
     int kept =
-        BLANK_LOG | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
+        HAS_BLANKS | LOST_COPIES | JOINED | DAMAGED | AT_LEVEL_2 | RESTORED | RESTORED_KEYSPACES;
     Superblock known = has(RUNS_UNSAFE) ? with(endedDoubts().withoutCrash()) : this;
     return known.with(newBootCounter, doubt | unsafe | (flags & kept));
   }

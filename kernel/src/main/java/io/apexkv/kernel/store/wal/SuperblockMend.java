@@ -8,6 +8,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Makes each file of the superblock that has its size fit for the next copy. One operation is under
@@ -17,8 +18,8 @@ import java.util.List;
  *   <li>Sync. What can be read need not be durable, if the last process was killed.
  *   <li>Write the newest copy to a file that lacks it. The next copy overwrites the one before, and
  *       the file must not fall back behind that one.
- *   <li>Write blanks over damage. That comes last, because an empty slot says that nothing newer
- *       was written.
+ *   <li>Write blanks over damage, and with two files also over zeros. That comes last, because an
+ *       empty slot says that nothing newer was written.
  * </ol>
  */
 final class SuperblockMend {
@@ -62,9 +63,10 @@ final class SuperblockMend {
       steps.add(() -> writeCopy(file, newest));
     }
     for (SuperblockSlot slot : lacksNewest ? List.of(other) : List.of(own, other)) {
-      if (slot.damagedAt() >= 0) {
-        steps.add(() -> writeBlanks(file, slot.damagedAt() & -Sectors.BLOCK_BYTES));
-      }
+      LongStream.of(slot.damagedAt(), newest.has(Superblock.IN_TWO_FILES) ? slot.zerosAt() : -1)
+          .filter(at -> at >= 0)
+          .min()
+          .ifPresent(at -> steps.add(() -> writeBlanks(file, at & -Sectors.BLOCK_BYTES)));
     }
   }
 

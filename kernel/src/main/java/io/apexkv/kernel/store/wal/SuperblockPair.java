@@ -215,10 +215,14 @@ final class SuperblockPair {
     boolean isIntact = true;
     for (FileId file : filled) {
       List<DamagedRange> damages = files.of(file).damages(file);
+      SuperblockSlot older = files.of(file).slotOf(copy().sequence() + 1);
       if (!damages.isEmpty() || files.of(file).sequence() != copy().sequence()) {
         isIntact = false;
         long newestAt = Superblock.slotOffset(copy().sequence());
         report(file, damages.isEmpty() ? newestAt : damages.getFirst().offset());
+      } else if (older.mayBeErased() && copy().has(Superblock.IN_TWO_FILES)) {
+        isIntact = false;
+        report(file, older.zerosAt());
       }
       if (!files.of(file).hasItsSize()) {
         inUse.remove(file);

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
  * @param otherVersion the version of an intact copy that this program can't read, or 0
  * @param damagedAt where in the file the first sector is that is neither zero nor valid, which no
  *     crash leaves; -1 if there is none
+ * @param zerosAt where in the file the first sector of zeros is; -1 if there is none
  * @param highestSequence the highest that any valid sector states, 0 if there is none; a later copy
  *     must be above it, so that it can't complete itself with sectors of a torn one
  * @param mayHideCopy whether the damage may have destroyed a copy that was written whole
@@ -20,16 +21,17 @@ public record SuperblockSlot(
     @Nullable Superblock copy,
     int otherVersion,
     long damagedAt,
+    long zerosAt,
     long highestSequence,
     boolean mayHideCopy,
     boolean mayBeErased) {
 
   /** A slot of zeros. */
-  static final SuperblockSlot EMPTY = new SuperblockSlot(null, 0, -1, 0, false, false);
+  static final SuperblockSlot EMPTY = new SuperblockSlot(null, 0, -1, -1, 0, false, false);
 
   /** A slot that the device can't read. */
   static SuperblockSlot unreadable(int slot) {
-    return new SuperblockSlot(null, 0, (long) slot * Superblock.SLOT_BYTES, 0, true, false);
+    return new SuperblockSlot(null, 0, (long) slot * Superblock.SLOT_BYTES, -1, 0, true, false);
   }
 
   /** Reads a slot of {@link Superblock#SLOT_BYTES} bytes; the buffer's content is used up. */
@@ -39,7 +41,7 @@ public record SuperblockSlot(
     long sequence = Sectors.sequence(buffer, offset);
     long highestSequence = 0;
     long damagedAt = -1;
-    int zeroAt = Superblock.SLOT_BYTES;
+    long zerosAt = -1;
     int ofFirst = 0; // leading sectors that are of one copy, in order
     for (int at = 0; at < Superblock.SLOT_BYTES; at += Sectors.SECTOR_BYTES) {
       int sector = offset + at;
@@ -47,8 +49,8 @@ public record SuperblockSlot(
       if (kind == Sectors.Kind.INVALID && damagedAt < 0) {
         damagedAt = fileOffset + at;
       }
-      if (kind == Sectors.Kind.ZERO) {
-        zeroAt = Math.min(zeroAt, at);
+      if (kind == Sectors.Kind.ZERO && zerosAt < 0) {
+        zerosAt = fileOffset + at;
       }
       if (kind != Sectors.Kind.VALID) {
         continue;
@@ -60,7 +62,7 @@ public record SuperblockSlot(
               && Sectors.sequence(buffer, sector) == sequence;
       ofFirst += next ? 1 : 0;
     }
-    return content(buffer, offset, sequence, ofFirst, damagedAt, zeroAt, highestSequence);
+    return content(buffer, offset, sequence, ofFirst, damagedAt, zerosAt, highestSequence);
   }
 
   private static SuperblockSlot content(
@@ -69,7 +71,7 @@ public record SuperblockSlot(
       long sequence,
       int sectorCount,
       long damagedAt,
-      int zeroAt,
+      long zerosAt,
       long highestSequence) {
     int contentBytes = buffer.getInt(offset + 8);
     boolean begins =
@@ -80,11 +82,13 @@ public record SuperblockSlot(
     int copyBytes = begins ? Sectors.sectoredBytes(contentBytes) : Superblock.SLOT_BYTES;
     boolean whole = begins && copyBytes <= sectorCount * Sectors.SECTOR_BYTES;
     boolean mayHideCopy = damagedAt >= 0 && damagedAt % Superblock.SLOT_BYTES < copyBytes;
-    boolean mayBeErased = zeroAt < (begins ? copyBytes : Sectors.SECTOR_BYTES);
+    boolean mayBeErased =
+        zerosAt >= 0
+            && zerosAt % Superblock.SLOT_BYTES < (begins ? copyBytes : Sectors.SECTOR_BYTES);
     int version = buffer.getShort(offset + 4) & 0xFFFF;
     if (whole && (version < Superblock.VERSION || version > Superblock.VERSION_AT_LEVEL_2)) {
       return new SuperblockSlot(
-          null, version, damagedAt, highestSequence, mayHideCopy, mayBeErased);
+          null, version, damagedAt, zerosAt, highestSequence, mayHideCopy, mayBeErased);
     }
     Superblock copy = null;
     if (whole && contentBytes >= Superblock.HEADER_BYTES) {
@@ -93,7 +97,7 @@ public record SuperblockSlot(
     }
     boolean intact = copy != null && copy.sequence() == sequence;
     return new SuperblockSlot(
-        intact ? copy : null, 0, damagedAt, highestSequence, mayHideCopy, mayBeErased);
+        intact ? copy : null, 0, damagedAt, zerosAt, highestSequence, mayHideCopy, mayBeErased);
   }
 
   /** The sequence of the intact copy, 0 if there is none. */

@@ -583,8 +583,8 @@ public final class Wal implements LogGauge {
             disk, sectors, window, segments, replay.lost(), segmentBytes, this::unreadable);
     LogRenewal renewal = new LogRenewal(disk, sectors, logReader, segments, segmentBytes, halt);
     salvage = new LogSalvage(replay.groups(), segments, renewal, repairs, this::boundNextBatch);
-    boolean isBlank = store.current().has(Superblock.BLANK_LOG);
-    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes, isBlank);
+    boolean hasBlanks = store.current().has(Superblock.HAS_BLANKS);
+    probe = new LogProbe(sectors, segments, logReader, last, segmentBytes, hasBlanks);
     long lastNumber = replay.parked().highestNumber();
     parked =
         new ParkedFiles(

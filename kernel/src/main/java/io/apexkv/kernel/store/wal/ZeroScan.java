@@ -3,12 +3,14 @@ package io.apexkv.kernel.store.wal;
 import io.apexkv.kernel.FileId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Finds the zeros that an earlier release has left in the files of an undamaged log. No block with
  * a sector of zeros is part of a batch there, so {@linkplain Sectors#blanks blanks} may replace it.
+ * One read may be wrong, so two must agree.
  */
 final class ZeroScan {
 
@@ -32,11 +34,34 @@ final class ZeroScan {
   }
 
   private void look() {
-    for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
-      if (Sectors.isZero(window.buffer(), at)) {
-        DamagedRange.addBlock(blocks, window.file(), window.offset() + at);
-      }
+    BitSet first = zeros();
+    if (first.isEmpty()) {
+      goOn();
+    } else {
+      window.read(window.file(), window.offset(), () -> lookAgain(first));
     }
+  }
+
+  private void lookAgain(BitSet first) {
+    first.and(zeros());
+    first.stream()
+        .forEach(
+            sector ->
+                DamagedRange.addBlock(
+                    blocks, window.file(), window.offset() + (long) sector * Sectors.SECTOR_BYTES));
+    goOn();
+  }
+
+  /** By sector of the window. */
+  private BitSet zeros() {
+    BitSet zeros = new BitSet();
+    for (int at = 0; at < window.bytes(); at += Sectors.SECTOR_BYTES) {
+      zeros.set(at / Sectors.SECTOR_BYTES, Sectors.isZero(window.buffer(), at));
+    }
+    return zeros;
+  }
+
+  private void goOn() {
     int next = window.offset() + window.bytes();
     if (next < window.segmentBytes()) {
       window.read(window.file(), next, this::look);

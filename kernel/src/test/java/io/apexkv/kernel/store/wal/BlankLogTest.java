@@ -30,7 +30,7 @@ class BlankLogTest {
     end = (int) node.wal.usedBytes() - WalNode.SEGMENT_BYTES;
     ofRelease = node.disk.copyOfFiles();
     ofRelease.forEach((file, bytes) -> replaceBlanksWithZeros(bytes));
-    Superblock next = newest(node.disk).without(Superblock.BLANK_LOG).next(0);
+    Superblock next = newest(node.disk).without(Superblock.HAS_BLANKS).next(0);
     next.encode(
         ByteBuffer.wrap(ofRelease.get(Superblock.FILE)),
         (int) Superblock.slotOffset(next.sequence()));
@@ -66,7 +66,7 @@ class BlankLogTest {
       assertNull(next.haltReason, next.haltMessage);
       assertEquals(0, first.repairs.repairedCount() + next.repairs.repairedCount());
       assertTrue(next.recovered.hasEntriesOf(node.durable));
-      assertTrue(newest(disk).has(Superblock.BLANK_LOG));
+      assertTrue(newest(disk).has(Superblock.HAS_BLANKS));
       assertEquals(List.of(), WalNode.check(disk, new LogVisitor() {}).damages());
     }
   }
@@ -83,12 +83,31 @@ class BlankLogTest {
   }
 
   @Test
+  void zerosThatOnlyOneReadShowsDestroyNoBatch() {
+    ModelDisk disk = ModelDisk.holding(ofRelease);
+    WalNode first = new WalNode(disk, config);
+    first.recover();
+    int reads = 0;
+    for (first.queue.emit(disk); !disk.pending.isEmpty(); first.queue.emit(disk)) {
+      ModelDisk.Pending next = disk.pending.getFirst();
+      byte[] whole = disk.segment(1).clone();
+      boolean isOfFront = next.file().equals(WalNode.segment(1)) && next.offset() == 0;
+      boolean isWrong = isOfFront && next.kind().equals("read") && ++reads == 2;
+      Arrays.fill(disk.segment(1), 0, isWrong ? Sectors.SECTOR_BYTES : 0, (byte) 0);
+      disk.complete(0, first.queue);
+      System.arraycopy(whole, 0, disk.segment(1), 0, isWrong ? Sectors.SECTOR_BYTES : 0);
+    }
+    assertEquals(3, reads);
+    assertTrue(WalNode.boot(disk, config).recovered.hasEntriesOf(node.durable));
+  }
+
+  @Test
   void zerosStayWhileThereIsDamage() {
     ModelDisk disk = ModelDisk.holding(ofRelease);
     disk.segment(2)[end + 2 * Sectors.BLOCK_BYTES] ^= 1;
     assertNull(WalNode.boot(disk, config).haltReason);
-    assertFalse(newest(disk).has(Superblock.BLANK_LOG));
+    assertFalse(newest(disk).has(Superblock.HAS_BLANKS));
     assertNull(WalNode.boot(disk, config).haltReason);
-    assertTrue(newest(disk).has(Superblock.BLANK_LOG));
+    assertTrue(newest(disk).has(Superblock.HAS_BLANKS));
   }
 }

@@ -81,6 +81,19 @@ class SuperblockPairTest {
   }
 
   @Test
+  void aCheckMendsOlderCopiesThatAreErased() {
+    riseAndPromise();
+    int at = (int) Superblock.slotOffset(newest() + 1);
+    Superblock.FILES.forEach(file -> Arrays.fill(disk.bytes(file), at, at + 512, (byte) 0));
+    node.wal.notes().check(() -> {});
+    node.settle();
+    assertEquals(2, node.repairs.repairedCount());
+    assertHealsAtABoot(0);
+    SuperblockFile first = SuperblockFiles.read(disk.image()).first();
+    assertEquals(List.of(-1L, -1L), List.of(first.even().zerosAt(), first.odd().zerosAt()));
+  }
+
+  @Test
   void bothWritesAreUnderWayAtOnceAndBothCount() {
     riseAndPromise();
     node.wal.notes().mapCommitted(++promised, 1);

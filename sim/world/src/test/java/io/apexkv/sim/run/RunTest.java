@@ -177,7 +177,12 @@ class RunTest {
 
   @Tag("full")
   @ParameterizedTest
-  @ValueSource(strings = {"departed-node-holds-a-client", "only-survivor-has-just-joined"})
+  @ValueSource(
+      strings = {
+        "departed-node-holds-a-client",
+        "only-survivor-has-just-joined",
+        "server-leaves-while-it-is-asked"
+      })
   void theClusterServesAfterItsFoundersAreGone(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }

@@ -213,7 +213,7 @@ public final class KeyspaceFeature implements Feature, WorldObserver {
     for (UsedKeyspace keyspace : kept()) {
       List<Wish> reads =
           keyspace.history().keys().stream().map(key -> new Wish(Verb.GET, key, "")).toList();
-      ask(servers().getLast().id(), keyspace, reads);
+      ask(servers().stream().filter(ServerRow::isMember).toList().getLast().id(), keyspace, reads);
     }
   }
 
@@ -228,10 +228,11 @@ public final class KeyspaceFeature implements Feature, WorldObserver {
         .toList();
   }
 
+  /** A server that was leaving may be gone before it answers. */
   private void ask(int node, UsedKeyspace keyspace, List<Wish> wishes) {
     String error = probe.ask(node, keyspace, wishes);
     String what = "node " + node + " does not serve a keyspace, though healed: " + error;
-    scene.convergence().failIf(!error.isEmpty(), what);
+    scene.convergence().failIf(!error.isEmpty() && !world.newestMap().isGone(node), what);
   }
 
   private @Nullable Violation inequality() {
