@@ -16,6 +16,7 @@ import (
 const (
 	graceTime    = 250 * time.Millisecond // how long a new client waits for the other seeds when most of them agree
 	settlingTime = 2 * time.Second        // how long nodes may take to learn the incarnation that their cluster has just got
+	unsureTime   = 10 * time.Second       // how long an unsure answer counts: longer than the pause between two probes
 
 	// How long an address rests after a node there was turned away.
 	unclearRest  = 100 * time.Millisecond
@@ -72,7 +73,7 @@ func (u *unsureness) heard(told identity) {
 	switch {
 	case told.isSure:
 		*u = unsureness{}
-	case now.Sub(u.last) >= settlingTime:
+	case now.Sub(u.last) >= unsureTime:
 		*u = unsureness{now, now}
 	default:
 		u.last = now
@@ -80,7 +81,7 @@ func (u *unsureness) heard(told identity) {
 }
 
 func (u *unsureness) lasts() bool {
-	return u.last.Sub(u.first) >= settlingTime && time.Since(u.last) < settlingTime
+	return time.Since(u.first) >= settlingTime && time.Since(u.last) < unsureTime
 }
 
 // An era is the time that a client spends with one cluster. Another cluster may give out the same tokens and lease ids,

@@ -4,6 +4,7 @@ const { now, Timer } = require('./time');
 
 const GRACE_MILLIS = 250; // how long a new client waits for the other seeds when most of them agree
 const SETTLING_MILLIS = 2000; // how long nodes may take to learn the incarnation that their cluster has just got
+const UNSURE_MILLIS = 10_000; // how long an unsure answer counts: longer than the pause between two probes
 
 // How long an address rests after a node there was turned away.
 const UNCLEAR_REST_MILLIS = 100;
@@ -45,12 +46,12 @@ class Unsureness {
 
   /** @param {Identity} told */
   heard(told) {
-    if (now() - this.#last >= SETTLING_MILLIS) this.#first = now();
+    if (now() - this.#last >= UNSURE_MILLIS) this.#first = now();
     this.#last = told.isSure ? -Infinity : now();
   }
 
   get lasts() {
-    return this.#last - this.#first >= SETTLING_MILLIS && now() - this.#last < SETTLING_MILLIS;
+    return now() - this.#first >= SETTLING_MILLIS && now() - this.#last < UNSURE_MILLIS;
   }
 }
 

@@ -20,6 +20,9 @@ GRACE_SECONDS = 0.25
 #: How long nodes may take to learn the incarnation that their cluster has just got.
 SETTLING_SECONDS = 2.0
 
+#: How long an unsure answer counts: longer than the pause between two looks for a node that is out of reach.
+UNSURE_SECONDS = 10.0
+
 #: How long an address rests after a node there was turned away.
 UNCLEAR_REST_SECONDS, SEED_REST_SECONDS, STRANGER_SECONDS = 0.1, 1.0, 60.0
 
@@ -61,12 +64,12 @@ class _Unsureness:
         self._first = self._last = 0.0
 
     def heard(self, told: Identity, now: float) -> None:
-        if not self._is_on or now - self._last >= SETTLING_SECONDS:
+        if not self._is_on or now - self._last >= UNSURE_SECONDS:
             self._first = now
         self._last, self._is_on = now, not told.is_sure
 
     def lasts(self, now: float) -> bool:
-        return self._is_on and now - self._last < SETTLING_SECONDS <= self._last - self._first
+        return self._is_on and now - self._first >= SETTLING_SECONDS and now - self._last < UNSURE_SECONDS
 
 
 class _Greeting(NamedTuple):

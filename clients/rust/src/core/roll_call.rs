@@ -16,6 +16,8 @@ use std::time::{Duration, Instant};
 const GRACE_TIME: Duration = Duration::from_millis(250);
 /// How long nodes may take to learn the incarnation that their cluster has just got.
 const SETTLING_TIME: Duration = Duration::from_secs(2);
+/// How long an unsure answer counts: longer than the pause between two probes.
+const UNSURE_TIME: Duration = Duration::from_secs(10);
 
 // How long an address rests after a node there was turned away.
 const UNCLEAR_REST: Duration = Duration::from_millis(100);
@@ -76,11 +78,11 @@ pub struct RollCall {
 impl RollCall {
     /// Nodes that stay unsure may have left the cluster before it got its first incarnation, and will never tell that.
     fn stays_unsure(&self, now: Instant) -> bool {
-        self.unsure.map_or(false, |(first, last)| last >= first + SETTLING_TIME && now < last + SETTLING_TIME)
+        self.unsure.map_or(false, |(first, last)| now >= first + SETTLING_TIME && now < last + UNSURE_TIME)
     }
 
     fn learn(&mut self, told: Identity, now: Instant) {
-        let first = self.unsure.filter(|&(_, last)| now < last + SETTLING_TIME).map_or(now, |(first, _)| first);
+        let first = self.unsure.filter(|&(_, last)| now < last + UNSURE_TIME).map_or(now, |(first, _)| first);
         self.unsure = if told.is_sure { None } else { Some((first, now)) };
         if told.is_sure && self.known.map_or(false, |known| known.may_become(told)) {
             self.known = Some(told);

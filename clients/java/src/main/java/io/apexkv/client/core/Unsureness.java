@@ -7,12 +7,16 @@ import static io.apexkv.client.core.ToldIdentity.SETTLING_NANOS;
  * the cluster before it got its first incarnation, and will never tell that.
  */
 final class Unsureness {
+
+  /** Longer than the pause between two looks for a node that is out of reach. */
+  private static final long MEMORY_NANOS = 10_000_000_000L;
+
   private boolean isOn;
   private long firstNanos;
   private long lastNanos;
 
   void heard(ToldIdentity told, long nowNanos) {
-    if (!isOn || nowNanos - lastNanos >= SETTLING_NANOS) {
+    if (!isOn || nowNanos - lastNanos >= MEMORY_NANOS) {
       firstNanos = nowNanos;
     }
     lastNanos = nowNanos;
@@ -20,8 +24,6 @@ final class Unsureness {
   }
 
   boolean lasts(long nowNanos) {
-    return isOn
-        && lastNanos - firstNanos >= SETTLING_NANOS
-        && nowNanos - lastNanos < SETTLING_NANOS;
+    return isOn && nowNanos - firstNanos >= SETTLING_NANOS && nowNanos - lastNanos < MEMORY_NANOS;
   }
 }
