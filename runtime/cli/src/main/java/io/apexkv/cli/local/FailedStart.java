@@ -12,9 +12,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Handles a cluster that does not become healthy. Nodes that are only slow keep running. If a node
- * ended, the others keep running if they serve; if not, those that this command started are
- * stopped. The message shows the last lines of the node's log.
+ * Handles a cluster that does not become healthy. Nodes that are slow or report damage keep
+ * running. If a node ended, the others keep running if they serve; if not, those that this command
+ * started are stopped. The message shows the last lines of the node's log.
  */
 final class FailedStart {
 
@@ -47,13 +47,15 @@ final class FailedStart {
       throws IOException {
     Started died = result.died();
     if (died == null) {
-      return new UserMistake(
-          ExitCodes.FAILED,
-          "the cluster is not healthy after " + timeoutSeconds + " s: " + conditions(result),
+      String slow =
           "The nodes still run; they may only be slow. To look again: ./apex status"
               + dir.toPaste()
               + ". To see why: ./apex logs"
-              + dir.toPaste());
+              + dir.toPaste();
+      return new UserMistake(
+          ExitCodes.FAILED,
+          "the cluster is not healthy after " + timeoutSeconds + " s: " + conditions(result),
+          result.hindrance(dir).orElse(slow));
     }
     String problem =
         "node "

@@ -1,6 +1,7 @@
 package io.apexkv.cli.local;
 
 import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.NodeStarter.Started;
 import io.apexkv.cli.status.ClusterView;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -44,7 +46,13 @@ final class HealthWait {
    * @param served whether it was seen to serve, if only for a moment
    * @param died a node that was started and has ended, or null
    */
-  record Result(ClusterView view, boolean reached, boolean served, @Nullable Started died) {}
+  record Result(ClusterView view, boolean reached, boolean served, @Nullable Started died) {
+
+    /** Asks the nodes whether damage or a disk holds them up, and says so if it does. */
+    Optional<String> hindrance(DirOption dir) {
+      return view.surveyRepairs().hindrance(view, dir.toPaste());
+    }
+  }
 
   /**
    * Waits until the cluster is as {@code goal} wants it, or {@code limit} is over. If a node dies

@@ -157,11 +157,12 @@ public final class RestartCommand extends ApexCommand {
       throws IOException {
     CatchUp catchUp = new CatchUp(nodes);
     Duration limit = Duration.ofSeconds(timeoutSeconds);
-    if (!wait.await(
+    HealthWait.Result result =
+        wait.await(
             started,
             limit,
-            view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving()))
-        .reached()) {
+            view -> nodes.stream().noneMatch(view::expects) || catchUp.isDone(view.serving()));
+    if (!result.reached()) {
       throw new UserMistake(
           ExitCodes.FAILED,
           Amounts.numbered("node", nodes)
@@ -170,7 +171,9 @@ public final class RestartCommand extends ApexCommand {
               + " s. Not restarted: "
               + Amounts.numbered("node", later)
               + ".",
-          "Check 'apex status', or try again with a longer --timeout.");
+          result
+              .hindrance(dir)
+              .orElse("Check 'apex status', or try again with a longer --timeout."));
     }
   }
 

@@ -2,6 +2,8 @@ package io.apexkv.cli.status;
 
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.text.Style;
+import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagePlace;
@@ -103,6 +105,51 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
     return troubles;
   }
 
+  /**
+   * Names the groups without a leader in which too few voters are free of damage, if there are any.
+   *
+   * @param toPaste what makes a command mean this cluster
+   */
+  Optional<String> stoppage(ClusterView view, String toPaste, boolean colour) {
+    List<Long> stopped =
+        view.health().leaderless().stream().filter(group -> stops(view, group)).toList();
+    return stopped.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Style.BAD.paint("damage stops " + named(stopped), colour)
+                + ": too few nodes are up and intact; see ./apex explain"
+                + toPaste);
+  }
+
+  private boolean stops(ClusterView view, long group) {
+    List<Integer> damaged = nodesWith(damage -> damage.concerns(group));
+    List<Integer> intact =
+        view.serving().stream()
+            .map(ClusterDescription::node)
+            .filter(node -> !damaged.contains(node))
+            .toList();
+    return !damaged.isEmpty() && !view.quorums().isMajority(group, intact);
+  }
+
+  /**
+   * What {@code status} says of the troubles, for a command that has waited in vain: a sentence
+   * with an indented line for each. Empty if there are none.
+   *
+   * @param toPaste what makes a command mean this cluster
+   */
+  public Optional<String> hindrance(ClusterView view, String toPaste) {
+    List<String> lines = new ArrayList<>();
+    stoppage(view, toPaste, false).ifPresent(lines::add);
+    lines.addAll(troubles("node"));
+    return lines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "The nodes still run. To look again: ./apex status"
+                + toPaste
+                + ". They report:\n    "
+                + String.join("\n    ", lines));
+  }
+
   private static String advice(List<OpenDamage> stuck, String noun) {
     if (stuck.stream().anyMatch(damage -> damage.place().part() == DamagedPart.SUPERBLOCK)) {
       return "its disk is full. Free bytes or inodes outside the data directory";
@@ -145,7 +192,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         + (file == null || ofOnePart.size() > 1 ? "" : " (" + FileNames.of(file) + ")");
   }
 
-  static String named(List<Long> groups) {
+  private static String named(List<Long> groups) {
     return groups.size() > MOST_GROUPS
         ? Amounts.count(groups.size(), "group")
         : Amounts.numbered("group", groups);

@@ -42,7 +42,9 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
   List<String> all(KeyspaceSurvey survey, RepairSurvey repairs) {
     List<String> remarks = new ArrayList<>();
     remarks.add(verdict(view.health().with(survey).with(repairs), survey.withoutQuorum()));
-    remarks.addAll(stoppedByDamage(repairs));
+    repairs
+        .stoppage(view, local ? toPaste : " --servers HOST:PORT", screen.colour())
+        .ifPresent(remarks::add);
     remarks.addAll(repairs.troubles("node"));
     List<Integer> damaged = repairs.nodesWith(one -> one.place().part() == DamagedPart.LOG);
     remarks.addAll(durability(view, screen, damaged));
@@ -76,25 +78,6 @@ public record StatusRemarks(ClusterView view, boolean local, String toPaste, Scr
       }
     }
     return remarks;
-  }
-
-  /** The groups without a leader in which too few voters are free of damage. */
-  private List<String> stoppedByDamage(RepairSurvey repairs) {
-    List<Long> stopped = new ArrayList<>();
-    for (long group : view.health().leaderless()) {
-      List<Integer> damaged = repairs.nodesWith(damage -> damage.concerns(group));
-      List<Integer> intact = nodes(view, told -> !damaged.contains(told.node()));
-      if (!damaged.isEmpty() && !view.quorums().isMajority(group, intact)) {
-        stopped.add(group);
-      }
-    }
-    if (stopped.isEmpty()) {
-      return List.of();
-    }
-    return List.of(
-        screen.paint(Style.BAD, "damage stops " + RepairSurvey.named(stopped))
-            + ": too few nodes are up and intact; see ./apex explain"
-            + (local ? toPaste : " --servers HOST:PORT"));
   }
 
   /** How to start the nodes that are down. {@code up} would also start those that have halted. */

@@ -103,6 +103,16 @@ class RepairSurveyTest {
   }
 
   @Test
+  void aCommandThatWaitedInVainNamesTheDamageAsStatusDoes() {
+    RepairReport[] reports = {INTACT, damaged(true), damaged(true)};
+    List<String> lines = survey(reports).hindrance(cluster(0), "").orElseThrow().lines().toList();
+    assertEquals(
+        remarks(cluster(0), reports).subList(1, 4),
+        lines.stream().skip(1).map(String::strip).toList());
+    assertTrue(survey(INTACT, INTACT, INTACT).hindrance(cluster(0), "").isEmpty());
+  }
+
+  @Test
   void repairsScrubsAndLaggingPeersAreTold() {
     Scrubs scrubs = new Scrubs(1, true, 40, 100, 7_200_000);
     assertEquals(
