@@ -8,7 +8,9 @@ import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -68,23 +70,39 @@ final class KeyspacesEndpoint {
     var asked = members.stream().map(this::askSoon).toList();
     var states = asked.stream().flatMap(answer -> answer.join().stream()).toList();
 
-    ObjectNode json = node.identity();
+    Map<Integer, KeyspaceReport> reports = new TreeMap<>();
+    states.forEach(state -> reports.put(state.node(), state.report()));
+    var quorums = here.keyspaces().stream().map(one -> new KeyspaceQuorums(one, reports)).toList();
+
+    ObjectNode json = node.identity().put("health", health(quorums, new ServerClocks(reports)));
     ArrayNode keyspaces = json.putArray("keyspaces");
     keyspaces.addObject().put("name", KeyspaceSettings.DEFAULT_NAME).put("kind", "linearizable");
-    here.keyspaces().forEach(keyspace -> describe(keyspaces.addObject(), keyspace, states));
+    quorums.forEach(one -> describe(keyspaces.addObject(), one, states));
     ArrayNode nodes = json.putArray("nodes");
     states.forEach(state -> describe(nodes.addObject(), state, here));
     return json;
   }
 
-  private static void describe(ObjectNode json, Keyspace keyspace, List<NodeKeyspaces> states) {
+  /** Of the quorum keyspaces alone, in the words of {@code apex status}. */
+  private static String health(List<KeyspaceQuorums> quorums, ServerClocks clocks) {
+    if (clocks.stampsAhead().isPresent()
+        || quorums.stream().anyMatch(one -> one.partitionsWithoutQuorum() > 0)) {
+      return "unavailable";
+    }
+    return quorums.stream().allMatch(KeyspaceQuorums::isWell) ? "healthy" : "degraded";
+  }
+
+  private static void describe(
+      ObjectNode json, KeyspaceQuorums quorums, List<NodeKeyspaces> states) {
+    Keyspace keyspace = quorums.keyspace();
     KeyspaceSettings settings = keyspace.settings();
     json.put("name", settings.name())
         .put("kind", "quorum")
         .put("copies", settings.copies())
         .put("read", settings.read())
         .put("write", settings.write())
-        .put("sloppy", settings.isSloppy());
+        .put("sloppy", settings.isSloppy())
+        .put("partitionsWithoutQuorum", quorums.partitionsWithoutQuorum());
     ArrayNode nodes = json.putArray("nodes");
     for (NodeKeyspaces state : states) {
       Holding holding = state.report().holding(keyspace.id());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceSettings;
 import io.apexkv.kernel.map.MapChange;
 import io.apexkv.server.node.KeyValueClient;
@@ -172,5 +173,14 @@ class QuorumKeysTest {
     assertEquals(3, list.at("/1/write").asInt());
     assertEquals(2, list.at("/1/nodes/0/keys").asInt());
     await(() -> node.ask("GET /dashboard/state").json().at("/quorum/keyspaces").size() == 3);
+  }
+
+  @Test
+  void aKeyspaceWithoutAQuorumIsUnavailable() throws Exception {
+    await(() -> keyspaces().at("/keyspaces/1/nodes").size() == 1);
+    JsonNode told = keyspaces();
+    assertEquals("unavailable", told.get("health").asString());
+    assertEquals(Keyspace.PARTITIONS, told.at("/keyspaces/1/partitionsWithoutQuorum").asInt());
+    assertEquals(0, told.at("/keyspaces/2/partitionsWithoutQuorum").asInt(), "it is sloppy");
   }
 }

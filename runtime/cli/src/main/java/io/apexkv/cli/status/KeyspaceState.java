@@ -2,6 +2,7 @@ package io.apexkv.cli.status;
 
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.http.KeyspaceQuorums;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
@@ -25,16 +26,16 @@ import java.util.stream.Stream;
  */
 public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> reports) {
 
-  /** What a server has of it; null if that server did not answer, or does not serve it now. */
+  KeyspaceQuorums quorums() {
+    return new KeyspaceQuorums(keyspace, reports);
+  }
+
   private @Nullable Holding holding(int server) {
-    KeyspaceReport report = reports.get(server);
-    return report == null ? null : report.holding(keyspace.id());
+    return quorums().holding(server);
   }
 
   private Stream<Holding> holdings() {
-    return reports.values().stream()
-        .map(report -> report.holding(keyspace.id()))
-        .filter(Objects::nonNull);
+    return quorums().holdings();
   }
 
   /** Whether a server serves it in the epoch that the map has. */
@@ -107,7 +108,7 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
               + Amounts.numbered("server", idle)
               + " (loading, damaged, or out of memory)");
     }
-    long full = serversWithoutMemory();
+    long full = quorums().serversWithoutMemory();
     if (full > 0) {
       parts.add("no memory for their copies on " + Amounts.count(full, "server"));
     }
@@ -118,45 +119,24 @@ public record KeyspaceState(Keyspace keyspace, Map<Integer, KeyspaceReport> repo
     return String.join(", ", parts);
   }
 
-  private long serversWithoutMemory() {
-    return holdings().filter(holding -> holding.steps().lacksMemory()).count();
-  }
-
   /** Those of some servers that did not answer, or do not serve it; ascending. */
   public List<Integer> absent(Collection<Integer> servers) {
-    return servers.stream().filter(server -> holding(server) == null).distinct().sorted().toList();
-  }
-
-  /** Whether all servers that answered serve it and have room, and each key has a quorum. */
-  boolean isWell() {
-    return absent(reports.keySet()).isEmpty()
-        && serversWithoutMemory() == 0
-        && partitionsWithoutQuorum() == 0;
+    return quorums().absent(servers);
   }
 
   /** How many {@link #lacksQuorum(int) lack a quorum}. */
   public long partitionsWithoutQuorum() {
-    return IntStream.range(0, Keyspace.PARTITIONS).filter(this::lacksQuorum).count();
+    return quorums().partitionsWithoutQuorum();
   }
 
   /** Whether too few servers answer for the reads of a partition, or for its writes. */
   public boolean lacksQuorum(int partition) {
-    return answering(partition) < Math.max(keyspace.settings().read(), keyspace.settings().write());
+    return quorums().lacksQuorum(partition);
   }
 
-  /** The servers that count for a partition's quorums. In a move, the fewer of old and new. */
+  /** The servers that count for a partition's quorums. */
   public int answering(int partition) {
-    if (!keyspace.isPlaced()) {
-      return 0;
-    }
-    return keyspace.settings().isSloppy()
-        ? answering(reports.keySet())
-        : Math.min(
-            answering(keyspace.copies().get(partition)), answering(keyspace.next().get(partition)));
-  }
-
-  private int answering(Collection<Integer> servers) {
-    return servers.size() - absent(servers).size();
+    return quorums().answering(partition);
   }
 
   /** {@code 1 copy}, {@code 3 copies}. */

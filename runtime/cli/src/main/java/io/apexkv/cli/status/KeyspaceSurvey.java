@@ -2,19 +2,18 @@ package io.apexkv.cli.status;
 
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.http.ServerClocks;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.Holding;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.KeyspaceReport;
 import io.apexkv.kernel.map.Liveness;
-import io.apexkv.kernel.quorum.Stamp;
 import io.apexkv.kernel.ring.CopyMoves;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /**
  * What the servers of a cluster said about its quorum keyspaces a moment ago.
@@ -22,9 +21,6 @@ import java.util.TreeMap;
  * @param reports by server
  */
 public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceReport> reports) {
-
-  /** A smaller difference of clocks may be the delay of a message. */
-  private static final long NOTABLE_SKEW_MILLIS = 500;
 
   /** Whether no copy of a quorum keyspace moves, and none is going to. */
   public static boolean isAtRest(ClusterMap map, Liveness.Seen seen) {
@@ -40,7 +36,7 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
 
   /** Whether all servers that answered serve each keyspace, and each key has a quorum. */
   public boolean isWell() {
-    return states().stream().allMatch(KeyspaceState::isWell) && stampsAhead().isEmpty();
+    return states().stream().allMatch(state -> state.quorums().isWell()) && stampsAhead().isEmpty();
   }
 
   /** The names of the keyspaces in which some keys can't be read, or can't be written. */
@@ -62,24 +58,8 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
     return report == null ? 0 : report.holdings().stream().mapToLong(Holding::hints).sum();
   }
 
-  /** By server: the milliseconds that it is ahead of most others, or behind. Only notable ones. */
   private Map<Integer, Long> skews() {
-    Map<Integer, List<Long>> readings = new TreeMap<>();
-    for (KeyspaceReport report : reports.values()) {
-      for (KeyspaceReport.Clock clock : report.clocks()) {
-        readings.computeIfAbsent(clock.server(), _ -> new ArrayList<>()).add(clock.aheadMillis());
-      }
-    }
-    Map<Integer, Long> skews = new TreeMap<>();
-    readings.forEach((server, all) -> skews.put(server, medianNearestToZero(all)));
-    skews.values().removeIf(millis -> Math.abs(millis) < NOTABLE_SKEW_MILLIS);
-    return skews;
-  }
-
-  /** Of two readings, one may be that of the server whose clock is wrong. */
-  private static long medianNearestToZero(List<Long> readings) {
-    List<Long> sorted = readings.stream().sorted().toList();
-    return Math.clamp(0, sorted.get((sorted.size() - 1) / 2), sorted.get(sorted.size() / 2));
+    return new ServerClocks(reports).skews();
   }
 
   /**
@@ -112,18 +92,9 @@ public record KeyspaceSurvey(List<Keyspace> keyspaces, Map<Integer, KeyspaceRepo
     return remarks;
   }
 
-  /**
-   * The milliseconds by which stored stamps are ahead of new ones, if writes fail for that. A
-   * server whose clock is behind the others does not count.
-   */
+  /** See {@link ServerClocks#stampsAhead}. */
   public OptionalLong stampsAhead() {
-    Map<Integer, Long> skews = skews();
-    return reports.entrySet().stream()
-        .filter(one -> skews.getOrDefault(one.getKey(), 0L) > -Stamp.MAX_AHEAD_MILLIS)
-        .map(Map.Entry::getValue)
-        .filter(report -> report.lead().stampAhead() != 0)
-        .mapToLong(report -> Stamp.millis(report.lead().stampAhead()) - report.stampMillis())
-        .max();
+    return new ServerClocks(reports).stampsAhead();
   }
 
   /** Adds {@code keyspaces} and {@code skewedClocks}, if there are quorum keyspaces. */

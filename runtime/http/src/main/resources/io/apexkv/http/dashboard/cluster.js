@@ -26,10 +26,11 @@ const shortages = (node) => [
   node.groups?.some((group) => group.memoryFull) && "The memory is full.",
 ].filter(Boolean);
 
-function health(state, leaders) {
+export function health(state, leaders) {
   if (leaders.size === 0 || [...leaders.values()].includes(0)) return ["no leader", "bad"];
+  if (state.quorum?.health === "unavailable") return ["unavailable", "bad"];
   const isUnwell = (node) => node.state !== "serving" || shortages(node).length + troubles(state, node).length > 0;
-  if (state.nodes.some(isUnwell)) return ["degraded", "warning"];
+  if (state.nodes.some(isUnwell) || state.quorum?.health === "degraded") return ["degraded", "warning"];
   return ["healthy", "good"];
 }
 

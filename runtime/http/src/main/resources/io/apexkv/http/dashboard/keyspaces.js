@@ -14,7 +14,9 @@ function keyspaceRow(keyspace, servers) {
   const total = (field) => sum(keyspace.nodes.map((node) => node[field]));
   const oldest = Math.max(0, ...keyspace.nodes.map((node) => node.oldestTombstoneMillis));
   return row(
-    cell(keyspace.name),
+    keyspace.partitionsWithoutQuorum > 0
+      ? element("td", "bad", `${keyspace.name}: no quorum for ${count(keyspace.partitionsWithoutQuorum, "partition")}`)
+      : cell(keyspace.name),
     cell(`${keyspace.copies} / ${keyspace.read} / ${keyspace.write}${keyspace.sloppy ? ", sloppy" : ""}`),
     cell(`${keyspace.nodes.length} of ${servers}`, keyspace.nodes.length < servers),
     cell(whole(total("keys"))),
