@@ -17,6 +17,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.server.disk.CheckedText;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.node.SmallFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ final class OwnAddress {
    */
   OwnAddress(NodeSettings settings, boolean hasJoined) {
     this.settings = settings;
-    file = settings.dataDirectory().resolve("address");
+    file = settings.dataDirectory().resolve(SmallFiles.ADDRESS);
     String bind = settings.bind();
     boolean bindsAll = bind.equals("0.0.0.0") || bind.equals("::");
     String host = bind.contains(":") && !bind.startsWith("[") ? "[" + bind + "]" : bind;
@@ -90,6 +91,9 @@ final class OwnAddress {
 
   /** Works in the background until the map is right, unless nothing has changed. */
   void announce() {
+    if (CheckedText.isDamaged(file)) {
+      LOG.warn("'{}' is damaged, and is written again when the cluster has this address", file);
+    }
     if (!own.equals(before)) {
       Thread.ofPlatform().daemon().name("address").start(this::insist);
     }

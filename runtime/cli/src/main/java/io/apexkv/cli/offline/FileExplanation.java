@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.quorum.LocalItem;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.ParkedCheck;
 import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Superblock;
@@ -36,6 +37,20 @@ import java.util.function.Consumer;
  * @param isIntact whether every byte is as it was written
  */
 record FileExplanation(boolean isIntact, Facts facts) {
+
+  /** Of a file that is intact if it has none of these damages. It lists them. */
+  private static FileExplanation withDamages(List<DamagedRange> damages, Facts facts) {
+    List<Facts> rows =
+        damages.stream()
+            .map(
+                damage ->
+                    new Facts()
+                        .add("offset", damage.offset())
+                        .add("bytes", damage.bytes())
+                        .add("what", damage.what()))
+            .toList();
+    return new FileExplanation(damages.isEmpty(), facts.add("damages", rows));
+  }
 
   /**
    * Reads a file.
@@ -130,7 +145,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("logFiles", newest.log().files().stream().map(FileId::id).toList())
             .add("sequence", newest.sequence())
             .add("hardStates", hardStates);
-    return new FileExplanation(file.damages(id).isEmpty(), facts);
+    return withDamages(file.damages(id), facts);
   }
 
   private static List<Long> servers(Superblock superblock, boolean cameLater) {
@@ -143,14 +158,16 @@ record FileExplanation(boolean isIntact, Facts facts) {
   /**
    * Explains a snapshot.
    *
-   * @param isNewest whether it counts; the other one may be written over, and needs not be whole
+   * @param isNewest whether it counts; the other one may be written over, and needs not be whole,
+   *     but its sectors must be intact
    */
   private static FileExplanation snapshot(
       SnapshotScan scan, boolean isNewest, Consumer<Facts> rows) {
     SnapshotHeader header = scan.header();
+    List<DamagedRange> damages = scan.damagedSectors();
     if (header == null) {
-      return new FileExplanation(
-          true, new Facts().add("kind", "snapshot").add("state", "never finished"));
+      String state = damages.isEmpty() ? "never finished" : "damaged";
+      return withDamages(damages, new Facts().add("kind", "snapshot").add("state", state));
     }
     boolean isLocal = header.group() == Config.LOCAL_GROUP;
     String problem =
@@ -181,7 +198,8 @@ record FileExplanation(boolean isIntact, Facts facts) {
           .add("configurationIndex", configuration.index())
           .add("replicas", configuration.rows().stream().map(FileExplanation::replica).toList());
     }
-    return new FileExplanation(problem == null || !isNewest, facts);
+    boolean failsAsWhole = problem != null && isNewest && damages.isEmpty();
+    return withDamages(failsAsWhole ? List.of(scan.asDamagedWhole()) : damages, facts);
   }
 
   private static FileExplanation parked(ParkedCheck check) {
@@ -189,8 +207,8 @@ record FileExplanation(boolean isIntact, Facts facts) {
     boolean isIntact = check.damages().isEmpty();
     Facts facts = new Facts().add("kind", "parked");
     if (header == null) {
-      return new FileExplanation(
-          isIntact, facts.add("state", isIntact ? "never finished" : "damaged"));
+      return withDamages(
+          check.damages(), facts.add("state", isIntact ? "never finished" : "damaged"));
     }
     facts
         .add("group", ParkedHeader.group(header.file()))
@@ -200,7 +218,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
         .add("termBefore", header.termBefore())
         .add("entryBytes", header.bytes())
         .add("whole", isIntact);
-    return new FileExplanation(isIntact, facts);
+    return withDamages(check.damages(), facts);
   }
 
   private static Facts replica(Configuration.Row row) {

@@ -19,11 +19,13 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.migration.Migration;
 import io.apexkv.server.node.LeftNote;
+import io.apexkv.server.node.SmallFiles;
 import io.apexkv.server.node.StartRefused;
 import io.apexkv.server.offline.DirectoryCheck;
 import io.apexkv.server.offline.StoppedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -67,7 +69,7 @@ public final class VerifyCommand extends ApexCommand {
       print(check, screen);
     }
     boolean isFine =
-        check.damages().isEmpty()
+        !check.hasDamage()
             && refusal(check) == null
             && check.loss() == null
             && !check.hasHoles()
@@ -101,7 +103,11 @@ public final class VerifyCommand extends ApexCommand {
     if (damages.size() > MOST_DAMAGES) {
       screen.say("and " + (damages.size() - MOST_DAMAGES) + " more: --json");
     }
-    if (!damages.isEmpty()) {
+    for (SmallFiles.Damaged damage : check.smallDamages()) {
+      screen.say(screen.paint(Style.BAD, damage.name()));
+      Paragraph.lines("  " + damage.what() + ".", columns).forEach(screen::say);
+    }
+    if (check.hasDamage()) {
       screen.say("");
     }
     Paragraph.lines(verdict(check, screen), columns).forEach(screen::say);
@@ -136,7 +142,7 @@ public final class VerifyCommand extends ApexCommand {
           + "it would get the lost entries from its peers. If none has them, their groups stop"
           + " until 'apex refound', which may lose writes.";
     }
-    if (!check.damages().isEmpty()) {
+    if (check.hasDamage()) {
       return node
           + " would start, because it does not need these bytes; from level 2 on it also repairs"
           + " them. But the device that lost them may lose others: if that goes on, replace it.";
@@ -178,7 +184,10 @@ public final class VerifyCommand extends ApexCommand {
           .add("snapshots", check.snapshots().stream().map(VerifyCommand::facts).toList())
           .add("lostGroups", check.lostGroups().groups());
     }
-    facts.add("damages", check.damages().stream().map(VerifyCommand::facts).toList());
+    List<Facts> damages = new ArrayList<>();
+    check.damages().forEach(damage -> damages.add(facts(damage)));
+    check.smallDamages().forEach(damage -> damages.add(facts(damage)));
+    facts.add("damages", damages);
     String refusal = refusal(check);
     facts.add("wouldStart", refusal == null);
     if (refusal == null && check.loss() != null) {
@@ -199,6 +208,14 @@ public final class VerifyCommand extends ApexCommand {
         .add("file", FileNames.of(damage.file()))
         .add("offset", damage.offset())
         .add("bytes", damage.bytes())
+        .add("what", damage.what());
+  }
+
+  private static Facts facts(SmallFiles.Damaged damage) {
+    return new Facts()
+        .add("file", damage.name())
+        .add("offset", 0)
+        .add("bytes", 0)
         .add("what", damage.what());
   }
 }

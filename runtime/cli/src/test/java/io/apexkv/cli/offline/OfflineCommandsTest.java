@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.kernel.FileId;
+import io.apexkv.server.disk.CheckedText;
 import io.apexkv.server.disk.FileNames;
 import io.apexkv.server.offline.UsedDirectory;
 import java.io.IOException;
@@ -70,6 +71,56 @@ class OfflineCommandsTest {
     String damage = "\"damages\":[{\"file\":\"" + name + "\",\"offset\":0,";
     assertTrue(json.out().contains(damage), json::out);
     assertTrue(json.out().contains("\"wouldStart\":false,\"refusal\":\"log file "), json::out);
+  }
+
+  @Test
+  void inspectNamesTheDamageThatVerifyNames() throws Exception {
+    long newest = UsedDirectory.newestSnapshot(data).id();
+    String older = FileNames.of(new FileId(FileId.Kind.SNAPSHOT, newest ^ 1));
+    Path copy = temporary.resolve("flipped");
+    UsedDirectory.copy(data, copy);
+    for (String name : List.of(SUPERBLOCK, snapshot, older)) {
+      Path file = copy.resolve(name);
+      for (int offset : new int[] {0, name.equals(SUPERBLOCK) ? 65_536 : 8192}) {
+        flip(file, offset + 20);
+        apex("verify", copy.toString())
+            .ended(ExitCodes.FAILED)
+            .printed(name + ", offset " + offset);
+        apex("inspect", file.toString()).ended(ExitCodes.FAILED).printed("bytes are damaged");
+        apex("inspect", "--json", file.toString()).printed("\"damages\":[{\"offset\":" + offset);
+        flip(file, offset + 20);
+      }
+    }
+  }
+
+  private static void flip(Path path, long offset) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(offset);
+      int before = file.read();
+      file.seek(offset);
+      file.write(before ^ 1);
+    }
+  }
+
+  @Test
+  void verifyNamesDamageOfTheSmallFiles() throws Exception {
+    Path copy = temporary.resolve("small");
+    UsedDirectory.copy(data, copy);
+    CheckedText.write(copy.resolve("address"), "host:7001\n");
+    CheckedText.write(copy.resolve("servers.copy"), "host:7001:1\n");
+    Files.writeString(copy.resolve("servers"), "host:7001:1\n");
+    for (String name : List.of("address", "servers", "servers.copy")) {
+      flip(copy.resolve(name), 3);
+      apex("verify", copy.toString()).ended(ExitCodes.FAILED).printed(name + "\n", "would start");
+      apex("verify", "--json", copy.toString()).printed("\"damages\":[{\"file\":\"" + name + "\"");
+      flip(copy.resolve(name), 3);
+    }
+    Files.writeString(copy.resolve("address"), ""); // as after a crash
+    apex("verify", copy.toString()).ended(ExitCodes.OK);
+
+    Files.writeString(copy.resolve("servers"), "nonsense\n");
+    flip(copy.resolve("servers.copy"), 3);
+    apex("verify", copy.toString()).ended(ExitCodes.FAILED).printed("would not start");
   }
 
   @Test

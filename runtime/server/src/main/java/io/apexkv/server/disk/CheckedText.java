@@ -26,6 +26,11 @@ public final class CheckedText {
     }
   }
 
+  /** Whether it has bytes that do not verify. A crash or a full disk may leave it empty. */
+  public static boolean isDamaged(Path file) {
+    return file.toFile().length() > 0 && read(file).isEmpty();
+  }
+
   /** Replaces the file with whole lines of text. After a crash it may be damaged. */
   public static void write(Path file, String text) throws IOException {
     Files.writeString(file, text + lastLine(text), ISO_8859_1);

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 final class JoinedServers {
 
   static final String FILE_NAME = "servers";
+  static final String COPY = "servers.copy";
 
-  private static final String COPY = "servers.copy";
   private static final Logger LOG = LoggerFactory.getLogger(JoinedServers.class);
 
   private JoinedServers() {}
@@ -59,6 +59,13 @@ final class JoinedServers {
     } catch (IOException failed) {
       LOG.warn("'{}' has no second copy until the next start: {}", file, failed.toString());
     }
+  }
+
+  /** Whether the copy is intact, and the file is missing or says something else. */
+  static boolean differsFromCopy(Path directory) {
+    return CheckedText.read(directory.resolve(COPY))
+        .filter(text -> !holds(directory.resolve(FILE_NAME), text))
+        .isPresent();
   }
 
   private static boolean holds(Path file, String text) {

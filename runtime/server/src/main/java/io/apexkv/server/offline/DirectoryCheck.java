@@ -9,10 +9,12 @@ import io.apexkv.kernel.store.wal.Life;
 import io.apexkv.kernel.store.wal.LogCheck;
 import io.apexkv.kernel.store.wal.LogVisitor;
 import io.apexkv.kernel.store.wal.ParkedCheck;
-import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.store.wal.SuperblockFiles;
+import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.OtherDiskFormat;
+import io.apexkv.server.node.SmallFiles;
+import io.apexkv.server.node.StartRefused;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +29,6 @@ import java.util.TreeMap;
  */
 public final class DirectoryCheck {
 
-  private static final int WINDOW_BYTES = 1 << 20;
-
   private final StoppedFiles files;
   private final List<DamagedRange> damages = new ArrayList<>();
   private final List<SnapshotHeader> snapshots = new ArrayList<>();
@@ -36,6 +36,7 @@ public final class DirectoryCheck {
   /** By group: the highest {@link Life} on the disk. */
   private final Map<Long, Long> lives = new TreeMap<>();
 
+  private final List<SmallFiles.Damaged> smallDamages;
   private final LostGroups lostGroups = new LostGroups();
 
   private @Nullable Superblock superblock;
@@ -47,6 +48,7 @@ public final class DirectoryCheck {
 
   private DirectoryCheck(StoppedFiles files) {
     this.files = files;
+    smallDamages = SmallFiles.damages(files.directory());
   }
 
   /** Checks a directory. */
@@ -64,6 +66,16 @@ public final class DirectoryCheck {
   /** Every range of bytes that is damaged. */
   public List<DamagedRange> damages() {
     return damages;
+  }
+
+  /** The damaged text files beside the data files. */
+  public List<SmallFiles.Damaged> smallDamages() {
+    return smallDamages;
+  }
+
+  /** Whether any file is damaged. */
+  public boolean hasDamage() {
+    return !damages.isEmpty() || !smallDamages.isEmpty();
   }
 
   /** Intact batches of the log. */
@@ -107,6 +119,10 @@ public final class DirectoryCheck {
     Superblock newest = found.newest();
     superblock = newest;
     if (newest == null) {
+      // Without a copy, nothing says whether a missing second file is lost.
+      if (found.otherVersion() == 0 && found.second().bytes() >= 0) {
+        damages.addAll(found.second().damages(Superblock.SECOND_FILE));
+      }
       refusal =
           found.otherVersion() == 0
               ? found.problem() + ". " + Damage.ADVICE
@@ -122,6 +138,11 @@ public final class DirectoryCheck {
     refusal = atBoot.refusal() == null ? refusal : atBoot.refusal();
     loss = atBoot.loss();
     hasHoles = atBoot.hasHoles();
+    try {
+      JoinFiles.servers(files.directory());
+    } catch (StartRefused unreadable) {
+      refusal = unreadable.getMessage();
+    }
   }
 
   private void checkLog(Superblock newest) {
@@ -156,8 +177,8 @@ public final class DirectoryCheck {
     Map<Long, SnapshotScan> newestOfGroups = new TreeMap<>();
     for (FileId file : files.sizes().keySet()) {
       if (file.kind() == FileId.Kind.SNAPSHOT) {
-        checkSectors(newest, file);
         SnapshotScan scan = new SnapshotScan(files, newest, file);
+        damages.addAll(scan.damagedSectors());
         SnapshotHeader header = scan.header();
         if (header != null && !isDropped(header.group())) {
           newestOfGroups.merge(
@@ -175,21 +196,6 @@ public final class DirectoryCheck {
     return Life.isDropped(lives.getOrDefault(group, Life.FIRST));
   }
 
-  private void checkSectors(Superblock newest, FileId file) {
-    Sectors sectors = Sectors.ofLog(newest.cluster(), newest.node());
-    ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);
-    long fileBytes = files.bytes(file) & -Sectors.BLOCK_BYTES;
-    for (long from = 0; from < fileBytes; from += WINDOW_BYTES) {
-      int bytes = (int) Math.min(WINDOW_BYTES, fileBytes - from);
-      files.read(file, from, window, 0, bytes);
-      for (int at = 0; at < bytes; at += Sectors.SECTOR_BYTES) {
-        if (sectors.classify(file, from + at, window, at) == Sectors.Kind.INVALID) {
-          DamagedRange.add(damages, file, from + at, Sectors.SECTOR_BYTES);
-        }
-      }
-    }
-  }
-
   /** Only the newest snapshot must be whole: a crash may leave the other one half written over. */
   private void checkContent(Superblock newest, SnapshotScan scan) {
     String problem = scan.read((buffer, offset, length) -> {});
@@ -202,8 +208,7 @@ public final class DirectoryCheck {
         lostGroups.damaged(file.id() >>> 8, problem, new SnapshotScan(files, newest, older));
       }
       if (damages.stream().noneMatch(range -> range.file().equals(file))) {
-        String what = "The snapshot is not what its header says";
-        damages.add(new DamagedRange(file, 0, files.bytes(file), what));
+        damages.add(scan.asDamagedWhole());
       }
     }
     snapshots.add(Objects.requireNonNull(scan.header(), "only files with a header are read"));

@@ -8,14 +8,19 @@ import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotReader;
 import io.apexkv.kernel.store.wal.Damage;
+import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.server.node.Node;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A file of snapshots of a stopped node, with the reader of the kernel. */
 public final class SnapshotScan {
+
+  private static final int WINDOW_BYTES = 1 << 20;
 
   private final StoppedFiles files;
   private final FileId file;
@@ -63,6 +68,28 @@ public final class SnapshotScan {
    */
   boolean isOfLaterProgram() {
     return isOfLaterProgram;
+  }
+
+  /** Checks each sector of the file, also beyond its snapshot. No crash leaves such damage. */
+  public List<DamagedRange> damagedSectors() {
+    List<DamagedRange> damages = new ArrayList<>();
+    ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES);
+    long fileBytes = files.bytes(file) & -Sectors.BLOCK_BYTES;
+    for (long from = 0; from < fileBytes; from += WINDOW_BYTES) {
+      int bytes = (int) Math.min(WINDOW_BYTES, fileBytes - from);
+      files.read(file, from, window, 0, bytes);
+      for (int at = 0; at < bytes; at += Sectors.SECTOR_BYTES) {
+        if (sectors.classify(file, from + at, window, at) == Sectors.Kind.INVALID) {
+          DamagedRange.add(damages, file, from + at, Sectors.SECTOR_BYTES);
+        }
+      }
+    }
+    return damages;
+  }
+
+  /** The damage of a snapshot that must be whole and is not, although no sector is damaged. */
+  public DamagedRange asDamagedWhole() {
+    return new DamagedRange(file, 0, files.bytes(file), "The snapshot is not what its header says");
   }
 
   /**

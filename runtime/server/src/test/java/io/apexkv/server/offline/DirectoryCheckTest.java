@@ -166,6 +166,18 @@ class DirectoryCheckTest {
   }
 
   @Test
+  void bothFilesAreNamedIfTheSuperblockHasNoIntactCopy() throws Exception {
+    UsedDirectory.raiseLevel(directory);
+    for (FileId file : Superblock.FILES) {
+      flip(file, 40);
+      flip(file, Superblock.SLOT_BYTES + 40);
+    }
+    assertEquals(
+        List.of(Superblock.FILE, Superblock.FILE, Superblock.SECOND_FILE, Superblock.SECOND_FILE),
+        check().damages().stream().map(DamagedRange::file).toList());
+  }
+
+  @Test
   void aLostFileIsNamed() throws Exception {
     FileId end = UsedDirectory.endOfLog(directory);
     Files.delete(directory.resolve(FileNames.of(end)));
