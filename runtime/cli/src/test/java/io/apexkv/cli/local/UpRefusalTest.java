@@ -41,7 +41,7 @@ class UpRefusalTest {
           Map.entry(List.of("--memory", "lots"), "is not a size"),
           Map.entry(List.of("--log-budget", "1m"), "at least two segments"),
           Map.entry(List.of("--segment-bytes", "5"), "a multiple of 4096"),
-          Map.entry(List.of("--segment-bytes", "8k"), "invalid settings"),
+          Map.entry(List.of("--segment-bytes", "1m"), "--segment-bytes is too small"),
           Map.entry(List.of("--tail-bytes", "0"), "do not work together"),
           Map.entry(List.of("--election-timeout", "0"), "expected 1 to"),
           Map.entry(List.of("--log-level", "loud"), "expected one of"),

@@ -271,6 +271,14 @@ public final class Node {
               + "m.",
           "Give it that or more: --memory " + (leastBytes >> 20) + "m.");
     }
+    int leastSegmentBytes = Config.largestBatchBytes(settings.limits(), groups);
+    if (settings.limits().walSegmentBytes() < leastSegmentBytes) {
+      throw new StartRefused(
+          "--segment-bytes is too small: a file of the log must hold the largest batch, of "
+              + (leastSegmentBytes >> 10)
+              + "k.",
+          "Give it that or more. The default is 64m.");
+    }
     try {
       DirectMemory memory = new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes);
       Config config =
