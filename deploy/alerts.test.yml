@@ -59,15 +59,17 @@ tests:
           - exp_labels: {severity: critical, instance: a, part: log}
             exp_annotations: {summary: "a needs help to repair its log. See 'apex explain'."}
 
-  - name: damage counts across a restart
+  - name: damage counts once for each occasion, also across a restart
     interval: 1m
     input_series:
-      - {series: 'apexkv_damages_found_total{instance="a"}', values: 0x10 1x10 0x10 2x10}
-      - {series: 'apexkv_damages_found_total{instance="b"}', values: 0x10 1x32}
+      - {series: 'apexkv_damages_found_total{instance="a"}', values: 0x10 2x9 stale _x14 1x14 2x20}
+      - {series: 'apexkv_damages_found_total{instance="one jump"}', values: 0x10 5x60}
+      - {series: 'apexkv_damages_found_total{instance="one burst"}', values: 0x8 1 2 3 4 5x58}
+      - {series: 'apexkv_damages_found_total{instance="twice"}', values: 0x10 5x19 0x19 5x20}
     alert_rule_test:
-      - {alertname: ApexKVDiskFailing, eval_time: 30m}
+      - {alertname: ApexKVDiskFailing, eval_time: 50m}
       - alertname: ApexKVDiskFailing
-        eval_time: 40m
+        eval_time: 70m
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "a finds damage again and again. Replace its disk."}

@@ -30,8 +30,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} needs help to repair its {{ $labels.part }}. See 'apex explain'."
 
+      # One fault can count several times, so this counts the 10-minute windows of a day that end
+      # with a new count. A restart begins at 0; last_over_time bridges the time that a node is down.
       - alert: ApexKVDiskFailing
-        expr: increase(apexkv_damages_found_total[1d]) >= 3
+        expr: |
+          count_over_time((
+            (last_over_time(apexkv_damages_found_total[1d]) > 0)
+              != last_over_time(apexkv_damages_found_total[1d] offset 10m)
+          )[1d:10m]) >= 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} finds damage again and again. Replace its disk."
