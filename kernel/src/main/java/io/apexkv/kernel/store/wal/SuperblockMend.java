@@ -8,7 +8,6 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /**
  * Makes each file of the superblock that has its size fit for the next copy. One operation is under
@@ -63,10 +62,12 @@ final class SuperblockMend {
       steps.add(() -> writeCopy(file, newest));
     }
     for (SuperblockSlot slot : lacksNewest ? List.of(other) : List.of(own, other)) {
-      LongStream.of(slot.damagedAt(), newest.has(Superblock.IN_TWO_FILES) ? slot.zerosAt() : -1)
-          .filter(at -> at >= 0)
-          .min()
-          .ifPresent(at -> steps.add(() -> writeBlanks(file, at & -Sectors.BLOCK_BYTES)));
+      long zerosAt = newest.has(Superblock.IN_TWO_FILES) ? slot.zerosAt() : -1;
+      boolean areZerosFirst = zerosAt >= 0 && (slot.damagedAt() < 0 || zerosAt < slot.damagedAt());
+      long at = areZerosFirst ? zerosAt : slot.damagedAt();
+      if (at >= 0) {
+        steps.add(() -> writeBlanks(file, at & -Sectors.BLOCK_BYTES));
+      }
     }
   }
 

@@ -44,11 +44,10 @@ final class ZeroScan {
 
   private void lookAgain(BitSet first) {
     first.and(zeros());
-    first.stream()
-        .forEach(
-            sector ->
-                DamagedRange.addBlock(
-                    blocks, window.file(), window.offset() + (long) sector * Sectors.SECTOR_BYTES));
+    for (int sector = first.nextSetBit(0); sector >= 0; sector = first.nextSetBit(sector + 1)) {
+      long offset = window.offset() + (long) sector * Sectors.SECTOR_BYTES;
+      DamagedRange.addBlock(blocks, window.file(), offset);
+    }
     goOn();
   }
 
