@@ -12,7 +12,7 @@ import java.util.List;
  */
 public final class StrictlySerializable extends Oracle {
 
-  private static final int MOST_POSITIONS = 200_000;
+  private static final int MOST_POSITIONS = 1_000_000;
 
   private final int mostPositions;
 
