@@ -22,7 +22,7 @@ public final class NewSessions {
       "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
           + " delete keys, close sessions, or give the nodes more --memory";
 
-  /** At most one part in so many of a group's sessions need no promise of memory. */
+  /** One part in so many of a group's sessions need no promise of memory, and at least one. */
   private static final int FIRST_PARTS = 16;
 
   /** And those of all groups together take one part in so many of the reserve. */
@@ -93,7 +93,7 @@ public final class NewSessions {
    */
   private boolean isFirst() {
     long inReserve = firstSessionsBytes / config.groups() / SessionTable.NEW_SESSION_BYTES;
-    int most = config.limits().sessions() / FIRST_PARTS;
+    int most = Math.max(1, config.limits().sessions() / FIRST_PARTS);
     return sessions.size() + opening < Math.min(most, inReserve);
   }
 

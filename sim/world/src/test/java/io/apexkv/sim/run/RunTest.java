@@ -212,9 +212,10 @@ class RunTest {
   }
 
   @Tag("full")
-  @Test
-  void aNewSessionReplacesAnIdleOneInAFullMemory() {
-    assertNull(run(SavedPlans.read("all-sessions-and-full-memory")).failure());
+  @ParameterizedTest
+  @ValueSource(strings = {"all-sessions-and-full-memory", "few-sessions-and-full-memory"})
+  void aFullMemoryHasRoomForANewSession(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
   }
 
   @Tag("full")
