@@ -68,7 +68,7 @@ final class Refounding {
   }
 
   private boolean isFounder(int id) {
-    return id <= world.size() - world.plan().cluster().spares();
+    return id <= world.plan().cluster().founders();
   }
 
   void begin() {
