@@ -19,7 +19,7 @@ class DurabilityEndToEndTest extends LocalClusterFixture {
     upSmall("unsafe").said(warning);
     apex("status").said(warning);
     apex("status", "--json").said("\"durability\":\"unsafe\"");
-    apex("logs", "1").said(warning);
+    apex("logs", "1", "-n", "1000").said(warning);
 
     apex("kill", "all");
     apex("restart", "1", "--timeout", "1"); // no leader comes

@@ -201,7 +201,8 @@ class HttpEndToEndTest {
     try {
       String again = apex("up", "--admin=false");
       assertTrue(again.contains("not on node " + leader), again);
-      assertTrue(apex("logs", "" + leader).contains("no HTTP: port " + httpPort(leader)));
+      String logged = apex("logs", "" + leader, "-n", "1000");
+      assertTrue(logged.contains("no HTTP: port " + httpPort(leader)), logged);
       assertFalse(
           NodeOptions.of(LocalCluster.read(new ClusterFiles(directory)).nodeOptions())
               .http()
