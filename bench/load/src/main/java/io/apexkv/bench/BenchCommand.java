@@ -64,6 +64,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex bench put-32 get-32 --resp",
       "  ./apex bench put-32 --rate 50000",
       "  ./apex bench put-32 --keys 1000000 --scan --no-floors",
+      "  ./apex bench put-32 --scrub --repair --no-floors",
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
       "  ./apex bench compare",
@@ -134,12 +135,7 @@ public final class BenchCommand extends ApexCommand {
               + " write. With --servers you can check again after a crash: 'apex bench verify'.")
   private boolean verify;
 
-  @Option(
-      names = "--scan",
-      description =
-          "Measure each load a second time, while a Java client scans all keys with their values"
-              + " again and again. Tell how much that raises p99.")
-  private boolean scan;
+  @Mixin private BesideOptions besides;
 
   @Option(
       names = "--servers",
@@ -180,9 +176,9 @@ public final class BenchCommand extends ApexCommand {
 
   private final Supplier<Machine> machineNow;
 
-  // What --scan found:
-  private final List<String> scanWords = new ArrayList<>();
-  private boolean scanFailed;
+  // What the loads beside other work found:
+  private final List<String> besideWords = new ArrayList<>();
+  private boolean besideFailed;
 
   /** For this machine. */
   public BenchCommand() {
@@ -202,7 +198,7 @@ public final class BenchCommand extends ApexCommand {
       throw new UserMistake(
           "--transactions does not go with --resp, --ordered or --verify.", "Leave them out.");
     }
-    if (quorum && (resp || transactions || sessions || ordered || verify || scan)) {
+    if (quorum && (resp || transactions || sessions || ordered || verify || besides.scans())) {
       throw new UserMistake(
           "--quorum does not go with --resp, --transactions, --sessions, --ordered, --verify or"
               + " --scan.",
@@ -216,6 +212,7 @@ public final class BenchCommand extends ApexCommand {
     if (verify) {
       loads.values().forEach(BenchCommand::checkVerified);
     }
+    besides.check(servers);
     int ownNodes = ownNodes();
     servers.forEach(ServerAddress::resolve);
     report.check(spec);
@@ -242,8 +239,8 @@ public final class BenchCommand extends ApexCommand {
       }
     }
     report.print(screen, machine, results);
-    scanWords.forEach(screen.err()::println);
-    boolean good = isClean(results) && !scanFailed;
+    besideWords.forEach(screen.err()::println);
+    boolean good = isClean(results) && !besideFailed;
     if (calibration != null) {
       good = calibration.write(ratios, good, machine, screen.err());
     } else if (expected != null) {
@@ -340,12 +337,12 @@ public final class BenchCommand extends ApexCommand {
       String name = load.getKey() + protocol().suffix;
       results.add(
           noFloors ? run.run(name, load.getValue()) : run.runWithFloors(name, load.getValue()));
-      if (scan) {
-        BenchRun.Scanned scanned = run.runBesideScan(name + " + scan", load.getValue());
-        scanWords.add(
-            scanned.scan().words(results.getLast().measured(), scanned.result().measured()));
-        scanFailed |= scanned.scan().trouble() != null;
-        results.add(scanned.result());
+      BenchResult alone = results.getLast();
+      for (Supplier<Beside.Work> work : besides.works(run, load.getValue())) {
+        BenchRun.Disturbed again = run.runBeside(name, load.getValue(), work.get());
+        besideWords.add(again.beside().words(alone.measured(), again.result().measured()));
+        besideFailed |= again.beside().trouble() != null;
+        results.add(again.result());
       }
     }
     return results;

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -182,6 +183,10 @@ final class BenchRun implements AutoCloseable {
     return servers;
   }
 
+  ScratchCluster ownCluster() {
+    return Objects.requireNonNull(own, "this run has started its cluster");
+  }
+
   /** Writes the keys of a load, unless they are written. */
   void prepare(Load load) throws IOException {
     target().require(load);
@@ -201,20 +206,20 @@ final class BenchRun implements AutoCloseable {
     return new BenchResult(NAME, measured, null, readBack(load));
   }
 
-  /** A load that was measured beside a scan of all its keys. */
-  record Scanned(BenchResult result, ScanBeside.Report scan) {}
+  /** A load that was measured beside other work. */
+  record Disturbed(BenchResult result, Beside.Report beside) {}
 
-  /** Measures a load that has just run once more, while a client scans its keys. */
-  Scanned runBesideScan(String name, Load load) throws IOException {
-    ScanBeside scan = ScanBeside.start(servers, load.keys());
+  /** Measures a load that has just run once more, while some work is repeated. */
+  Disturbed runBeside(String name, Load load, Beside.Work work) throws IOException {
+    Beside beside = Beside.start(work);
     BenchResult result;
-    ScanBeside.Report report;
+    Beside.Report report;
     try {
-      result = run(name, load);
+      result = run(name + " + " + work.name(), load);
     } finally {
-      report = scan.stop();
+      report = beside.stop();
     }
-    return new Scanned(result, report);
+    return new Disturbed(result, report);
   }
 
   private @Nullable ReadBack readBack(Load load) throws IOException {

@@ -66,6 +66,22 @@ class BenchCommandTest {
   }
 
   @Test
+  void aLoadIsMeasuredBesideScrubsAndRepairs() {
+    String line = "put-1 --nodes 1 --keys 900 --seconds 1 --warm-up 1 --scrub --repair --no-floors";
+    bench(line.split(" ", -1))
+        .ended(0)
+        .printed("put-1 + scrub")
+        .printed("put-1 + repair")
+        .complained("put-1: beside scrubs that read ")
+        .complained("put-1: beside scrubs and ");
+  }
+
+  @Test
+  void aRunningClusterIsNeverDamaged() {
+    bench("--repair", "--servers", "127.0.0.1:1").ended(64).complained("Leave out --servers.");
+  }
+
+  @Test
   void writesCanBeTransactions() {
     String line = "--depth 4 --nodes 1 --keys 50 --seconds 1 --warm-up 0 --no-floors";
     bench((line + " --transactions --sessions").split(" ", -1)).ended(0).printed("custom txn");

@@ -75,6 +75,11 @@ public final class ScratchCluster implements AutoCloseable {
     return cluster().pid(node);
   }
 
+  /** The data directory of a node. */
+  public Path data(int node) {
+    return cluster().data(node);
+  }
+
   /** The directory, on the file system of the nodes' data. */
   public Path directory() {
     return root;

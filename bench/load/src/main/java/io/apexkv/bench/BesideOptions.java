@@ -1,0 +1,58 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.cli.command.UserMistake;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine.Option;
+
+/** The options of {@code apex bench} that measure each load once more, beside other work. */
+final class BesideOptions {
+
+  @Option(
+      names = "--scan",
+      description =
+          "Measure each load a second time, while a Java client scans all keys with their values"
+              + " again and again. Tell how much that raises p99.")
+  private boolean scan;
+
+  @Option(
+      names = "--scrub",
+      description = "The same while one node after the other scrubs its files without pauses.")
+  private boolean scrub;
+
+  @Option(
+      names = "--repair",
+      description =
+          "The same as --scrub, but erase a block of the node's log before, which it must repair."
+              + " Not with --servers.")
+  private boolean repair;
+
+  boolean scans() {
+    return scan;
+  }
+
+  void check(List<String> servers) {
+    if (repair && !servers.isEmpty()) {
+      throw new UserMistake(
+          "--repair damages files, so it needs a cluster that this command starts.",
+          "Leave out --servers.");
+    }
+  }
+
+  /** What was chosen. Each is made when its turn comes. */
+  List<Supplier<Beside.Work>> works(BenchRun run, Load load) {
+    List<Supplier<Beside.Work>> works = new ArrayList<>();
+    if (scan) {
+      works.add(() -> new ScanBeside(run.servers(), load.keys()));
+    }
+    if (scrub) {
+      works.add(() -> new ScrubBeside(run.servers()));
+    }
+    if (repair) {
+      works.add(() -> new RepairBeside(run.ownCluster()));
+    }
+    return works;
+  }
+}
