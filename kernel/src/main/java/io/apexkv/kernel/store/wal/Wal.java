@@ -186,7 +186,8 @@ public final class Wal implements LogGauge {
     wipe.time(nowNanos);
     if (segments != null) {
       segments.time(nowNanos);
-      if ((isFull() || (isLimitNew && serving && !isHeld())) && !underWay) {
+      // Before it serves, the groups do not know yet what their snapshots cover.
+      if (serving && !underWay && (isFull() || (isLimitNew && !isHeld()))) {
         isLimitNew = false;
         front().update(last); // it keeps less now, and so may have a spare file
       }

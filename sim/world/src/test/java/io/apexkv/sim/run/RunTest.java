@@ -220,6 +220,12 @@ class RunTest {
 
   @Tag("full")
   @Test
+  void aFullLogForgetsNothingWhileItsNodeBoots() {
+    assertNull(run(SavedPlans.read("boot-with-a-full-log")).failure());
+  }
+
+  @Tag("full")
+  @Test
   void aNodeWithFullMemorySurvivesTheRiseOfTheLevel() {
     assertNull(run(SavedPlans.read("upgrade-with-full-memory")).failure());
   }
