@@ -112,6 +112,9 @@ public final class AlterationFeature implements Feature, WorldObserver {
 
   @Override
   public void settle() {
+    if (!Needs.LEVEL_2.test(scene.plan())) {
+      return; // replicas do not compare below it
+    }
     if (scene.plan().core() != scene.plan().cluster().everyNode()) {
       return; // the others might lack a majority
     }
@@ -172,7 +175,10 @@ public final class AlterationFeature implements Feature, WorldObserver {
     object(healed.altered(node, altered));
   }
 
-  /** The leader first; none unless all replicas vote, and have applied the leader's whole log. */
+  /**
+   * The leader first; none unless all replicas vote, have applied the leader's whole log, and are
+   * connected. One that hears only the altered replica can't tell who is right, and reports that.
+   */
   private List<SimNode> calmVoters(int group) {
     ReplicaView leader =
         scene.core(group).stream().filter(ReplicaView::leads).findFirst().orElse(null);
@@ -186,6 +192,7 @@ public final class AlterationFeature implements Feature, WorldObserver {
       if (!row.votes()
           || subject == null
           || subject.bootId() == 0
+          || !voters.stream().allMatch(voter -> world.areConnected(voter.id(), node.id()))
           || node.saysDiskIsFull() // it would lag at the next entry
           || subject.replica(group).isStateLost()
           || subject.replica(group).appliedIndex() != leader.lastIndex()) {
