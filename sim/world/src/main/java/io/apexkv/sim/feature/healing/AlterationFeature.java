@@ -5,6 +5,7 @@ import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
@@ -112,7 +113,7 @@ public final class AlterationFeature implements Feature, WorldObserver {
 
   @Override
   public void settle() {
-    if (!Needs.LEVEL_2.test(scene.plan())) {
+    if (world.newestMap().level() < ClusterLevel.TWO) {
       return; // replicas do not compare below it
     }
     if (scene.plan().core() != scene.plan().cluster().everyNode()) {
