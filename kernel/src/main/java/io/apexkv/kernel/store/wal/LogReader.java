@@ -241,15 +241,22 @@ final class LogReader implements ParkedReader.Owner {
   private void readWindow(int fileOffset, int wantedBytes) {
     long segment = LogIndex.segmentOf(markPosition);
     offset = lost.skip(segment, fileOffset);
-    // Until the log is cut, a file may be short.
-    int fileEnd = (int) Math.min(disk.space().bytes(file) & -Sectors.BLOCK_BYTES, segmentBytes);
-    int end = lost.next(segment, offset, fileEnd);
-    bytes = Math.min(Math.min(wantedBytes, window.capacity()), end - offset);
+    bytes = Math.min(Math.min(wantedBytes, window.capacity()), readableBytes(offset));
     gathered = 0;
     gatheredBytes = 0;
     full = false;
     lastWhenAsked = group(waiting.element()).index.lastIndex();
-    disk.read(file, offset, window, 0, bytes, windowRead);
+    if (bytes > 0) {
+      disk.read(file, offset, window, 0, bytes, windowRead);
+    } else {
+      failed(waiting.element(), offset);
+    }
+  }
+
+  /** Up to the next lost batch, or to the end of the file, which damage may have cut short. */
+  private int readableBytes(int fileOffset) {
+    int fileEnd = (int) Math.min(disk.space().bytes(file) & -Sectors.BLOCK_BYTES, segmentBytes);
+    return lost.next(LogIndex.segmentOf(markPosition), fileOffset, fileEnd) - fileOffset;
   }
 
   private void windowRead(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
@@ -292,7 +299,7 @@ final class LogReader implements ParkedReader.Owner {
         finish(request);
         return;
       }
-      boolean fits = reader.bytes() <= Math.min(window.capacity(), segmentBytes - offset - at);
+      boolean fits = reader.bytes() <= Math.min(window.capacity(), readableBytes(offset + at));
       if (outcome == BatchReader.Outcome.SHORT && fits) {
         readWindow(offset + at, Math.max(WINDOW_BYTES, reader.bytes()));
         return;

@@ -160,6 +160,7 @@ class RunTest {
         "scrub-of-a-held-log",
         "only-voter-with-a-full-log",
         "zeros-before-a-lost-batch",
+        "read-behind-a-short-file",
         "alteration-beside-a-full-disk",
         "alteration-while-a-link-is-down",
         "snapshot-over-dropped-entries",
