@@ -146,6 +146,12 @@ final class DiskKeeper implements FileRoom {
     return space.bytes(FileId.Kind.WAL);
   }
 
+  /** Without the room of a superblock file that is being replaced; negative if that lacks. */
+  private long freeBytes() {
+    long dueBytes = (wal.notes().isAtLevel2() ? 2L : 1L) * Superblock.FILE_BYTES;
+    return space.freeBytes() - Math.max(0, dueBytes - space.bytes(FileId.Kind.SUPERBLOCK));
+  }
+
   /** The room that snapshots have for certain. */
   private long heldBytes() {
     return space.bytes(FileId.Kind.SNAPSHOT) + ballast.bytes();
@@ -193,7 +199,7 @@ final class DiskKeeper implements FileRoom {
   private void tidy() {
     long spareBytes = plan.restBytes() - logBytes();
     boolean isInTheWay =
-        spareBytes >= segmentBytes && space.freeBytes() < Math.max(segmentBytes, spareBytes / 2);
+        freeBytes() < (spareBytes < segmentBytes ? 0 : Math.max(segmentBytes, spareBytes / 2));
     if (ballast.dropLost(done)) {
       isBusy = true;
     } else if (isInTheWay) {
@@ -218,7 +224,7 @@ final class DiskKeeper implements FileRoom {
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
     long neededBytes = snapshots.leastBytes();
-    long freeBytes = space.freeBytes() - Math.max(0, plan.leastLogBytes() - logBytes());
+    long freeBytes = freeBytes() - Math.max(0, plan.leastLogBytes() - logBytes());
     long bytes = Math.min(snapshots.usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
       isBusy = true;
@@ -248,7 +254,7 @@ final class DiskKeeper implements FileRoom {
         spareBytes < 0
             ? SnapshotFiles.leastFileBytes(payloadBytes)
             : SnapshotFiles.newFileBytes(payloadBytes) + spareBytes / 4;
-    long clearedBytes = space.freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
+    long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
     long replaceableBytes =
         snapshots.replaceableBytes(group, plan.roomBytes() - plan.leastLogBytes());
     return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
@@ -264,7 +270,7 @@ final class DiskKeeper implements FileRoom {
   private void grantWishes() {
     while (!isBusy && !wishes.isEmpty()) {
       long bytes = wishes.getFirst().bytes();
-      boolean lacksRoom = space.isKnown() && space.freeBytes() < bytes;
+      boolean lacksRoom = space.isKnown() && freeBytes() < bytes;
       isBusy = lacksRoom && (ballast.release(done) || snapshots.deleteIdle(done));
       if (!isBusy) {
         hasGranted = true;
@@ -275,7 +281,7 @@ final class DiskKeeper implements FileRoom {
 
   /** Whether another file may take so much. The next snapshot must still find its room. */
   boolean canSpare(long bytes) {
-    return !space.isKnown() || heldBytes() + space.freeBytes() - bytes >= snapshots.leastBytes();
+    return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.leastBytes();
   }
 
   /** Whether the log has a file that it would give back if it could forget a segment. */

@@ -161,6 +161,7 @@ class RunTest {
         "only-voter-with-a-full-log",
         "zeros-before-a-lost-batch",
         "read-behind-a-short-file",
+        "no-room-for-a-superblock",
         "alteration-beside-a-full-disk",
         "alteration-while-a-link-is-down",
         "snapshot-over-dropped-entries",
