@@ -75,12 +75,14 @@ final class Beside {
 
   Report stop() {
     isStopped = true;
+    boolean isInterrupted = false;
     try {
       thread.join();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return new Report(work.name(), "", "interrupted");
+      isInterrupted = true;
     }
-    return new Report(work.name(), work.end(System.nanoTime() - beganNanos), trouble);
+    String done = work.end(System.nanoTime() - beganNanos);
+    return new Report(work.name(), done, isInterrupted ? "interrupted" : trouble);
   }
 }

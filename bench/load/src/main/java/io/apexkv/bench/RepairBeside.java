@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 final class RepairBeside implements Beside.Work {
 
   /** A whole page: to change less, the system would read the rest and write it back. */
-  private static final int BLOCK_BYTES = 4096;
+  private static final int PAGE_BYTES = 4096;
 
   private final ScratchCluster cluster;
 
@@ -58,7 +58,7 @@ final class RepairBeside implements Beside.Work {
             .orElseThrow(() -> new IOException(directory + " has no log"));
     Path file = directory.resolve(FileNames.of(first));
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.allocate(BLOCK_BYTES), BLOCK_BYTES);
+      channel.write(ByteBuffer.allocate(PAGE_BYTES), PAGE_BYTES);
       channel.force(false);
     }
   }

@@ -299,8 +299,8 @@ final class LogReader implements ParkedReader.Owner {
         finish(request);
         return;
       }
-      boolean fits = reader.bytes() <= Math.min(window.capacity(), readableBytes(offset + at));
-      if (outcome == BatchReader.Outcome.SHORT && fits) {
+      if (outcome == BatchReader.Outcome.SHORT
+          && reader.bytes() <= Math.min(window.capacity(), readableBytes(offset + at))) {
         readWindow(offset + at, Math.max(WINDOW_BYTES, reader.bytes()));
         return;
       }
