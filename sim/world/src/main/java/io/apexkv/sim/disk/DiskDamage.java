@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Damages the files of one disk, and tells which damage is still there. */
 public final class DiskDamage {
@@ -20,6 +22,7 @@ public final class DiskDamage {
   private static final byte[] ZEROS = new byte[SECTOR_BYTES];
 
   private final SortedMap<FileId, SimFile> files;
+  private final SortedSet<FileId> everHit = new TreeSet<>();
 
   DiskDamage(SortedMap<FileId, SimFile> files) {
     this.files = files;
@@ -29,6 +32,7 @@ public final class DiskDamage {
   public Spot strike(Harm harm, Spot spot, Prng prng) {
     FileId id = spot.file();
     SimFile file = Objects.requireNonNull(files.get(id), "damage aims at a file");
+    everHit.add(id);
     long at = spot.offset() + SECTOR_BYTES * prng.below(spot.bytes() / SECTOR_BYTES);
     switch (harm) {
       case FLIPPED -> {
@@ -93,6 +97,14 @@ public final class DiskDamage {
   public boolean touches(Spot spot) {
     SimFile file = files.get(spot.file());
     return file != null && file.damage.touches(spot.offset(), spot.bytes());
+  }
+
+  /** Whether a file has damage, or was deleted after damage and has no new content yet. */
+  public boolean hasTaken(FileId id) {
+    SimFile file = files.get(id);
+    return file == null || !file.wasWritten
+        ? everHit.contains(id)
+        : file.damage.touches(0, file.sizeBytes());
   }
 
   /** What it leaves for certain of the image of its disk. */

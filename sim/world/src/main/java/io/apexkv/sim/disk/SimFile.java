@@ -33,6 +33,9 @@ final class SimFile {
   /** Whether a loss of power leaves the file at all. */
   boolean entryDurable = true;
 
+  /** Whether a write has completed since it was made. */
+  boolean wasWritten;
+
   /**
    * The size with which the present process has made it or first listed it; -1 if neither. For a
    * file of the log, a process knows the whole size.
@@ -57,6 +60,7 @@ final class SimFile {
     System.arraycopy(durable, 0, copy.durable, 0, durable.length);
     copy.unsynced.putAll(unsynced);
     copy.entryDurable = entryDurable;
+    copy.wasWritten = wasWritten;
     copy.damage.copyFrom(damage);
     return copy;
   }
@@ -76,6 +80,7 @@ final class SimFile {
 
   /** A durable write has completed. */
   void writeDurable(long offset, byte[] bytes) {
+    wasWritten = true;
     damage.written(offset, bytes.length);
     damage.becameDurable(offset, bytes.length);
     for (int at = 0; at < bytes.length; at += PAGE_BYTES) {
@@ -91,6 +96,7 @@ final class SimFile {
 
   /** Another write has completed: it can be read, and is durable after a later sync. */
   void write(long offset, byte[] bytes) {
+    wasWritten = true;
     damage.written(offset, bytes.length);
     for (int at = 0; at < bytes.length; at += PAGE_BYTES) {
       byte[] page = page(bytes, at);

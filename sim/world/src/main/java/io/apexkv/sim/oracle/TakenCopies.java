@@ -15,7 +15,7 @@ final class TakenCopies {
 
   private final List<DiskLog> logs = new ArrayList<>();
 
-  /** The groups whose own files were damaged: snapshots, or parked entries. */
+  /** The groups whose first entries were in damaged files: in a snapshot, parked or relocated. */
   private final SortedSet<Integer> groupsWithoutBase = new TreeSet<>();
 
   /** Whether the disk had damage when it was last looked at. */
@@ -30,7 +30,9 @@ final class TakenCopies {
     for (FileId file : damaged) {
       if (file.kind() == FileId.Kind.PARKED) {
         groupsWithoutBase.add((int) DiskParked.group(file));
-      } else if (file.kind() != FileId.Kind.WAL && file.kind() != FileId.Kind.SUPERBLOCK) {
+      } else if (file.kind() == FileId.Kind.WAL) {
+        groupsWithoutBase.addAll(log.relocated());
+      } else if (file.kind() != FileId.Kind.SUPERBLOCK) {
         groupsWithoutBase.add((int) (file.id() >>> 8));
       }
     }

@@ -162,6 +162,8 @@ class RunTest {
         "zeros-before-a-lost-batch",
         "read-behind-a-short-file",
         "no-room-for-a-superblock",
+        "both-superblocks-on-a-full-disk",
+        "relocated-entries-are-cut",
         "alteration-beside-a-full-disk",
         "alteration-while-a-link-is-down",
         "snapshot-over-dropped-entries",

@@ -2,8 +2,8 @@ package io.apexkv.sim.feature.healing;
 
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
-import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.Configuration.Row;
 import io.apexkv.sim.oracle.ConfigurationChain;
@@ -63,12 +63,9 @@ final class Stops {
     return "";
   }
 
-  /** Whether damage is in both files. */
+  /** Whether damage has taken both files. On a full disk, one may wait long to be made anew. */
   static boolean lacksSuperblock(SimNode node) {
-    return node.disk().damage().files().stream()
-            .filter(file -> file.kind() == FileId.Kind.SUPERBLOCK)
-            .count()
-        == 2;
+    return Superblock.FILES.stream().allMatch(node.disk().damage()::hasTaken);
   }
 
   /** Those that are expected to run. */
