@@ -50,6 +50,7 @@ final class DiskKeeper implements FileRoom {
   private final Wal wal;
   private final SnapshotSpace snapshots;
   private final Ballast ballast;
+  private final ExpectedGrowth growth;
   private final Supplier<Groups> groups;
   private final Halt halt;
   private final long segmentBytes;
@@ -95,6 +96,7 @@ final class DiskKeeper implements FileRoom {
     ballast = new Ballast(disk, halt);
     segmentBytes = config.limits().walSegmentBytes();
     electionTimeoutNanos = config.timing().electionTimeoutNanos();
+    growth = new ExpectedGrowth(electionTimeoutNanos);
     limitLog();
   }
 
@@ -172,10 +174,10 @@ final class DiskKeeper implements FileRoom {
 
   /** While the log is replayed it gets a new file only if all of it could be data. */
   private void limitLog() {
-    int mostFiles = plan.mostFiles(0);
+    int mostFiles = mostFiles(0);
     if (isReplaying) {
       int files = (int) (logBytes() / segmentBytes);
-      mostFiles = Math.clamp(files, plan.mostFiles(logBytes()), mostFiles);
+      mostFiles = Math.clamp(files, mostFiles(logBytes()), mostFiles);
     }
     LogLimit limit = wal.limit();
     if (limit.budgetBytes() != plan.budgetBytes()
@@ -183,6 +185,10 @@ final class DiskKeeper implements FileRoom {
         || limit.mostFiles() != mostFiles) {
       wal.limit(new LogLimit(plan.budgetBytes(), plan.wantedFiles(), mostFiles));
     }
+  }
+
+  private int mostFiles(long unappliedBytes) {
+    return plan.mostFiles(unappliedBytes + growth.bytes(nowNanos));
   }
 
   /** A node that has a log starts on any disk, because deletions may be what it needs. */
@@ -261,6 +267,14 @@ final class DiskKeeper implements FileRoom {
   }
 
   @Override
+  public boolean admits(long group, long payloadBytes) {
+    long growthBytes = space.isKnown() ? snapshots.growthBytes(group, payloadBytes) : 0;
+    return growthBytes == 0
+        || logBytes() <= plan.mostFiles(growthBytes) * segmentBytes
+        || growth.offered(nowNanos, growthBytes, snapshots.isAnyWritten());
+  }
+
+  @Override
   public void clear(long bytes, Runnable then) {
     wishes.addLast(new Wish(bytes, then));
     grantWishes();
@@ -284,9 +298,13 @@ final class DiskKeeper implements FileRoom {
     return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.leastBytes();
   }
 
-  /** Whether the log has a file that it would give back if it could forget a segment. */
-  boolean hasLogInExcess() {
-    return logBytes() > plan.mostFiles(0) * segmentBytes;
+  /**
+   * Whether the log has a file that it would give back if it could forget a segment, and writes or
+   * a fetch wait for that.
+   */
+  boolean awaitsLogFile() {
+    boolean isAwaited = wal.isFull() || growth.bytes(nowNanos) > 0;
+    return isAwaited && logBytes() > mostFiles(0) * segmentBytes;
   }
 
   @Override

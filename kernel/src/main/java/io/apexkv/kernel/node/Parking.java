@@ -148,11 +148,11 @@ final class Parking implements ParkedFiles.Listener {
   }
 
   /**
-   * Whether only this group keeps a full log from giving a file back. It may then borrow the room
-   * of the next snapshot, because a peer's snapshot may be too large for that room.
+   * Whether only this group keeps the log from giving an awaited file back. It may then borrow the
+   * room of the next snapshot, because a peer's snapshot may be too large for that room.
    */
   private boolean givesSegmentBack(long group) {
-    if (!wal.isFull() || !room.hasLogInExcess()) {
+    if (!room.awaitsLogFile()) {
       return false;
     }
     GroupSet all = groups.all();

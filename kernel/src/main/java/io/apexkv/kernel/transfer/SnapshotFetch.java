@@ -110,7 +110,7 @@ final class SnapshotFetch {
       return;
     }
     drop();
-    sequence = owner.reserve(group);
+    sequence = files.admits(offered) ? owner.reserve(group) : 0;
     if (sequence == 0) {
       return;
     }

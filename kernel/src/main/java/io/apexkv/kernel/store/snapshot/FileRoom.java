@@ -11,6 +11,11 @@ public interface FileRoom {
         }
 
         @Override
+        public boolean admits(long group, long payloadBytes) {
+          return true;
+        }
+
+        @Override
         public void clear(long bytes, Runnable then) {
           then.run();
         }
@@ -23,6 +28,9 @@ public interface FileRoom {
 
   /** The largest size for a group's next file, in place of the present one; maybe too small. */
   long mostBytes(long group, long payloadBytes);
+
+  /** Whether a peer's snapshot may be fetched now. If not, room is being made for it. */
+  boolean admits(long group, long payloadBytes);
 
   /** Deletes files that the node can do without, until a new one of this size fits. */
   void clear(long bytes, Runnable then);

@@ -477,6 +477,11 @@ public final class SnapshotFiles {
     }
   }
 
+  /** See {@link FileRoom#admits}. */
+  public boolean admits(SnapshotHeader offered) {
+    return room.admits(offered.group(), offered.payloadBytes());
+  }
+
   /** From now on new files get their room from there. */
   public void getRoomFrom(FileRoom newRoom) {
     room = newRoom;

@@ -90,6 +90,26 @@ public final class SnapshotSpace {
         : SnapshotSave.itemBytes(state) + Math.max(0, sessionBytes.get(state.group()));
   }
 
+  /** By how much the data would grow if a group had this payload; 0 if it would not. */
+  public long growthBytes(long group, long payloadBytes) {
+    for (GroupState state : groups) {
+      if (state.group() == group) {
+        return Math.max(0, payloadBytes - payloadBytes(state));
+      }
+    }
+    return 0;
+  }
+
+  /** Whether the next file of any group is in use. */
+  public boolean isAnyWritten() {
+    for (GroupState state : groups) {
+      if (isWritten.test(state.group())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * The largest file of a group beside which any group's snapshot can still be replaced by one of
    * its size. A larger one could stay for ever.
