@@ -604,6 +604,19 @@
       </modules>
     </profile>
 
+    <!-- -Dycsb: also the bindings for YCSB. -->
+    <profile>
+      <id>ycsb</id>
+      <activation>
+        <property>
+          <name>ycsb</name>
+        </property>
+      </activation>
+      <modules>
+        <module>bench/ycsb</module>
+      </modules>
+    </profile>
+
     <!-- -Dformat=check or -Dformat=fix -->
     <profile>
       <id>format</id>

@@ -45,9 +45,10 @@ import picocli.CommandLine.Parameters;
       CompareCommand.class,
       QuorumBenchCommand.class,
       PartsCommand.class,
-      WatchBenchCommand.class
+      WatchBenchCommand.class,
+      YcsbCommand.class
     },
-    synopsisSubcommandLabel = "[verify | compare | quorum | parts | watch]",
+    synopsisSubcommandLabel = "[verify | compare | quorum | parts | watch | ycsb]",
     commandListHeading = "%nCommands:%n",
     exitCodeList = {
       "0:Every request was answered correctly.",
@@ -70,7 +71,8 @@ import picocli.CommandLine.Parameters;
       "  ./apex bench compare",
       "  ./apex bench quorum",
       "  ./apex bench parts",
-      "  ./apex bench watch"
+      "  ./apex bench watch",
+      "  ./apex bench ycsb"
     })
 public final class BenchCommand extends ApexCommand {
 

@@ -250,7 +250,7 @@ final class BenchRun implements AutoCloseable {
   }
 
   /** The current leader. */
-  private ApexTarget target() {
+  ApexTarget target() {
     return ApexTarget.await(servers, own, protocol, writes);
   }
 

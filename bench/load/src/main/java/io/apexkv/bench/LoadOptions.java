@@ -4,16 +4,14 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.sim.cli.OutputFile;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that shape a load, shared by the commands that run one. */
@@ -104,14 +102,7 @@ final class LoadOptions {
       description = "Threads that send requests. Default: ${DEFAULT-VALUE}.")
   private int threads;
 
-  @Option(
-      names = "--dir",
-      paramLabel = "DIR",
-      description =
-          "Directory for the data of the servers that this command starts, and for measuring the"
-              + " disk. Default: target/bench in the checkout, or in the current directory if you"
-              + " run a release.")
-  private @Nullable Path directory;
+  @Mixin private ServerDirectory directory;
 
   /** Whether it is a load of the user's own. */
   private boolean isCustom() {
@@ -238,7 +229,7 @@ final class LoadOptions {
 
   /** Whether the user said where servers keep their data. */
   boolean hasDirectory() {
-    return directory != null;
+    return directory.isGiven();
   }
 
   /**
@@ -247,29 +238,6 @@ final class LoadOptions {
    * @throws UserMistake if it can't be made or written
    */
   Path directory() throws IOException {
-    Path place = directory != null ? directory.toAbsolutePath() : usualDirectory();
-    if (Files.exists(place) && !Files.isDirectory(place)) {
-      throw noDirectory(place, "it is a file");
-    }
-    try {
-      Files.createDirectories(place);
-    } catch (FileSystemException refused) {
-      throw noDirectory(place, OutputFile.reason(refused));
-    }
-    if (!Files.isWritable(place)) {
-      throw noDirectory(place, "no permission");
-    }
-    return place;
-  }
-
-  /** Where files are that nobody gave a place. */
-  static Path usualDirectory() {
-    return Path.of(System.getProperty("apex.home", ""), "target", "bench").toAbsolutePath();
-  }
-
-  private static UserMistake noDirectory(Path place, String reason) {
-    return new UserMistake(
-        "servers can't keep their data in '" + place + "': " + reason + ".",
-        "Give --dir a directory, new or old, where you may write.");
+    return directory.make();
   }
 }

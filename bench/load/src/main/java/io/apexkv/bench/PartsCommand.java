@@ -2,9 +2,7 @@ package io.apexkv.bench;
 
 import io.apexkv.cli.command.ApexCommand;
 import io.apexkv.cli.command.ExitCodes;
-import io.apexkv.cli.command.UserMistake;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +42,7 @@ final class PartsCommand extends ApexCommand {
       description = "A regular expression for names of benchmarks. After --, options of JMH.")
   private List<String> arguments = new ArrayList<>();
 
-  private final Path home;
+  private final BenchModule module;
 
   /** For the checkout that the launcher is in. */
   PartsCommand() {
@@ -53,31 +51,14 @@ final class PartsCommand extends ApexCommand {
 
   /** For tests: another checkout. */
   PartsCommand(Path home) {
-    this.home = home;
+    module = new BenchModule(home, "parts");
   }
 
   @Override
   public Integer call() throws IOException {
-    if (!Files.exists(home.resolve("bench/parts/pom.xml"))) {
-      throw new UserMistake(
-          "there is no module bench/parts in '" + home.toAbsolutePath() + "'.",
-          "Run it from a checkout: ./apex bench parts");
-    }
-    PartNames.below(home.resolve("bench/parts/src/main/java")).check(patterns());
-    int built =
-        run(
-            List.of(
-                home.resolve("mvnw").toString(),
-                "-B",
-                "-q",
-                "-f",
-                home.resolve("pom.xml").toString(),
-                "-Dfast",
-                "-pl",
-                "bench/parts",
-                "-am",
-                "package"));
-    return built == 0 ? run(jmh()) : ExitCodes.FAILED;
+    module.require();
+    PartNames.below(module.folder().resolve("src/main/java")).check(patterns());
+    return module.build() && BenchModule.run(jmh()) ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   /** What stands before the options of JMH; their values look like anything. */
@@ -86,7 +67,7 @@ final class PartsCommand extends ApexCommand {
   }
 
   private List<String> jmh() {
-    String target = home.resolve("bench/parts/target").toString();
+    String target = module.folder().resolve("target").toString();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -105,16 +86,5 @@ final class PartsCommand extends ApexCommand {
     }
     command.addAll(arguments);
     return command;
-  }
-
-  private static int run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
-    try {
-      return process.waitFor() == 0 ? ExitCodes.OK : ExitCodes.FAILED;
-    } catch (InterruptedException interrupted) {
-      process.destroy();
-      Thread.currentThread().interrupt();
-      return ExitCodes.FAILED;
-    }
   }
 }

@@ -48,7 +48,7 @@ final class VerifyWritesCommand extends ApexCommand {
   @Override
   public Integer call() throws IOException {
     servers.forEach(ServerAddress::resolve);
-    Path file = LoadOptions.usualDirectory().resolve(FILE_NAME);
+    Path file = ServerDirectory.usual().resolve(FILE_NAME);
     if (!Files.exists(file)) {
       throw new UserMistake(
           "there is no file '" + file + "': no load with --verify wrote to a running cluster yet.",

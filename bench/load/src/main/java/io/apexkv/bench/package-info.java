@@ -12,6 +12,7 @@
  *   <li>{@link io.apexkv.bench.BenchCommand}: the named loads, or your own, on a new or a running
  *       cluster.
  *   <li>{@link io.apexkv.bench.CompareCommand}: the same load on other systems.
+ *   <li>{@link io.apexkv.bench.YcsbCommand}: YCSB, through the client libraries.
  *   <li>{@link io.apexkv.bench.PartsCommand}: single parts, with JMH.
  *   <li>{@link io.apexkv.bench.Preset}: the named loads.
  *   <li>{@link io.apexkv.bench.Floors}: the floors; {@link io.apexkv.bench.EchoServer} is the

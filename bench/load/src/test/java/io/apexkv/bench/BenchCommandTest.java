@@ -186,6 +186,15 @@ class BenchCommandTest {
   }
 
   @Test
+  void ycsbNamesWhatIsWrongBeforeItBuilds() {
+    String data = directory.toString();
+    refused("there is no workload 'g'", "ycsb", "a", "g", "--dir", data);
+    refused("--records is 0, expected 100 to", "ycsb", "--records", "0", "--dir", data);
+    refused("Known: etcd, redis", "ycsb", "--systems", "ratis", "--dir", data);
+    refused("Run it from a checkout: ./apex bench ycsb", "ycsb", "--dir", data);
+  }
+
+  @Test
   void whatIsNoAddressIsRefused() {
     refused("'foo' is not an address: expected host:port", "--servers", "foo");
     refused("'' is not an address", "--servers", "127.0.0.1:7001,,127.0.0.1:7002");

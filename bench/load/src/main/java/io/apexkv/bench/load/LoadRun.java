@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
-import org.HdrHistogram.Histogram;
 
 /** Runs a load against a target: connects, warms up, measures, drains. */
 public final class LoadRun {
@@ -203,41 +202,7 @@ public final class LoadRun {
 
   private Measurement result(List<CpuMeter.Used> used) throws IOException {
     endWorkers();
-    Histogram latency = new Histogram(3);
-    int[] perMilli = new int[tallies.getFirst().perMilli.length];
-    long operations = 0;
-    long errors = 0;
-    String firstError = null;
-    for (Tally tally : tallies) {
-      latency.add(tally.latency);
-      operations += tally.operations;
-      errors += tally.errors;
-      firstError = firstError == null ? tally.firstError : firstError;
-      for (int i = 0; i < perMilli.length; i++) {
-        perMilli[i] += tally.perMilli[i];
-      }
-    }
-    return new Measurement(
-        name,
-        load,
-        operations,
-        load.nanos(),
-        total(),
-        errors,
-        firstError,
-        latency,
-        perMilli,
-        perOperation(used, operations));
-  }
-
-  /** Without an operation there is nothing to share the CPU time among. */
-  private static List<Measurement.Cpu> perOperation(List<CpuMeter.Used> used, long operations) {
-    if (operations == 0) {
-      return List.of();
-    }
-    return used.stream()
-        .map(one -> new Measurement.Cpu(one.process(), one.nanos() / 1e3 / operations))
-        .toList();
+    return Tally.sum(tallies).measurement(name, load, used);
   }
 
   private void endWorkers() throws IOException {

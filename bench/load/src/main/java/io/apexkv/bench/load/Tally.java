@@ -1,6 +1,7 @@
 package io.apexkv.bench.load;
 
 import io.apexkv.kernel.base.Nullable;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
@@ -65,6 +66,33 @@ final class Tally {
     if (firstError == null) {
       firstError = why;
     }
+  }
+
+  /** Of threads that have ended, and had one length of measurement. */
+  static Tally sum(List<Tally> tallies) {
+    Tally sum = new Tally(tallies.getFirst().perMilli.length * MILLI);
+    for (Tally tally : tallies) {
+      sum.latency.add(tally.latency);
+      sum.operations += tally.operations;
+      sum.errors += tally.errors;
+      sum.firstError = sum.firstError == null ? tally.firstError : sum.firstError;
+      sum.total.addAndGet(tally.total());
+      for (int i = 0; i < sum.perMilli.length; i++) {
+        sum.perMilli[i] += tally.perMilli[i];
+      }
+    }
+    return sum;
+  }
+
+  Measurement measurement(String name, Load load, List<CpuMeter.Used> used) {
+    List<Measurement.Cpu> cpu =
+        operations == 0
+            ? List.of()
+            : used.stream()
+                .map(one -> new Measurement.Cpu(one.process(), one.nanos() / 1e3 / operations))
+                .toList();
+    return new Measurement(
+        name, load, operations, load.nanos(), total(), errors, firstError, latency, perMilli, cpu);
   }
 
   /** Makes a batch of answers visible to {@link #total}. */

@@ -1,0 +1,61 @@
+package io.apexkv.bench;
+
+import io.apexkv.cli.command.UserMistake;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A module that {@code ./apex} does not build, because only one benchmark needs its libraries.
+ *
+ * @param home the checkout
+ * @param name of its folder in {@code bench}, of its command, and of the property that adds it to
+ *     the build
+ */
+record BenchModule(Path home, String name) {
+
+  Path folder() {
+    return home.resolve("bench").resolve(name);
+  }
+
+  /**
+   * @throws UserMistake if this is no checkout
+   */
+  void require() {
+    if (!Files.exists(folder().resolve("pom.xml"))) {
+      throw new UserMistake(
+          "there is no module bench/" + name + " in '" + home.toAbsolutePath() + "'.",
+          "Run it from a checkout: ./apex bench " + name);
+    }
+  }
+
+  /** Builds {@code target/classes} and {@code target/lib}. If it fails, Maven has said why. */
+  boolean build() throws IOException {
+    return run(
+        List.of(
+            home.resolve("mvnw").toString(),
+            "-B",
+            "-q",
+            "-f",
+            home.resolve("pom.xml").toString(),
+            "-Dfast",
+            "-D" + name,
+            "-pl",
+            "bench/" + name,
+            "-am",
+            "package"));
+  }
+
+  /** Runs a program on this terminal, and tells whether it succeeded. */
+  static boolean run(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).inheritIO().start();
+    try {
+      return process.waitFor() == 0;
+    } catch (InterruptedException interrupted) {
+      process.destroy();
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

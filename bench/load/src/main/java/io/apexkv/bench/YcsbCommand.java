@@ -1,0 +1,173 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.rivals.Rival;
+import io.apexkv.bench.ycsb.YcsbWorkload;
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex bench ycsb}: YCSB's workloads through the client library of each system. */
+@Command(
+    name = "ycsb",
+    description = {
+      "Runs YCSB's core workloads through the Java client, and on installed etcd and Redis"
+          + " through jetcd and Jedis. The systems take turns.",
+      "It builds the module bench/ycsb first, which downloads YCSB and these libraries.",
+      "A: half reads, half updates. B: 5 %% updates. C: only reads. D: reads of new records, and"
+          + " inserts. E: short scans, and inserts. F: half reads, half reads with an update."
+    },
+    exitCodeList = {
+      "0:Every operation succeeded.",
+      "1:The build failed, or an operation on a system that did not drop out.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {"  ./apex bench ycsb", "  ./apex bench ycsb a c --systems redis --threads 8 --json"})
+final class YcsbCommand extends ApexCommand {
+
+  private static final int NODES = 3;
+  private static final Set<String> SYSTEMS = Set.of("etcd", "redis");
+
+  /** Each field is a key, and two workloads add records: a node needs room for so many more. */
+  private static final int ROOM_FACTOR = 3;
+
+  @Parameters(paramLabel = "WORKLOAD", arity = "0..*", description = "A to F. Default: all.")
+  private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--records",
+      paramLabel = "N",
+      defaultValue = "100000",
+      description = "Records of ten fields with 100 bytes each. Default: ${DEFAULT-VALUE}.")
+  private int records;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      defaultValue = "32",
+      description = "Threads, each with one operation at a time. Default: ${DEFAULT-VALUE}.")
+  private int threads;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "Length of each measurement. Default: ${DEFAULT-VALUE}.")
+  private int seconds;
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      defaultValue = "3",
+      description = "Length of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
+  private int warmUpSeconds;
+
+  @Mixin private Comparison others;
+  @Mixin private ServerDirectory directory;
+  @Mixin private ReportOptions report;
+
+  @Override
+  public Integer call() throws IOException {
+    Screen screen = Screen.of(spec);
+    Map<String, Load> loads = loads();
+    report.check(spec);
+    others.choose(
+        screen,
+        Rival.all().stream().filter(kind -> SYSTEMS.contains(kind.name())).toList(),
+        loads.values());
+    BenchModule module = new BenchModule(Path.of(System.getProperty("apex.home", "")), "ycsb");
+    module.require();
+    Path place = directory.make();
+    Machine machine = Machine.now();
+    screen.err().println("building bench/ycsb");
+    if (!module.build()) {
+      return ExitCodes.FAILED;
+    }
+    List<BenchResult> results;
+    try (ProgressLine progress = new ProgressLine(screen)) {
+      results = measure(progress, module, place, loads);
+    }
+    report.printComparison(screen, machine, "APEXKV", results, others.absent());
+    return results.stream().allMatch(BenchResult::isClean) ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private Map<String, Load> loads() {
+    OptionRange.require("--records", records, 100, 10_000_000);
+    OptionRange.require("--threads", threads, 1, 1000);
+    OptionRange.require("--seconds", seconds, 1, 600);
+    OptionRange.require("--warm-up", warmUpSeconds, 0, 600);
+    List<YcsbWorkload> named = names.stream().map(YcsbCommand::workload).toList();
+    Map<String, Load> loads = new LinkedHashMap<>();
+    for (YcsbWorkload workload : YcsbWorkload.values()) {
+      if (named.isEmpty() || named.contains(workload)) {
+        loads.put(workload.name(), load(workload));
+      }
+    }
+    return loads;
+  }
+
+  private static YcsbWorkload workload(String name) {
+    return Arrays.stream(YcsbWorkload.values())
+        .filter(workload -> workload.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UserMistake(
+                    "there is no workload '" + name + "'.", "Expected some of A, B, C, D, E, F."));
+  }
+
+  /** A workload as reports describe it. */
+  private Load load(YcsbWorkload workload) {
+    return new Load(
+        threads,
+        1,
+        records,
+        YcsbWorkload.FIELDS * YcsbWorkload.FIELD_BYTES,
+        workload.readPercent(),
+        YcsbWorkload.ZIPF,
+        true,
+        0,
+        threads,
+        TimeUnit.SECONDS.toNanos(warmUpSeconds),
+        TimeUnit.SECONDS.toNanos(seconds));
+  }
+
+  private List<BenchResult> measure(
+      ProgressLine progress, BenchModule module, Path place, Map<String, Load> loads)
+      throws IOException {
+    Consumer<String> said = new BenchCommand.Said(progress);
+    Load first = loads.values().iterator().next();
+    List<Load> room = List.of(first.on(ROOM_FACTOR * records));
+    try (BenchRun apex = BenchRun.onNewCluster(place, NODES, room, LoadProtocol.BINARY, said);
+        YcsbTurns ycsb = new YcsbTurns(module, first, said)) {
+      return others.run(
+          progress,
+          place,
+          loads,
+          ycsb.enter(BenchRun.NAME, String.join(",", apex.servers()), apex::target),
+          (system, rival) -> {
+            InetSocketAddress leader = rival.address(0);
+            return ycsb.enter(system, leader.getHostString() + ":" + leader.getPort(), () -> rival);
+          });
+    }
+  }
+}
