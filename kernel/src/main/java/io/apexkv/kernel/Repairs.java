@@ -121,6 +121,11 @@ public final class Repairs {
     close(row -> row.isOf(part, group) && file.equals(row.damage.place().file()));
   }
 
+  /** The same for all but these files. */
+  public void repairedBut(DamagedPart part, long group, List<FileId> files) {
+    close(row -> row.isOf(part, group) && !files.contains(row.damage.place().file()));
+  }
+
   private void close(Predicate<Row> isRepaired) {
     for (int i = 0; i < open.size(); ) {
       if (isRepaired.test(open.get(i))) {

@@ -6,12 +6,13 @@ import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.base.TimerQueue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Removes damage from parts of the log that hold nothing of use: it makes lost files anew, and
  * writes blanks over blocks, also over those that a short file lacks. One operation is under way at
- * a time. On a full disk it waits for room.
+ * a time. On a full disk it waits for room, unless it may leave a file to {@link LogSalvage}.
  */
 final class LogWipe {
 
@@ -24,6 +25,8 @@ final class LogWipe {
   private final Halt halt;
 
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+  private final List<FileId> left = new ArrayList<>();
+  private boolean mayLeave;
   private Runnable ended = () -> {};
   private long nowNanos;
   private long retryAtNanos = TimerQueue.NONE;
@@ -46,6 +49,22 @@ final class LogWipe {
    * @param blocks ranges of whole blocks
    */
   void begin(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
+    mayLeave = false;
+    wipe(lostFiles, blocks, then);
+  }
+
+  /** The same at a boot. Only a node that runs can make room, so it waits for no short file. */
+  void beginAtBoot(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
+    mayLeave = true;
+    wipe(lostFiles, blocks, then);
+  }
+
+  /** The files that had no room to get their size back. */
+  List<FileId> left() {
+    return left;
+  }
+
+  private void wipe(List<FileId> lostFiles, List<DamagedRange> blocks, Runnable then) {
     ended = then;
     lostFiles.reversed().forEach(this::remake);
     for (DamagedRange range : blocks) {
@@ -79,7 +98,9 @@ final class LogWipe {
   }
 
   private void created(FileId file, DiskStatus status) {
-    if (status == DiskStatus.NO_SPACE) {
+    if (status == DiskStatus.NO_SPACE && mayLeave) {
+      leave(file);
+    } else if (status == DiskStatus.NO_SPACE) {
       remake(file);
       awaitRoom();
     } else {
@@ -88,6 +109,10 @@ final class LogWipe {
   }
 
   private void writeBlanks(FileId file, long offset, int bytes) {
+    if (left.contains(file) && mayLeave) {
+      next();
+      return;
+    }
     sectors.blanks(file).put(offset, buffer, bytes);
     disk.write(
         file,
@@ -100,13 +125,20 @@ final class LogWipe {
   }
 
   private void written(FileId file, long offset, int bytes, DiskStatus status) {
-    if (status == DiskStatus.NO_SPACE) {
+    if (status == DiskStatus.NO_SPACE && mayLeave && offset + bytes > disk.space().bytes(file)) {
+      leave(file);
+    } else if (status == DiskStatus.NO_SPACE) {
       steps.addFirst(() -> writeBlanks(file, offset, bytes));
       awaitRoom();
     } else {
       disk.space().reaches(file, offset + bytes);
       done("overwriting a part of", file, status);
     }
+  }
+
+  private void leave(FileId file) {
+    left.add(file);
+    next();
   }
 
   private void awaitRoom() {

@@ -107,11 +107,11 @@ final class Settling {
     for (DamagedRange range : end.blocks()) {
       repairs.found(DamagedPart.LOG, 0, range.file(), range.offset());
     }
-    wipe.begin(end.lostFiles(), zeros.isEmpty() ? end.blocks() : zeros, this::endRepairs);
+    wipe.beginAtBoot(end.lostFiles(), zeros.isEmpty() ? end.blocks() : zeros, this::endRepairs);
   }
 
   private void endRepairs() {
-    repairs.repaired(DamagedPart.LOG, 0);
+    repairs.repairedBut(DamagedPart.LOG, 0, wipe.left());
     syncLast();
   }
 

@@ -600,6 +600,7 @@ public final class Wal implements LogGauge {
             halt);
     notes = new SuperblockNotes(store);
     notes.logReached(writtenBytes());
+    wipe.left().forEach(salvage::lost);
     if (end.isTorn()) {
       recoverySink.tornTailCut(segments.file(segment).id(), last.end());
     }
@@ -626,7 +627,7 @@ public final class Wal implements LogGauge {
   private void restoreHardStates() {
     boolean isDue = owesHardStates && (cut == null || cut.takesBatch());
     if (!isDue || !isIdle() || !writer.holdsHardStates(GroupLog.heads(groups()))) {
-      if (isDue && !serving && isFull()) {
+      if (isDue && !serving && (isFull() || !wipe.left().isEmpty())) {
         serve();
       }
       return;
