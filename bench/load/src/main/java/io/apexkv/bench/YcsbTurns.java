@@ -5,6 +5,7 @@ import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.Target;
 import io.apexkv.bench.ycsb.YcsbClient;
 import io.apexkv.bench.ycsb.YcsbWorkload;
+import io.apexkv.cli.log.Logs;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -35,9 +36,7 @@ final class YcsbTurns implements AutoCloseable {
   YcsbTurns(BenchModule module, Load shape, Consumer<String> progress) throws IOException {
     this.shape = shape;
     this.progress = progress;
-    // Without it the libraries would log everything to standard output.
-    System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-    System.setProperty("slf4j.internal.verbosity", "WARN");
+    Logs.turnOff(); // or gRPC would print every frame
     ClassLoader classes = classes(module.folder().resolve("target"));
     Thread.currentThread().setContextClassLoader(classes); // there gRPC looks for its parts
     factory = ServiceLoader.load(YcsbClient.Factory.class, classes).iterator().next();

@@ -39,6 +39,12 @@ public final class Logs {
     return RECENT.list();
   }
 
+  /** Nothing is logged. Before a start, all messages of libraries go to standard output. */
+  public static void turnOff() {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
+  }
+
   /**
    * Starts logging to standard output.
    *
