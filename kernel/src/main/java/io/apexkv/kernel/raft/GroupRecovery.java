@@ -93,6 +93,11 @@ public final class GroupRecovery {
     standing.reluctance().setLoading(true);
   }
 
+  /** A snapshot that is loaded has this configuration. It need not be the newest snapshot. */
+  public void configuration(Configuration configuration) {
+    log.configurations().covered(configuration);
+  }
+
   /** No snapshot reaches to the beginning of the log. */
   public void beginningLost() {
     log.doubtBeginning();

@@ -59,6 +59,11 @@ final class GroupContents implements GroupState {
   }
 
   @Override
+  public void setConfiguration(Configuration configuration) {
+    raft.recovery().configuration(configuration);
+  }
+
+  @Override
   public long versionOffset() {
     return machine.versions().offset();
   }

@@ -24,6 +24,9 @@ public interface GroupState {
   /** The configuration that holds at that entry. */
   Configuration appliedConfiguration();
 
+  /** The state that was loaded has this configuration, whose entry the log may have forgotten. */
+  default void setConfiguration(Configuration configuration) {}
+
   /** See {@link SnapshotHeader#versionOffset}. */
   default long versionOffset() {
     return 0;

@@ -85,6 +85,7 @@ final class SnapshotLoad {
       isGivenUp = true;
       return Progress.LOADING;
     }
+    state.setConfiguration(header.configuration());
     state.setVersionOffset(header.versionOffset());
     return Progress.LOADED;
   }
