@@ -102,7 +102,7 @@ public final class DiskDamage {
   /** Whether a file has damage, or was deleted after damage and has no new content yet. */
   public boolean hasTaken(FileId id) {
     SimFile file = files.get(id);
-    return file == null || !file.wasWritten
+    return (file == null || !file.wasWritten)
         ? everHit.contains(id)
         : file.damage.touches(0, file.sizeBytes());
   }
