@@ -49,7 +49,7 @@ final class CompareCommand extends ApexCommand {
       description = "Named loads. Default: all but put-many and get-many.")
   private List<String> names = new ArrayList<>();
 
-  @Mixin private Comparison others;
+  @Mixin private Opponents others;
   @Mixin private LoadOptions options;
   @Mixin private ReportOptions report;
 

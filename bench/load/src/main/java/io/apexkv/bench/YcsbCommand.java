@@ -81,7 +81,7 @@ final class YcsbCommand extends ApexCommand {
       description = "Length of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
   private int warmUpSeconds;
 
-  @Mixin private Comparison others;
+  @Mixin private Opponents others;
   @Mixin private ServerDirectory directory;
   @Mixin private ReportOptions report;
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The other systems of a comparison: chooses them, starts them, and gives them their turns. */
-final class Comparison {
+final class Opponents {
 
   private static final int MOST_ROUNDS = 1000;
 
