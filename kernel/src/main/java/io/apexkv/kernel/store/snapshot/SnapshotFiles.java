@@ -495,7 +495,8 @@ public final class SnapshotFiles {
    * Whether a new snapshot with this payload finds room, and takes clearly less than the newest.
    */
   boolean wouldShrink(long group, long payloadBytes) {
-    return !isLost(group)
+    return newest(group) != null // the files of a dropped replica are only deleted
+        && !isLost(group)
         && isOversized(newestBytes(group), payloadBytes)
         && room.mostBytes(group, payloadBytes) >= leastFileBytes(payloadBytes);
   }

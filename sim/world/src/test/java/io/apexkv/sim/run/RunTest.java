@@ -162,6 +162,7 @@ class RunTest {
         "zeros-before-a-lost-batch",
         "read-behind-a-short-file",
         "no-room-for-a-superblock",
+        "dropped-replica-looks-shrunk",
         "configuration-of-the-older-snapshot",
         "no-room-for-a-log-file",
         "fetch-beside-a-long-log",
