@@ -78,6 +78,11 @@ final class Elections {
       standing.giveUpLeader(nowNanos);
       return;
     }
+    if (standing.role() == Role.CANDIDATE && !hardState.isDurable()) {
+      // It has asked nobody yet. Each further term would only end a campaign of the others.
+      standing.resetElectionTimer(nowNanos);
+      return;
+    }
     standing.becomePreCandidate(nowNanos, log.lastIndex());
     count.begin();
     grantItself();

@@ -18,7 +18,7 @@ import java.util.List;
  * PRE_CANDIDATE  a majority would vote for it                        -> CANDIDATE, in the next term
  *                an election timeout                                 -> PRE_CANDIDATE, asks again
  * CANDIDATE      a majority's votes, its own durable one among them  -> LEADER
- *                an election timeout                                 -> PRE_CANDIDATE
+ *                an election timeout, if its own vote is durable     -> PRE_CANDIDATE
  * LEADER         no majority heard for an election timeout, drained  -> FOLLOWER
  * any            a message of a later term, the leader of this term  -> FOLLOWER
  * </pre>

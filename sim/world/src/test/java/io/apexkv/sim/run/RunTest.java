@@ -99,6 +99,7 @@ class RunTest {
       strings = {
         "client-at-a-server-that-left",
         "stuck-disk-without-writes",
+        "candidate-with-a-hanging-disk",
         "stuck-disk-and-full-memory"
       })
   void aUselessNodeHoldsUpNobody(String name) {
