@@ -466,8 +466,9 @@ public final class SnapshotFiles {
     if (pair.isNextUnused && pair.bytes[place(file)] < exactBytes) {
       pair.spare.outgrown();
     }
-    long pairBytes =
-        Math.max(newFileBytes(payloadBytes), PAIR_TIMES * exactBytes - newestBytes(group));
+    // With little room, fits() would refuse a larger file than the usual one, again and again.
+    long largerBytes = room.isScarce() ? 0 : PAIR_TIMES * exactBytes - newestBytes(group);
+    long pairBytes = Math.max(newFileBytes(payloadBytes), largerBytes);
     long bytes = Math.min(fileBytes(pair.spare, payloadBytes), Math.min(pairBytes, mostBytes));
     Runnable create = () -> room.clear(bytes, () -> create(file, bytes, then));
     if (pair.bytes[place(file)] == ABSENT && !spoiled.contains(file)) {

@@ -163,6 +163,7 @@ class RunTest {
         "zeros-before-a-lost-batch",
         "read-behind-a-short-file",
         "no-room-for-a-superblock",
+        "snapshot-file-too-large",
         "dropped-replica-looks-shrunk",
         "configuration-of-the-older-snapshot",
         "no-room-for-a-log-file",
