@@ -108,7 +108,7 @@ abstract class Binding extends DB {
         });
   }
 
-  /** YCSB counts each status by its name and description, so its report tells the reasons apart. */
+  /** A failure becomes a status with the name and the message of its exception. */
   private static Status attempt(Supplier<Status> operation) {
     try {
       return operation.get();

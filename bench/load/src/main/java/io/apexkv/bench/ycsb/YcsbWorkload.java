@@ -2,7 +2,7 @@ package io.apexkv.bench.ycsb;
 
 import java.util.Map;
 
-/** YCSB's core workloads. Those that add records come last, as its manual advises. */
+/** YCSB's core workloads. Those that add records come last. */
 public enum YcsbWorkload {
   A(50, "read", "update", "zipfian"),
   B(95, "read", "update", "zipfian"),
