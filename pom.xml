@@ -74,6 +74,7 @@
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
     <archunit.version>1.5.0</archunit.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <error-prone.version>2.50.0</error-prone.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
@@ -208,6 +209,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -1,15 +1,18 @@
 package io.apexkv.client;
 
 import io.apexkv.client.core.ClientSettings;
+import io.apexkv.kernel.base.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Settings of an {@link ApexClient}; only the seeds have no default. */
 public final class ApexClientBuilder {
 
   private ClientSettings settings;
+  private @Nullable ClientTls tls;
 
   ApexClientBuilder(String seeds) {
     settings = ClientSettings.of(split(seeds), ThreadLocalRandom.current().nextLong());
@@ -74,8 +77,14 @@ public final class ApexClientBuilder {
     return this;
   }
 
+  /** Connects with TLS only. The time for connecting includes the handshake. */
+  public ApexClientBuilder tls(ClientTls how) {
+    tls = Objects.requireNonNull(how);
+    return this;
+  }
+
   /** Starts a client. It connects when it has something to ask. */
   public ApexClient build() {
-    return new SocketClient(settings);
+    return new SocketClient(settings, tls);
   }
 }

@@ -7,6 +7,7 @@ import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Era;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -60,14 +61,14 @@ final class ClientLoop implements SocketTransport.Events {
   private long nowNanos;
   private long refreshAtNanos = REFRESH_NANOS;
 
-  ClientLoop(ClientSettings settings) {
+  ClientLoop(ClientSettings settings, @Nullable ClientTls tls) {
     this.settings = settings;
     try {
       selector = Selector.open();
     } catch (IOException e) {
       throw new UncheckedIOException("no selector can be opened", e);
     }
-    transport = new SocketTransport(selector, this, InetAddress::getAllByName);
+    transport = new SocketTransport(selector, this, InetAddress::getAllByName, tls);
     core = new ClientCore(settings, transport);
     watches = new WatchCore(settings, core);
     thread = new Thread(this::run, "apexkv-client");

@@ -6,6 +6,7 @@ import io.apexkv.client.core.Completion;
 import io.apexkv.client.core.Era;
 import io.apexkv.client.core.ReadFrom;
 import io.apexkv.client.core.WatchCore;
+import io.apexkv.kernel.base.Nullable;
 import java.util.function.ObjLongConsumer;
 
 /** A client over TCP. */
@@ -14,8 +15,8 @@ final class SocketClient extends AbstractApexClient {
   private final ClientSettings settings;
   private final ClientLoop loop;
 
-  SocketClient(ClientSettings settings) {
-    this(settings, new ClientLoop(settings), ReadFrom.LEADER);
+  SocketClient(ClientSettings settings, @Nullable ClientTls tls) {
+    this(settings, new ClientLoop(settings, tls), ReadFrom.LEADER);
     loop.start();
   }
 

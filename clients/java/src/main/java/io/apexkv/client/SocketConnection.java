@@ -1,5 +1,6 @@
 package io.apexkv.client;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLEngine;
 
 /**
  * One TCP connection: whole frames in, a backlog of bytes out. The backlog is bounded by what the
@@ -37,29 +39,40 @@ final class SocketConnection {
   /** Bytes to be sent, from 0 to the position. */
   private ByteBuffer out = ByteBuffer.allocate(0);
 
+  /** Both are null for plain text; the second also until the socket is connected. */
+  private final @Nullable SSLEngine engine;
+
+  private @Nullable TlsChannel tls;
+
+  private boolean isReady;
   private boolean closed;
 
   /** Whether it stands in the transport's list of connections to flush. */
   boolean flushing;
 
   /** Begins to connect. */
-  SocketConnection(long number, InetSocketAddress address, Selector selector) throws IOException {
+  SocketConnection(
+      long number, InetSocketAddress address, @Nullable SSLEngine engine, Selector selector)
+      throws IOException {
     this.number = number;
+    this.engine = engine;
     channel = SocketChannel.open();
     try {
       channel.configureBlocking(false);
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       boolean connected = channel.connect(address);
-      key = channel.register(selector, connected ? 0 : SelectionKey.OP_CONNECT, this);
+      int interest = connected ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT;
+      key = channel.register(selector, interest, this);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
     }
   }
 
-  boolean isConnected() {
-    return channel.isConnected();
+  /** Whether {@link #finishConnect} has succeeded. */
+  boolean isReady() {
+    return isReady;
   }
 
   /** Completes connecting, if it can be completed; from then on it is read. */
@@ -67,6 +80,14 @@ final class SocketConnection {
     if (!channel.finishConnect()) {
       return false;
     }
+    if (engine != null && tls == null) {
+      tls = new TlsChannel(engine, channel);
+    }
+    if (tls != null && !tls.handshake()) {
+      key.interestOps(tls.hasUnsent() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);
+      return false;
+    }
+    isReady = true;
     key.interestOps(SelectionKey.OP_READ);
     // Not earlier: only a garbage collection frees direct memory, and refused attempts cause none.
     in = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -86,13 +107,17 @@ final class SocketConnection {
 
   /** Sends as much of the backlog as the socket takes; the rest when it takes more. */
   void flush() throws IOException {
-    if (closed || !channel.isConnected() || out.position() == 0) {
+    if (!hasBacklog()) {
       return;
     }
     out.flip();
-    channel.write(out);
+    if (tls == null) {
+      channel.write(out);
+    } else {
+      tls.write(out);
+    }
     out.compact();
-    boolean empty = out.position() == 0;
+    boolean empty = !hasBacklog();
     int interest = empty ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
     if (key.interestOps() != interest) {
       key.interestOps(interest);
@@ -103,7 +128,7 @@ final class SocketConnection {
   }
 
   boolean hasBacklog() {
-    return !closed && channel.isConnected() && out.position() > 0;
+    return !closed && isReady && (out.position() > 0 || (tls != null && tls.hasUnsent()));
   }
 
   /**
@@ -112,9 +137,19 @@ final class SocketConnection {
    * @throws IOException if the connection is lost, or what came is no frame
    */
   void read(Frames frames) throws IOException {
-    if (channel.read(in) < 0) {
+    if (tls != null) {
+      tls.receive();
+      while (!closed && tls.take(in)) {
+        handOn(frames);
+      }
+    } else if (channel.read(in) < 0) {
       throw new EOFException("it closed the connection");
+    } else {
+      handOn(frames);
     }
+  }
+
+  private void handOn(Frames frames) throws ProtocolException {
     int offset = 0;
     int available = in.position();
     int frameBytes = ClientFrame.INCOMPLETE;

@@ -3,6 +3,7 @@ package io.apexkv.client;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.Transport;
 import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLEngine;
 
 /** Connections over NIO. Used by the event loop's thread alone. */
 final class SocketTransport implements Transport {
@@ -42,6 +44,7 @@ final class SocketTransport implements Transport {
   private final Selector selector;
   private final Events events;
   private final Lookup lookup;
+  private final @Nullable ClientTls tls;
   private final LongMap<SocketConnection> connections = new LongMap<>();
 
   /** A connection that is being made: to the addresses of a host in turn, since any may be dead. */
@@ -69,10 +72,11 @@ final class SocketTransport implements Transport {
 
   private final List<SocketConnection> flushing = new ArrayList<>();
 
-  SocketTransport(Selector selector, Events events, Lookup lookup) {
+  SocketTransport(Selector selector, Events events, Lookup lookup, @Nullable ClientTls tls) {
     this.selector = selector;
     this.events = events;
     this.lookup = lookup;
+    this.tls = tls;
   }
 
   /** Looking a name up may take seconds, so a thread of its own does it. */
@@ -142,11 +146,8 @@ final class SocketTransport implements Transport {
       dial.tried++;
       try {
         InetSocketAddress address = new InetSocketAddress(host, dial.address.port());
-        SocketConnection connection = new SocketConnection(number, address, selector);
-        connections.put(number, connection);
-        if (connection.isConnected()) {
-          connected(connection);
-        }
+        SSLEngine engine = tls == null ? null : tls.engine(dial.address.host(), address.getPort());
+        connections.put(number, new SocketConnection(number, address, engine, selector));
         return;
       } catch (IOException e) {
         trouble = reason(e);
@@ -214,8 +215,9 @@ final class SocketTransport implements Transport {
   void ready(SelectionKey key) {
     SocketConnection connection = (SocketConnection) key.attachment();
     try {
-      if (key.isValid() && key.isConnectable()) {
+      if (key.isValid() && !connection.isReady()) {
         connected(connection);
+        return;
       }
       if (key.isValid() && key.isReadable()) {
         connection.read(events);

@@ -47,7 +47,8 @@ class SocketTransportTest implements SocketTransport.Events {
             found[i] = InetAddress.ofLiteral(hosts[i]);
           }
           return found;
-        });
+        },
+        null);
   }
 
   private String whatHappens(SocketTransport transport) throws Exception {
@@ -95,7 +96,8 @@ class SocketTransportTest implements SocketTransport.Events {
                 throw new UnknownHostException(name);
               }
               return new InetAddress[] {node.getInetAddress()};
-            });
+            },
+            null);
     for (int connection = 1; connection <= 3; connection++) {
       transport.connect(connection, address);
       assertEquals("connected " + connection, whatHappens(transport));

@@ -36,6 +36,7 @@ import io.apexkv.cli.text.ByteWriter;
 import io.apexkv.cli.text.ControlFilter;
 import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.TerminalWidth;
+import io.apexkv.cli.tls.CertsCommand;
 import io.apexkv.sim.cli.CheckCommand;
 import io.apexkv.sim.cli.MutantsCommand;
 import io.apexkv.sim.cli.ReplayCommand;
@@ -65,6 +66,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -151,6 +153,7 @@ public final class Main {
           ReadmitCommand.class,
           InspectCommand.class,
           DistCommand.class,
+          CertsCommand.class,
           FormatCommand.class,
           NodeCommand.class,
           Version.class,
@@ -215,6 +218,7 @@ public final class Main {
       more.commands().forEach(apex::addSubcommand);
     }
     LAST.forEach(apex::addSubcommand);
+    CommandAccess.offer(apex);
     CommandLine help = Objects.requireNonNull(apex.getSubcommands().get("help"));
     completeHelpOfHelp(help.getCommandSpec().usageMessage());
     return apex.setExpandAtFiles(false) // a value may begin with @
@@ -224,8 +228,23 @@ public final class Main {
         .setUsageHelpWidth(HELP_COLUMNS)
         .setUsageHelpLongOptionsMaxWidth(HELP_COLUMNS / 3)
         .setCaseInsensitiveEnumValuesAllowed(true)
+        .setExecutionStrategy(Main::execute)
         .setParameterExceptionHandler((wrong, args) -> refuse(wrong))
         .setExecutionExceptionHandler((thrown, command, parsed) -> explain(thrown, command));
+  }
+
+  private static int execute(ParseResult parsed) {
+    Integer helped = CommandLine.executeHelpRequest(parsed);
+    if (helped != null) {
+      return helped;
+    }
+    CommandLine command = parsed.asCommandLineList().getLast();
+    try {
+      CommandAccess.apply(command.getCommandSpec(), System.getenv());
+    } catch (UserMistake mistake) {
+      return explain(mistake, command);
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   /** Picocli's own command has neither examples nor exit codes. */

@@ -33,7 +33,7 @@ final class ClusterSurvey {
   ClusterSurvey(ServedNode node) {
     this.node = node;
     client =
-        new OnFirstUse<>(() -> ApexClient.builder(node.localAddress()).timeout(PATIENCE).build());
+        new OnFirstUse<>(() -> node.dialer().client(node.localAddress()).timeout(PATIENCE).build());
     own = new BrieflyKept<>(this::ownNow);
     cluster = new BrieflyKept<>(this::askAll);
   }
@@ -56,7 +56,7 @@ final class ClusterSurvey {
 
   /** How far the leader of a replica has committed, asked over the connection between servers. */
   Optional<GroupStatus> leaderThroughOwnNode(GroupStatus replica) {
-    try (NodeConnection own = new NodeConnection(node.localAddress(), PATIENCE)) {
+    try (NodeConnection own = node.dialer().connection(node.localAddress(), PATIENCE)) {
       NodeConnection.AnswerFrame answer = own.ask(ClientCommand.READ_INDEX, replica.group());
       if (answer.code() != ClientAnswer.INDEX) {
         return Optional.empty();

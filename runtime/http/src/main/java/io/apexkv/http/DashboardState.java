@@ -134,9 +134,9 @@ final class DashboardState {
         .isPresent()) {
       return Optional.empty();
     }
-    String url = settings.port().url(member.address());
+    String url = settings.port().url(member.address(), node.settings().tls().expiry().isPresent());
     try {
-      return HttpProbe.get(url + NODE_PATH, node.cluster(), member.node(), PATIENCE)
+      return HttpProbe.get(node.dialer(), url + NODE_PATH, node.cluster(), member.node(), PATIENCE)
           .map(text -> ((ObjectNode) HttpCall.JSON.readTree(text)).put("url", url));
     } catch (JacksonException cutOff) {
       return Optional.empty();

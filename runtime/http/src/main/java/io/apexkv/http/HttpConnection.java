@@ -1,11 +1,17 @@
 package io.apexkv.http;
 
+import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 
 /** One client's connection: its requests, one after the other. */
 final class HttpConnection {
@@ -13,10 +19,16 @@ final class HttpConnection {
   /** Longer than the pools of common clients and load balancers keep an idle connection. */
   private static final Duration IDLE = Duration.ofMinutes(2);
 
+  private static final Duration FOR_HANDSHAKE = Duration.ofSeconds(5);
+
   private static final long NO_DEADLINE = Long.MIN_VALUE;
 
   private final HttpListener listener;
-  private final Socket socket;
+  private final Socket accepted;
+
+  /** The accepted one, or TLS on top of it. */
+  private volatile Socket socket;
+
   private final Thread thread = Thread.ofVirtual().name("http").unstarted(this::run);
 
   private volatile boolean isIdle = true;
@@ -24,6 +36,7 @@ final class HttpConnection {
 
   HttpConnection(HttpListener listener, Socket socket) {
     this.listener = listener;
+    this.accepted = socket;
     this.socket = socket;
   }
 
@@ -32,9 +45,10 @@ final class HttpConnection {
   }
 
   private void run() {
-    try (socket) {
-      socket.setTcpNoDelay(true);
-      RequestReader reader = new RequestReader(socket);
+    try (accepted) {
+      accepted.setTcpNoDelay(true);
+      InputStream input = listener.tls.isOn() ? plainOrTls() : accepted.getInputStream();
+      RequestReader reader = new RequestReader(socket, input);
       Duration patience = RequestReader.FOR_REQUEST;
       while (!listener.isStopping() && reader.awaitRequest(patience)) {
         isIdle = false;
@@ -55,6 +69,35 @@ final class HttpConnection {
     } finally {
       listener.closed(this);
     }
+  }
+
+  /** The first byte tells, as on the node's own port. */
+  private InputStream plainOrTls() throws IOException {
+    accepted.setSoTimeout((int) RequestReader.FOR_REQUEST.toMillis());
+    PushbackInputStream plain = new PushbackInputStream(accepted.getInputStream());
+    int first = plain.read();
+    if (first == ServerTls.FIRST_BYTE) {
+      answerDeadlineNanos = System.nanoTime() + FOR_HANDSHAKE.toNanos();
+      SSLSocket secured = listener.tls.accepting(accepted);
+      secured.startHandshake();
+      answerDeadlineNanos = NO_DEADLINE;
+      socket = secured;
+      return secured.getInputStream();
+    }
+    if (first >= 0) {
+      plain.unread(first);
+    }
+    return plain;
+  }
+
+  /** Refuses a caller that lacks TLS or a certificate. */
+  void requireAdmission() throws HttpRefusal {
+    SSLSession session = socket instanceof SSLSocket secured ? secured.getSession() : null;
+    Optional<String> lack = listener.tls.refusalOfClient(session);
+    if (lack.isPresent()) {
+      throw new HttpRefusal(403, "REFUSED", "You are not let in: " + lack.get() + ".");
+    }
+    listener.tls.admitted(session);
   }
 
   /** Returns whether another request may follow. */
@@ -134,7 +177,7 @@ final class HttpConnection {
   /** Closes the connection, from any thread. */
   void abort() {
     try {
-      socket.close();
+      accepted.close(); // TLS would wait for a write that is stuck
     } catch (IOException failed) {
       // The interrupt closes it too.
     }

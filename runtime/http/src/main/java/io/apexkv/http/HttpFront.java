@@ -13,6 +13,9 @@ public final class HttpFront implements AutoCloseable {
   /** A connection takes at most a third of this while it waits for a request or a part of it. */
   private static final int HEAP_BYTES_A_CONNECTION = 36 << 10;
 
+  /** In the same way for TLS: a handshake, or a largest record in each direction. */
+  private static final int HEAP_BYTES_FOR_TLS = 220 << 10;
+
   /**
    * Of so many files HTTP gets a sixteenth, because the node needs them more. Of others a third.
    */
@@ -39,13 +42,13 @@ public final class HttpFront implements AutoCloseable {
 
   /** How many file descriptors the node must leave to HTTP. */
   public static int files(int members) {
-    return connections() + OWN_FILES + FILES_A_MEMBER * members;
+    return connections(HEAP_BYTES_A_CONNECTION) + OWN_FILES + FILES_A_MEMBER * members;
   }
 
-  private static int connections() {
+  private static int connections(int heapBytesOfEach) {
     long files = Node.mostFiles();
     long byFiles = Math.max(files / 16, (files - FIRST_FILES) / 3);
-    long byHeap = Runtime.getRuntime().maxMemory() / HEAP_BYTES_A_CONNECTION;
+    long byHeap = Runtime.getRuntime().maxMemory() / heapBytesOfEach;
     return Math.clamp(Math.min(byFiles, byHeap), LEAST_CONNECTIONS, MOST_CONNECTIONS);
   }
 
@@ -55,7 +58,9 @@ public final class HttpFront implements AutoCloseable {
    * @throws IOException if the port is not free
    */
   public static HttpFront open(HttpSettings settings, ServedNode node) throws IOException {
-    return open(settings, node, connections(), FOR_ANSWER);
+    int heapBytes =
+        HEAP_BYTES_A_CONNECTION + (node.settings().tls().isOn() ? HEAP_BYTES_FOR_TLS : 0);
+    return open(settings, node, connections(heapBytes), FOR_ANSWER);
   }
 
   static HttpFront open(HttpSettings settings, ServedNode node, int connections, Duration forAnswer)
@@ -65,7 +70,12 @@ public final class HttpFront implements AutoCloseable {
     OnFirstUse<HttpRoutes> routes =
         new OnFirstUse<>(() -> new HttpRoutes(settings, node, connections));
     return new HttpFront(
-        new HttpListener(address, connections, forAnswer, call -> routes.get().handle(call)),
+        new HttpListener(
+            address,
+            node.settings().tls(),
+            connections,
+            forAnswer,
+            call -> routes.get().handle(call)),
         routes);
   }
 

@@ -1,6 +1,7 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -34,6 +35,7 @@ final class HttpListener implements AutoCloseable {
 
   final Handler handler;
   final Duration forAnswer;
+  final ServerTls tls;
   final Quota largeHeads = new Quota(128, "requests with large headers");
 
   private final ServerSocket socket = new ServerSocket();
@@ -51,10 +53,16 @@ final class HttpListener implements AutoCloseable {
    * @param forAnswer how long a client may take to read an answer, or one event of it
    * @throws IOException if the port is not free
    */
-  HttpListener(InetSocketAddress address, int mostConnections, Duration forAnswer, Handler handler)
+  HttpListener(
+      InetSocketAddress address,
+      ServerTls tls,
+      int mostConnections,
+      Duration forAnswer,
+      Handler handler)
       throws IOException {
     this.mostConnections = mostConnections;
     this.forAnswer = forAnswer;
+    this.tls = tls;
     this.handler = handler;
     places = new Semaphore(mostConnections);
     try {

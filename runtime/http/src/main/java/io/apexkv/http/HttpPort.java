@@ -47,8 +47,13 @@ public record HttpPort(Rule rule, int number) {
 
   /** The URL of the node at "host:port", without a path. */
   public String url(String nodeAddress) {
+    return url(nodeAddress, false);
+  }
+
+  /** The same, if the node may have a certificate. */
+  public String url(String nodeAddress, boolean hasTls) {
     String host = nodeAddress.substring(0, nodeAddress.lastIndexOf(':'));
-    return "http://" + host + ":" + of(Address.parse(nodeAddress).port());
+    return (hasTls ? "https://" : "http://") + host + ":" + of(Address.parse(nodeAddress).port());
   }
 
   /** Why a node must not try to listen on its HTTP port. Empty if it may. */

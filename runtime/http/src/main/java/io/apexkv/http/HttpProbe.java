@@ -4,8 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apexkv.kernel.ClusterId;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,17 +22,24 @@ public final class HttpProbe {
    * @param patience how long to wait for the connection, and for each read
    */
   public static Optional<String> get(String url, ClusterId cluster, int node, Duration patience) {
+    return get(NodeDialer.PLAIN, url, cluster, node, patience);
+  }
+
+  /** The same by a dialer, which alone decides whether there is TLS. */
+  public static Optional<String> get(
+      NodeDialer dialer, String url, ClusterId cluster, int node, Duration patience) {
     try {
-      var connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout((int) patience.toMillis());
-      connection.setReadTimeout((int) patience.toMillis());
-      connection.setInstanceFollowRedirects(false);
-      try {
-        String text = new String(connection.getInputStream().readNBytes(MOST_BYTES), UTF_8);
+      URI uri = URI.create(url);
+      try (Socket socket = dialer.socket(uri.getRawAuthority(), patience)) {
+        // Version 1.0 has no chunks, and the connection ends with the answer.
+        String request = "GET %s HTTP/1.0\r\nHost: %s\r\n\r\n";
+        socket
+            .getOutputStream()
+            .write(request.formatted(uri.getRawPath(), uri.getRawAuthority()).getBytes(UTF_8));
+        String answer = new String(socket.getInputStream().readNBytes(MOST_BYTES), UTF_8);
+        String text = answer.substring(answer.indexOf("\r\n\r\n") + 1).stripLeading();
         String identity = "{\"cluster\":\"" + cluster + "\",\"node\":" + node + ",";
         return text.startsWith(identity) ? Optional.of(text) : Optional.empty();
-      } finally {
-        connection.disconnect();
       }
     } catch (IOException | IllegalArgumentException unreachable) {
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.apexkv.http;
 
 import io.apexkv.client.ApexClient;
 import java.io.IOException;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +13,9 @@ final class HttpRoutes {
 
   /** Each may hold a small value. */
   private static final int MOST_REQUESTS = 512;
+
+  /** Supervisors can't show a certificate, and often know no TLS. */
+  private static final Set<String> FOR_EVERYBODY = Set.of("/health/live", "/health/ready");
 
   /** For all but health, metrics and watches. */
   private final Quota requests;
@@ -40,7 +44,7 @@ final class HttpRoutes {
     int mostWatches = Math.ceilDiv(connections, 4);
 
     guard = new BrowserGuard(settings, node.settings());
-    client = new OnFirstUse<>(() -> ApexClient.connect(node.localAddress()));
+    client = new OnFirstUse<>(() -> node.dialer().client(node.localAddress()).build());
     keys = new KeyEndpoint(client, node.localAddress());
     lists = new ListEndpoint(client, node.localAddress());
     watches = new WatchEndpoint(client, mostWatches);
@@ -57,6 +61,9 @@ final class HttpRoutes {
     boolean forKey = call.path().startsWith(KeyEndpoint.PREFIX);
     try {
       guard.check(call);
+      if (!FOR_EVERYBODY.contains(call.path())) {
+        call.connection().requireAdmission();
+      }
       if (forKey) {
         kept(keys::answer).answer(call);
       } else {

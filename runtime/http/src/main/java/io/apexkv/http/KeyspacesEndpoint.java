@@ -47,7 +47,7 @@ final class KeyspacesEndpoint {
   }
 
   private Optional<NodeKeyspaces> ask(int id, String address) {
-    try (NodeConnection connection = new NodeConnection(address, ClusterSurvey.PATIENCE)) {
+    try (NodeConnection connection = node.dialer().connection(address, ClusterSurvey.PATIENCE)) {
       if (id != node.settings().node() && !cluster.isFrom(id, connection.describe())) {
         return Optional.empty();
       }

@@ -1,6 +1,5 @@
 package io.apexkv.http;
 
-import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.DescriptionCodec;
 import io.apexkv.kernel.Claim;
@@ -14,7 +13,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -39,19 +37,16 @@ public final class NodeConnection implements AutoCloseable {
     }
   }
 
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private int sequence;
 
-  /** Connects. It waits {@code limit} at most, now and for each answer. */
+  /** Connects in plain text. It waits {@code limit} at most, now and for each answer. */
   public NodeConnection(String address, Duration limit) throws IOException {
-    Address parsed = Address.parse(address);
-    try {
-      socket.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) limit.toMillis());
-      socket.setSoTimeout((int) limit.toMillis());
-    } catch (IOException failed) {
-      close();
-      throw failed;
-    }
+    this(NodeDialer.PLAIN.socket(address, limit));
+  }
+
+  NodeConnection(Socket socket) {
+    this.socket = socket;
   }
 
   /** Sends a command whose payload is a row of u64, and waits for the answer. */
@@ -86,7 +81,7 @@ public final class NodeConnection implements AutoCloseable {
             ? DescriptionCodec.decode(answer.payload(), 0, answer.payload().limit())
             : null;
     if (description == null) {
-      throw new ProtocolException("this version does not understand the node's answer");
+      throw new ProtocolException(answer.message());
     }
     return description;
   }

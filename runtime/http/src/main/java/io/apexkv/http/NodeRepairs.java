@@ -15,17 +15,18 @@ final class NodeRepairs {
   private NodeRepairs() {}
 
   static Optional<RepairReport> own(ServedNode node) {
-    return ask(node.localAddress());
+    return ask(node, node.localAddress());
   }
 
   /** The member must have described itself as a node of this cluster a moment ago. */
   static Optional<ObjectNode> forDashboard(ServedNode node, Member member) {
     boolean isOwn = member.node() == node.settings().node();
-    return (isOwn ? own(node) : ask(member.address())).map(report -> json(member.node(), report));
+    return (isOwn ? own(node) : ask(node, member.address()))
+        .map(report -> json(member.node(), report));
   }
 
-  private static Optional<RepairReport> ask(String address) {
-    try (NodeConnection connection = new NodeConnection(address, ClusterSurvey.PATIENCE)) {
+  private static Optional<RepairReport> ask(ServedNode node, String address) {
+    try (NodeConnection connection = node.dialer().connection(address, ClusterSurvey.PATIENCE)) {
       return Optional.of(connection.repairs());
     } catch (IOException silent) {
       return Optional.empty();

@@ -14,6 +14,7 @@ import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.meter.RequestKind;
 import io.apexkv.server.meter.RequestTimes;
 import io.apexkv.server.meter.SnapshotTimes;
+import io.apexkv.server.tls.ServerTls;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -58,6 +59,7 @@ final class NodeScrape {
     scrape.snapshots(node.meters().snapshots());
     scrape.events(node.meters());
     scrape.resources(node);
+    scrape.tls(node.settings().tls());
     description.ifPresent(scrape::state);
     description.map(ClusterDescription::groups).ifPresent(scrape::groups);
     description
@@ -95,6 +97,22 @@ final class NodeScrape {
         "requests_untimed",
         "Answers that the other request metrics miss, because too many were pending.",
         requests.untimed());
+  }
+
+  private void tls(ServerTls tls) {
+    tls.expiry()
+        .ifPresent(
+            expiry -> {
+              metrics.add(
+                  gaugeOf(
+                      "tls_expiry_timestamp_seconds",
+                      "When the node's certificate expires.",
+                      (double) expiry.getEpochSecond()));
+              counter(
+                  "tls_plain_clients",
+                  "Connections and HTTP requests that --client-tls prefer has let in without TLS.",
+                  tls.plainClients());
+            });
   }
 
   private void disk(DiskTimes disk) {

@@ -77,9 +77,12 @@ final class RequestReader {
   private int headBytes;
   private int headLines;
 
-  RequestReader(Socket socket) throws IOException {
+  /**
+   * @param input the socket's, with any bytes that were read from it before
+   */
+  RequestReader(Socket socket, InputStream input) {
     this.socket = socket;
-    input = socket.getInputStream();
+    this.input = input;
   }
 
   /** Waits for the first byte of the next request. False if the client has closed its side. */

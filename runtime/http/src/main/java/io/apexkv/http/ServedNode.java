@@ -27,6 +27,11 @@ public record ServedNode(
         + settings.port();
   }
 
+  /** How this process connects to its node, and to other servers. */
+  NodeDialer dialer() {
+    return NodeDialer.of(settings.tls());
+  }
+
   /** A new JSON object that says which node answers. */
   ObjectNode identity() {
     return HttpCall.JSON

@@ -11,6 +11,7 @@ import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.RunningNode;
+import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -329,7 +330,8 @@ class HttpFrontTest {
   private static RawAnswer answerFor(Outcome outcome) throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (HttpListener listener =
-        new HttpListener(address, 1, Duration.ofMinutes(1), HttpRefusal.of(outcome)::answer)) {
+        new HttpListener(
+            address, ServerTls.NONE, 1, Duration.ofMinutes(1), HttpRefusal.of(outcome)::answer)) {
       return RawAnswer.to(listener.port(), "GET / HTTP/1.0\r\n\r\n");
     }
   }

@@ -2,6 +2,7 @@ package io.apexkv.cli.backup;
 
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
@@ -151,7 +152,7 @@ final class BackupSources implements AutoCloseable {
   private NodeConnection connected() throws SourceFailed {
     if (connection == null) {
       try {
-        connection = new NodeConnection(addresses.get(present), ANSWER_TIME);
+        connection = NodeAccess.connection(addresses.get(present), ANSWER_TIME);
         learn(connection.describe());
       } catch (IOException failed) {
         throw new SourceFailed(String.valueOf(failed.getMessage()));

@@ -3,6 +3,7 @@ package io.apexkv.cli.backup;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.core.KeyValue;
@@ -72,8 +73,7 @@ final class KeyspaceBackup {
       return;
     }
     KeyspaceWriter writer = new KeyspaceWriter(file);
-    try (ApexClient client =
-        ApexClient.builder(String.join(",", nodes.addresses())).timeout(timeout).build()) {
+    try (ApexClient client = NodeAccess.client(nodes.addresses()).timeout(timeout).build()) {
       for (Keyspace keyspace : keyspaces()) {
         writer.endKeyspace(keyspace.settings(), save(keyspace, client, writer));
       }

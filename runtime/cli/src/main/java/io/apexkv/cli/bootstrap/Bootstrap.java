@@ -76,7 +76,8 @@ public final class Bootstrap {
   private BootstrapStep found() throws StartRefused, IOException, InterruptedException {
     try (FoundingFile file = FoundingFile.open(settings.dataDirectory())) {
       Founder self = resume(file);
-      try (FounderPort port = new FounderPort(settings.bind(), settings.port(), self)) {
+      try (FounderPort port =
+          new FounderPort(settings.bind(), settings.port(), settings.tls(), self)) {
         while (true) {
           boolean hasListened = port.hasListened();
           if (port.wasGreeted() && self.agreed() == null && !self.isMissed()) {

@@ -1,13 +1,15 @@
 package io.apexkv.cli.bootstrap;
 
-import io.apexkv.client.core.Address;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -15,6 +17,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 
 /**
  * The port of a node that waits. Each connection gets the {@link Founder}'s line, and is closed.
@@ -29,16 +33,20 @@ final class FounderPort implements AutoCloseable {
   /** How long a connection may stay silent before it gets the line. */
   private static final int SILENCE_MILLIS = 500;
 
+  private static final int HANDSHAKE_MILLIS = 5_000;
+
   /** A server dials a peer that refused it again within a second; a silent one takes longer. */
   private static final long LISTEN_NANOS = 3 * NetBounds.DEFAULT.dialMostNanos();
 
   private final ServerSocketChannel listener;
+  private final ServerTls tls;
   private final Thread thread;
   private final long openedNanos;
   private volatile Founder told;
   private volatile boolean wasGreeted;
 
-  FounderPort(String bind, int port, Founder first) throws StartRefused {
+  FounderPort(String bind, int port, ServerTls tls, Founder first) throws StartRefused {
+    this.tls = tls;
     listener = Node.listen(bind, port);
     openedNanos = System.nanoTime();
     told = first;
@@ -73,35 +81,50 @@ final class FounderPort implements AutoCloseable {
 
   private void answer(Socket asker) {
     try (asker) {
-      if (greets(asker)) {
-        wasGreeted = true;
+      int first = firstByte(asker);
+      if (first != ServerTls.FIRST_BYTE || !tls.isOn()) {
+        answer(asker, first, null);
+        return;
       }
-      String line = "-LOADING " + told.line() + "\r\n";
-      asker.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+      try (SSLSocket secured = tls.accepting(asker)) {
+        secured.setSoTimeout(HANDSHAKE_MILLIS);
+        secured.startHandshake();
+        answer(secured, firstByte(secured), secured.getSession());
+      }
     } catch (IOException gone) {
       // The other side asks again.
     }
   }
 
-  /** Whether the first bytes are a server's HELLO, which is written at once. */
-  private static boolean greets(Socket asker) throws IOException {
-    asker.setSoTimeout(SILENCE_MILLIS);
-    byte[] first = new byte[MOST_BYTES];
-    try {
-      int length = asker.getInputStream().read(first);
-      return Hello.isHello(ByteBuffer.wrap(first), 0, length, new Crc());
-    } catch (SocketTimeoutException silent) {
-      return false;
+  private void answer(Socket asker, int first, @Nullable SSLSession session) throws IOException {
+    if (first >= 0 && greets(asker, first) && tls.refusalOfServer(session).isEmpty()) {
+      wasGreeted = true;
     }
+    String line = "-LOADING " + told.line() + "\r\n";
+    asker.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Negative if the other side is silent. */
+  private static int firstByte(Socket asker) throws IOException {
+    asker.setSoTimeout(SILENCE_MILLIS);
+    try {
+      return asker.getInputStream().read();
+    } catch (SocketTimeoutException silent) {
+      return -1;
+    }
+  }
+
+  /** Whether the first bytes are a server's HELLO, which is written at once. */
+  private static boolean greets(Socket asker, int first) throws IOException {
+    InputStream in = asker.getInputStream();
+    byte[] rest = in.readNBytes(Math.min(in.available(), MOST_BYTES));
+    ByteBuffer bytes = ByteBuffer.allocate(1 + rest.length).put((byte) first).put(rest);
+    return Hello.isHello(bytes, 0, bytes.capacity(), new Crc());
   }
 
   /** Empty if no founder waits at the address. */
   static Optional<Founder> ask(String address, Duration patience) {
-    try (Socket socket = new Socket()) {
-      Address parsed = Address.parse(address);
-      int millis = (int) patience.toMillis();
-      socket.connect(new InetSocketAddress(parsed.host(), parsed.port()), millis);
-      socket.setSoTimeout(millis);
+    try (Socket socket = NodeAccess.dialer(address).socket(address, patience)) {
       socket.shutdownOutput();
       byte[] bytes = socket.getInputStream().readNBytes(MOST_BYTES);
       String line = new String(bytes, StandardCharsets.US_ASCII);

@@ -3,6 +3,7 @@ package io.apexkv.cli.bootstrap;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.LabelOptions.Labels;
 import io.apexkv.cli.status.MapClient;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
 import io.apexkv.http.NodeConnection;
@@ -76,7 +77,7 @@ public final class Joining {
   }
 
   private static boolean answers(ServerRow server, ClusterDescription ofCluster) {
-    try (NodeConnection node = new NodeConnection(server.address(), ANSWER_TIME)) {
+    try (NodeConnection node = NodeAccess.connection(server.address(), ANSWER_TIME)) {
       ClusterDescription told = node.describe();
       return told.node() == server.id()
           && !ToldIdentity.of(ofCluster).excludes(ToldIdentity.of(told));

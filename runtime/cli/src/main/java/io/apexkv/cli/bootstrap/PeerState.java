@@ -1,5 +1,6 @@
 package io.apexkv.cli.bootstrap;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.ClusterId;
@@ -32,7 +33,7 @@ sealed interface PeerState {
   record Absent(Member peer) implements PeerState {}
 
   static PeerState of(Member peer) {
-    try (NodeConnection node = new NodeConnection(peer.address(), PATIENCE)) {
+    try (NodeConnection node = NodeAccess.connection(peer.address(), PATIENCE)) {
       ClusterDescription told = node.describe();
       boolean hasMap =
           told.state() == ClusterDescription.State.SERVING

@@ -1,5 +1,6 @@
 package io.apexkv.cli.chaos;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Outcome;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class ClientPool implements AutoCloseable {
   /** The same with another limit for an operation with all its repetitions. */
   ApexClient withSessions(Duration operation) {
     return add(
-        ApexClient.builder(seeds)
+        NodeAccess.client(List.of(seeds.split(",")))
             .timeout(operation)
             .attemptTimeout(ATTEMPT)
             .backoff(Duration.ofMillis(5), Duration.ofMillis(40))
@@ -48,13 +49,13 @@ final class ClientPool implements AutoCloseable {
 
   /** A client as a user gets it: under sessions, and with the default patience. */
   ApexClient withDefaults() {
-    return add(ApexClient.builder(seeds).build());
+    return add(NodeAccess.client(List.of(seeds.split(","))).build());
   }
 
   /** Writes without sessions: sent once, and UNKNOWN if the answer is lost. */
   ApexClient withoutSessions() {
     return add(
-        ApexClient.builder(seeds)
+        NodeAccess.client(List.of(seeds.split(",")))
             .timeout(OPERATION)
             .attemptTimeout(ATTEMPT)
             .backoff(Duration.ofMillis(5), Duration.ofMillis(40))

@@ -9,6 +9,7 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
+import io.apexkv.server.tls.ServerTls;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -113,6 +114,17 @@ public final class NodeOptions {
               + " ${DEFAULT-VALUE}.")
   private long logFileBytes;
 
+  @Option(
+      names = "--secure",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Only those with a client certificate or the cluster key get in, by TLS. 'up' makes the"
+              + " files; 'node' refuses to start without them. Default: false.")
+  private boolean isSecure;
+
   @Mixin private CompatibilityOptions compatibility;
   @Mixin private GossipOptions gossip;
   @Mixin private HttpOptions http;
@@ -175,6 +187,20 @@ public final class NodeOptions {
     gossip.timing();
     redis.atomicity();
     http.settings();
+  }
+
+  /**
+   * Returns the TLS of a node if it is what {@code --secure} asks for.
+   *
+   * @throws UserMistake if it is less
+   */
+  public ServerTls requireMet(ServerTls tls) {
+    if (isSecure && !tls.isClosed()) {
+      throw new UserMistake(
+          "--secure is given, but this node would let clients in without a certificate.",
+          "Give --tls-cert, --tls-key and --tls-client-ca, and no --client-tls prefer.");
+    }
+    return tls;
   }
 
   /** How important a message must be to be written. */

@@ -6,6 +6,7 @@ import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.MapClient;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
@@ -29,7 +30,7 @@ final class ClusterAccess implements AutoCloseable {
     this.nodes = nodes;
     this.timeout = timeout;
     maps = new MapClient(nodes.addresses(), timeout);
-    client = ApexClient.builder(String.join(",", nodes.addresses())).timeout(timeout).build();
+    client = NodeAccess.client(nodes.addresses()).timeout(timeout).build();
   }
 
   ApexClient client() {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.local;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
@@ -55,7 +56,7 @@ final class LeaderMoves {
     for (int turn = 0; hasTime() && !open().isEmpty(); turn++) {
       LockSupport.parkNanos(turn == 0 ? 0 : PAUSE.toNanos());
       String address = addresses.get(turn % addresses.size());
-      try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
         for (GroupStatus status : node.describe().groups()) {
           Move move = moves.get(status.group());
           if (move != null && !move.isDone && status.leader() != 0) {

@@ -14,6 +14,7 @@ import io.apexkv.cli.status.ServersOption;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
@@ -119,7 +120,7 @@ public final class TransferCommand extends ApexCommand {
   }
 
   private static ClusterDescription describe(String address) {
-    try (NodeConnection node = new NodeConnection(address, ClusterView.PATIENCE)) {
+    try (NodeConnection node = NodeAccess.connection(address, ClusterView.PATIENCE)) {
       return node.describe();
     } catch (IOException failed) {
       throw new UserMistake(

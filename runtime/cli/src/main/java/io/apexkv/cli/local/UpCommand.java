@@ -61,6 +61,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  ./apex up",
+      "  ./apex up --secure",
       "  ./apex up --nodes 5 --groups 4",
       "  ./apex up --ports 7101,7102,7103",
       "  ./apex up --add --zone b",

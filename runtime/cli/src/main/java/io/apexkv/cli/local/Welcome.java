@@ -4,6 +4,7 @@ import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.LocalHttp;
+import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.process.NodeProcess;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.NodeView;
@@ -57,8 +58,21 @@ final class Welcome {
     paste(
         "put and get",
         ShellLine.apex("cli") + dir.toPaste() + " -c \"PUT greeting hello\" -c \"GET greeting\"");
+    if (cluster.isSecure()) {
+      pasteForOtherClients(cluster, http);
+    }
     paste("kill the leader", ShellLine.apex("kill", "leader") + dir.toPaste());
     paste("simulate", ShellLine.apex("sim", "--seeds", "1..20"));
+  }
+
+  private void pasteForOtherClients(LocalCluster cluster, List<String> http) {
+    String tls = LocalTls.clientOptions(files);
+    int port = cluster.port(cluster.ids().getFirst());
+    paste("Redis", "redis-cli -p " + port + " --tls " + tls + " GET greeting");
+    http.stream()
+        .filter(line -> line.startsWith("https:"))
+        .findFirst()
+        .ifPresent(url -> paste("HTTP", "curl " + tls + " " + url + "v1/kv/greeting"));
   }
 
   private String verdict(ClusterView view) {

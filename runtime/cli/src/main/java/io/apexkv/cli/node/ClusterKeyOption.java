@@ -1,19 +1,14 @@
 package io.apexkv.cli.node;
 
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.tls.ClusterKeyFile;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
-import io.apexkv.sim.cli.shell.FileProblem;
-import io.apexkv.sim.cli.shell.TextInput;
-import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** The option of {@code node} that names the cluster's key. */
 final class ClusterKeyOption {
-
-  /** Enough for two keys. A wrong file may be endless. */
-  private static final int MOST_CHARS = 4096;
 
   @Option(
       names = "--cluster-key",
@@ -30,21 +25,6 @@ final class ClusterKeyOption {
    * @throws UserMistake if it can't be read, or holds anything else
    */
   ClusterKeys keys() {
-    if (file == null) {
-      return ClusterKeys.NONE;
-    }
-    try {
-      return ClusterKeys.parse(TextInput.read(file, MOST_CHARS).replaceAll("(?m)^\\s*#.*", ""));
-    } catch (IOException refused) {
-      throw invalid("which can't be read: " + FileProblem.of(refused));
-    } catch (IllegalArgumentException wrong) {
-      throw invalid("but " + wrong.getMessage());
-    }
-  }
-
-  private UserMistake invalid(String why) {
-    return new UserMistake(
-        "--cluster-key is '" + file + "', " + why + ".",
-        "Copy the file of another server. For a new cluster: openssl rand -hex 32 > FILE");
+    return file == null ? ClusterKeys.NONE : ClusterKeyFile.read(file);
   }
 }

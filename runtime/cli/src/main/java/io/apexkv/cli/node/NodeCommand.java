@@ -14,18 +14,23 @@ import io.apexkv.cli.config.RecordOptions;
 import io.apexkv.cli.log.Logs;
 import io.apexkv.cli.process.LastHalt;
 import io.apexkv.cli.process.PidFile;
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.cli.tls.NodeTlsOptions;
 import io.apexkv.client.core.Address;
 import io.apexkv.http.HttpFront;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.HaltReason;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.loop.Ending;
+import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.JoinFiles;
 import io.apexkv.server.node.MutantInFront;
 import io.apexkv.server.node.Node;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.StartRefused;
+import io.apexkv.server.tls.ServerTls;
 import io.apexkv.sim.cli.shell.FileProblem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -154,8 +159,8 @@ public final class NodeCommand extends ApexCommand {
       paramLabel = "ADDRESS",
       defaultValue = "127.0.0.1",
       description =
-          "Address to listen on. There is no authentication yet. Default: 127.0.0.1, or the host of"
-              + " the address it joined with.")
+          "Address to listen on. Beyond loopback, give --tls-client-ca too. Default: 127.0.0.1, or"
+              + " the host of the address it joined with.")
   private String bind;
 
   @Option(
@@ -172,6 +177,7 @@ public final class NodeCommand extends ApexCommand {
 
   @Mixin private BootstrapOptions bootstrap;
   @Mixin private ClusterKeyOption key;
+  @Mixin private NodeTlsOptions tlsOptions;
   @Mixin private NodeOptions options;
   @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
@@ -202,14 +208,18 @@ public final class NodeCommand extends ApexCommand {
     // Java would remember a name for 30 s. A container that restarts has a new address at once.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    ClusterKeys keys = key.keys();
+    ServerTls tls = options.requireMet(tlsOptions.open(keys));
+    NodeDialer dialer = NodeDialer.of(tls);
+    NodeAccess.choose(_ -> dialer);
     if (bootstrap.isOn() && cluster == null && Bootstrap.isNeeded(directory())) {
-      Bootstrap first = new Bootstrap(settings(founders(config)), bootstrap.groups());
+      Bootstrap first = new Bootstrap(settings(founders(config), keys, tls), bootstrap.groups());
       startLogs();
       first.run();
     }
     List<Member> joinedWith = JoinFiles.servers(directory());
     NodeSettings settings =
-        settings(joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config));
+        settings(joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config), keys, tls);
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
@@ -217,6 +227,7 @@ public final class NodeCommand extends ApexCommand {
     startLogs();
     MDC.put("node", Integer.toString(settings.node())); // also in the lines before the node runs
     warnOfClassesInFront(mutant);
+    tlsOptions.watch(tls);
     MachineMemory.here().warning(settings.memoryBytes()).ifPresent(LOG::warn);
     if (skipDowntime.isOn()) {
       running.skipDowntime();
@@ -309,13 +320,13 @@ public final class NodeCommand extends ApexCommand {
     };
   }
 
-  private NodeSettings settings(List<Member> members) {
+  private NodeSettings settings(List<Member> members, ClusterKeys keys, ServerTls tls) {
     if (port < 1 || port > 65_535) {
       throw new UserMistake("--port is " + port + ", expected 1 to 65535.", "Choose a free one.");
     }
     NodeSettings settings =
         NodeSettings.of(node, bind, port, members, directory()).withCluster(cluster);
-    return recording.applyTo(options.applyTo(settings.withKeys(key.keys())));
+    return recording.applyTo(options.applyTo(settings.withKeys(keys).withTls(tls)));
   }
 
   private Path directory() {

@@ -1,5 +1,6 @@
 package io.apexkv.cli.node;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.Address;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ToldIdentity;
@@ -108,7 +109,7 @@ final class OwnAddress {
 
   /** One attempt. */
   boolean isSettled() {
-    try (NodeConnection node = new NodeConnection(local, ANSWER_TIME)) {
+    try (NodeConnection node = NodeAccess.connection(local, ANSWER_TIME)) {
       Claim claim = node.claim(); // it fails until the node has recovered, and knows its boot
       ClusterDescription self = node.describe();
       ClusterMap map = risenMap(self, claim, node.map());
@@ -145,7 +146,7 @@ final class OwnAddress {
     }
     for (Member other : settings.members()) {
       if (other.node() != settings.node() && !report.connected().contains(other.node())) {
-        try (NodeConnection node = new NodeConnection(other.address(), ANSWER_TIME)) {
+        try (NodeConnection node = NodeAccess.connection(other.address(), ANSWER_TIME)) {
           ClusterMap map = node.map().map();
           if (map.incarnation() != 0 && wouldConnect(self, claim, node)) {
             return map;
@@ -195,7 +196,7 @@ final class OwnAddress {
       String address, ClusterDescription self, ClusterMap map, NodeConnection node)
       throws IOException {
     ClusterDescription told;
-    try (NodeConnection other = new NodeConnection(address, ANSWER_TIME)) {
+    try (NodeConnection other = NodeAccess.connection(address, ANSWER_TIME)) {
       told = other.describe();
     } catch (IOException silent) {
       return Occupant.NOBODY;
@@ -221,7 +222,7 @@ final class OwnAddress {
     MapChange change = new MapChange.Move(settings.node(), own);
     String trouble = "no server with a leader answers";
     for (String address : addresses) {
-      try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
         if (node.map().map().identity().lineage() == map.identity().lineage()
             && wouldConnect(self, claim, node)) {
           NodeConnection.AnswerFrame answer =

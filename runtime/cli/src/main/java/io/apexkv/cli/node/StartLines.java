@@ -1,30 +1,31 @@
 package io.apexkv.cli.node;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.apexkv.client.core.Address;
+import io.apexkv.cli.status.NodeInfo;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.sim.cli.shell.ShellLine;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Tells how to start a server that has joined. That depends on whether its cluster has a key. */
 final class StartLines {
 
-  private static final int PATIENCE_MILLIS = 2_000;
-  private static final int MOST_INFO_BYTES = 4096;
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private StartLines() {}
 
   /** Asks the first of these nodes that answers. */
   static List<String> of(Path directory, List<String> nodes) {
     for (String node : nodes) {
-      try {
-        return of(directory, info(Address.parse(node)));
-      } catch (IOException silent) {
-        // The next one may answer.
+      String info = NodeInfo.ask(node, PATIENCE);
+      if (!info.isEmpty()) {
+        List<String> lines = new ArrayList<>(of(directory, info));
+        if (NodeAccess.dialer(node).hasTls()) {
+          lines.add("Add the other servers' options for TLS, such as --tls-cert.");
+        }
+        return lines;
       }
     }
     return of(directory, "");
@@ -43,14 +44,5 @@ final class StartLines {
     return info.contains("apexkv_cluster_key:yes")
         ? List.of(withKey, meaning)
         : List.of(withKey, meaning, "If they have none, leave the option out.");
-  }
-
-  private static String info(Address node) throws IOException {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), PATIENCE_MILLIS);
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      socket.getOutputStream().write("INFO server\r\nQUIT\r\n".getBytes(US_ASCII));
-      return new String(socket.getInputStream().readNBytes(MOST_INFO_BYTES), US_ASCII);
-    }
   }
 }

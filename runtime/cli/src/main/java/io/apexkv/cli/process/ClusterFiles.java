@@ -1,5 +1,6 @@
 package io.apexkv.cli.process;
 
+import io.apexkv.cli.tls.CertFolder;
 import io.apexkv.sim.cli.shell.FileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,6 +18,7 @@ import java.util.List;
  *   .apex/cluster      ports, groups and node options ({@link LocalCluster}); written last: if it
  *                      exists, every data directory was formatted
  *   .apex/cluster-key  seals the nodes' gossip ({@link LocalKey})
+ *   .apex/tls          the certificates of a secure cluster ({@link LocalTls})
  *   .apex/lock         held by the one command that starts or stops nodes
  *   .apex/node-1/data  the node's data directory
  *   .apex/node-1/log   messages, one JSON object per line; older ones are in log.1 to log.4
@@ -48,6 +50,10 @@ public record ClusterFiles(Path root) {
 
   Path key() {
     return root.resolve("cluster-key");
+  }
+
+  CertFolder certificates() {
+    return new CertFolder(root.resolve("tls"));
   }
 
   public Path lock() {

@@ -79,7 +79,12 @@ public record ClusterPlan(
       }
       wanted = wanted.withPorts(ports);
     }
-    return wanted.withNodeOptions(nodeOptions);
+    wanted = wanted.withNodeOptions(nodeOptions);
+    if (running && wanted.isSecure() != found.isSecure()) {
+      throw new UserMistake(
+          "--secure can't change while nodes run.", "Stop them first; the data stays: ./apex down");
+    }
+    return wanted;
   }
 
   private static void requireSame(String option, @Nullable Integer asked, int found) {

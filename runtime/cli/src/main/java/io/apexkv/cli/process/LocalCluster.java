@@ -71,6 +71,11 @@ public record LocalCluster(
     return ids;
   }
 
+  /** Whether its nodes require TLS and certificates. */
+  public boolean isSecure() {
+    return Boolean.parseBoolean(nodeOptions.get("secure"));
+  }
+
   /** Whether nodes have come or gone. Then the cluster's map has their addresses. */
   boolean hasChanged() {
     return !joined.isEmpty() || !out.isEmpty();

@@ -4,8 +4,10 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.config.HttpOptions;
 import io.apexkv.cli.config.NodeOptions;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.http.HttpPort;
 import io.apexkv.http.HttpProbe;
+import io.apexkv.http.NodeDialer;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.Member;
 import io.apexkv.sim.cli.shell.ShellLine;
@@ -66,10 +68,11 @@ public final class LocalHttp {
   }
 
   private String line(Member member, DirOption dir) {
-    String url = port.url(member.address());
+    String url = port.url(member.address(), cluster.isSecure());
+    NodeDialer dialer = NodeAccess.dialer(member.address());
     ClusterId id = ClusterId.parse(cluster.id());
     if (obstacle(member).isEmpty()
-        && HttpProbe.get(url + "/health/live", id, member.node(), PATIENCE).isPresent()) {
+        && HttpProbe.get(dialer, url + "/health/live", id, member.node(), PATIENCE).isPresent()) {
       return url + "/";
     }
     return "not on node "

@@ -129,7 +129,7 @@ public final class NodeStarter {
         "Make room on that disk, or make the file writable, then try again.");
   }
 
-  private List<String> command(int node) {
+  private List<String> command(int node) throws IOException {
     List<String> command = new ArrayList<>(apartFromTheTerminal());
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     String options = System.getProperty(NODE_OPTIONS, USUAL_NODE_OPTIONS);
@@ -161,6 +161,9 @@ public final class NodeStarter {
             files.pid(node).file().toString()));
     if (!cluster.joined().containsKey(node)) {
       command.addAll(List.of("--peers", cluster.peers()));
+    }
+    if (cluster.isSecure()) {
+      command.addAll(LocalTls.prepare(files));
     }
     command.addAll(NodeOptions.arguments(cluster.nodeOptions()));
     command.addAll(recording.arguments(node));

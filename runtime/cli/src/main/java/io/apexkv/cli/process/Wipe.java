@@ -37,6 +37,7 @@ public final class Wipe {
       if (Files.exists(files.key())) {
         targets.add(files.key());
       }
+      targets.addAll(LocalTls.madeFiles(files));
     }
     for (int node : files.nodeDirectories()) {
       if (isOurs(files.node(node))) {
@@ -137,6 +138,9 @@ public final class Wipe {
   public static void deleteRoot(ClusterFiles files) throws IOException {
     deleteLock(files);
     try {
+      if (Files.isDirectory(files.certificates().folder(), LinkOption.NOFOLLOW_LINKS)) {
+        Files.delete(files.certificates().folder());
+      }
       Files.deleteIfExists(files.root());
     } catch (DirectoryNotEmptyException others) {
       // It holds what is not ours.

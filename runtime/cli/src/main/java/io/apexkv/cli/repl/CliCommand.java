@@ -8,6 +8,7 @@ import io.apexkv.cli.repl.Interpreter.Form;
 import io.apexkv.cli.status.ClusterView;
 import io.apexkv.cli.status.Reachable;
 import io.apexkv.cli.text.Screen;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.Watch;
 import io.apexkv.client.core.ClientRequest;
@@ -140,9 +141,7 @@ public final class CliCommand extends ApexCommand {
     Reachable nodes =
         addresses.isEmpty() ? Reachable.local(dir, "before the command") : Reachable.at(addresses);
     try (ApexClient client =
-        ApexClient.builder(String.join(",", nodes.addresses()))
-            .timeout(Duration.ofSeconds(timeoutSeconds))
-            .build()) {
+        NodeAccess.client(nodes.addresses()).timeout(Duration.ofSeconds(timeoutSeconds)).build()) {
       boolean prompting = statements.isEmpty() && !json && !raw && screen.canAsk();
       Form form = raw ? Form.RAW : json ? Form.JSON : prompting ? Form.TIMED : Form.WORDS;
       String only = addresses.size() == 1 ? nodes.addresses().getFirst() : null;

@@ -3,6 +3,7 @@ package io.apexkv.cli.server;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.Facts;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.map.Assignment;
 import io.apexkv.kernel.map.ClusterMap;
@@ -323,7 +324,7 @@ public final class RefoundCommand extends MapCommand {
                     lost.stream().mapToLong(id -> id),
                     said.damaged().stream().mapToLong(id -> id | GroupReport.DAMAGED_SERVER)))
             .toArray();
-    try (NodeConnection node = new NodeConnection(voice.address(), ANSWER_TIME)) {
+    try (NodeConnection node = NodeAccess.connection(voice.address(), ANSWER_TIME)) {
       NodeConnection.AnswerFrame answer = node.ask(ClientCommand.REFOUND, fields);
       if (answer.code() == ClientAnswer.OK) {
         done.add(said.group());

@@ -164,9 +164,10 @@ public record ClusterView(List<NodeView> nodes, @Nullable ClusterMap map, List<L
    *     clusters
    */
   public static ClusterView require(List<String> addresses) {
-
-    ClusterView view = of(addresses, NodeOrigin.askOneCluster(addresses, PATIENCE));
+    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, PATIENCE);
+    ClusterView view = of(addresses, answers);
     if (view == null) {
+      NoAnswer.requireNoRefusal(addresses, answers, ExitCodes.FAILED);
       throw new UserMistake(
           ExitCodes.FAILED,
           "no ApexKV node answers at " + String.join(", ", addresses) + ".",

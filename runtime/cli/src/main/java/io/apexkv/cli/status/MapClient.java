@@ -2,6 +2,7 @@ package io.apexkv.cli.status;
 
 import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeConnection.AnswerFrame;
@@ -98,7 +99,7 @@ public final class MapClient {
     long beganNanos = System.nanoTime();
     while (true) {
       String address = addresses.get(turn);
-      try (NodeConnection node = new NodeConnection(address, ANSWER_TIME)) {
+      try (NodeConnection node = NodeAccess.connection(address, ANSWER_TIME)) {
         requireOwn(address, node);
         return question.ask(node);
       } catch (IOException failed) {

@@ -2,6 +2,7 @@ package io.apexkv.cli.status;
 
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.base.Nullable;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /** Asks nodes for their state, each on a separate connection. */
 public final class NodeProbe {
@@ -97,7 +99,7 @@ public final class NodeProbe {
 
   /** What a node answers; empty if it does not. */
   public static <T> Optional<T> ask(String address, Duration limit, Question<T> question) {
-    try (NodeConnection node = new NodeConnection(address, limit)) {
+    try (NodeConnection node = NodeAccess.connection(address, limit)) {
       return Optional.of(question.ask(node));
     } catch (IOException silent) {
       return Optional.empty();
@@ -106,12 +108,14 @@ public final class NodeProbe {
 
   /** Asks one address, and waits {@code limit} at most for each of connection and answer. */
   public static Answer ask(String address, Duration limit) {
-    try (NodeConnection node = new NodeConnection(address, limit)) {
+    try (NodeConnection node = NodeAccess.connection(address, limit)) {
       return new Answer.Described(node.describe());
     } catch (SocketTimeoutException late) {
       return new Answer.Silent("no answer within " + limit.toMillis() + " ms");
     } catch (ConnectException refused) {
       return new Answer.Refused();
+    } catch (SSLException failed) {
+      return new Answer.Silent(NoAnswer.TLS_FAILED + failed.getMessage());
     } catch (IOException failed) {
       return new Answer.Silent(String.valueOf(failed.getMessage()));
     }

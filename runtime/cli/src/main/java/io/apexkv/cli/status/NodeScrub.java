@@ -1,5 +1,6 @@
 package io.apexkv.cli.status;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.kernel.RepairReport;
 import java.io.IOException;
@@ -25,7 +26,7 @@ public final class NodeScrub implements AutoCloseable {
 
   /** Begins a scrub, or fails with the node's reason. */
   public static NodeScrub begin(String address) throws IOException {
-    NodeConnection node = new NodeConnection(address, ANSWER_TIME);
+    NodeConnection node = NodeAccess.connection(address, ANSWER_TIME);
     try {
       return new NodeScrub(node, node.scrub());
     } catch (IOException refused) {

@@ -106,11 +106,13 @@ public final class Reachable {
     List<String> addresses =
         given.stream().flatMap(some -> Arrays.stream(some.split(",", -1))).toList();
 
-    List<String> answering = answering(addresses, ClusterView.PATIENCE);
-    if (answering.isEmpty()) {
-      answering = answering(addresses, SLOW_ANSWER_TIME);
+    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, ClusterView.PATIENCE);
+    if (answering(addresses, answers).isEmpty()) {
+      answers = NodeOrigin.askOneCluster(addresses, SLOW_ANSWER_TIME);
     }
+    List<String> answering = answering(addresses, answers);
     if (answering.isEmpty()) {
+      NoAnswer.requireNoRefusal(addresses, answers, CANNOT_CONNECT);
       throw new UserMistake(
           CANNOT_CONNECT,
           "no ApexKV node answers at " + String.join(", ", addresses) + ".",
@@ -121,11 +123,10 @@ public final class Reachable {
 
   /** Whether a node answers at one of these addresses, even if it does not serve yet. */
   public static boolean listensAny(List<String> addresses) {
-    return !answering(addresses, SLOW_ANSWER_TIME).isEmpty();
+    return !answering(addresses, NodeOrigin.askOneCluster(addresses, SLOW_ANSWER_TIME)).isEmpty();
   }
 
-  private static List<String> answering(List<String> addresses, Duration patience) {
-    List<NodeProbe.Answer> answers = NodeOrigin.askOneCluster(addresses, patience);
+  private static List<String> answering(List<String> addresses, List<NodeProbe.Answer> answers) {
     List<String> answering = new ArrayList<>();
     for (int i = 0; i < addresses.size(); i++) {
       if (answers.get(i) instanceof NodeProbe.Answer.Described) {

@@ -5,6 +5,8 @@ import io.apexkv.cli.command.ExitCodes;
 import io.apexkv.cli.process.ClusterFiles;
 import io.apexkv.cli.process.DirOption;
 import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.text.Paragraph;
 import io.apexkv.cli.text.Screen;
 import io.apexkv.cli.text.TerminalWidth;
 import java.io.IOException;
@@ -65,11 +67,19 @@ public final class StatusCommand extends ApexCommand {
     ClusterView view = given.isEmpty() ? local() : ClusterView.require(given);
     KeyspaceSurvey survey = view.surveyKeyspacesPatiently();
     RepairSurvey repairs = view.surveyRepairs();
+    List<Integer> exposed = given.isEmpty() ? List.of() : NodeInfo.exposed(view);
     if (json) {
-      screen.say(StatusJson.of(view, survey, repairs));
+      screen.say(StatusJson.of(view, survey, repairs, exposed));
     } else {
       int columns = TerminalWidth.of(screen);
       new StatusTable(view, given.isEmpty(), dir.toPaste(), screen, columns).print(survey, repairs);
+      if (!exposed.isEmpty()) {
+        String warning =
+            "warning: whoever reaches "
+                + Amounts.numbered("node", exposed)
+                + " can read and write everything; see docs/guides/tls.md";
+        Paragraph.lines(warning, columns).forEach(screen::say);
+      }
     }
     return view.health().with(survey).with(repairs).isHealthy() ? ExitCodes.OK : ExitCodes.FAILED;
   }

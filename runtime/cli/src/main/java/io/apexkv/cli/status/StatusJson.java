@@ -5,6 +5,7 @@ import io.apexkv.cli.text.Facts;
 import io.apexkv.cli.text.JsonLine;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import java.util.List;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 
@@ -21,6 +22,18 @@ public final class StatusJson {
   /** The same with what the nodes have said of the quorum keyspaces, and of damage. */
   public static String of(ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs) {
     return JsonLine.object(json -> write(view, survey, repairs, json));
+  }
+
+  /** The same with the nodes that strangers could use. */
+  static String of(
+      ClusterView view, KeyspaceSurvey survey, RepairSurvey repairs, List<Integer> exposed) {
+    return JsonLine.object(
+        json -> {
+          write(view, survey, repairs, json);
+          json.writeArrayPropertyStart("exposed");
+          exposed.forEach(json::writeNumber);
+          json.writeEndArray();
+        });
   }
 
   private static void write(

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,11 +129,17 @@ final class Clients {
     return transport.nowNanos();
   }
 
-  /** Makes a client of a newcomer, unless there are too many or it speaks an unknown protocol. */
+  /** Makes a client of a newcomer, unless it is not let in, or there are too many. */
   void admit(Link link, int firstByte, Inputs kernel, long nowNanos) {
     Codec codec = protocols.codec(firstByte);
     if (codec == null) {
       refuse(link, protocols.refuse(firstByte, link), nowNanos);
+      return;
+    }
+    Optional<String> lack = transport.tls().refusalOfClient(link.session());
+    if (lack.isPresent()) {
+      codec.refuse(ErrorWord.REFUSED, lack.get(), link);
+      refuse(link, lack.get(), nowNanos);
       return;
     }
     if (!transport.places().seat(link, nowNanos)) {
@@ -144,6 +151,7 @@ final class Clients {
       refuse(link, sentence, nowNanos);
       return;
     }
+    transport.tls().admitted(link.session());
     Client client = new Client(++lastId, link, codec, this, bounds);
     byId.put(client.id, client);
     link.become(client);
@@ -152,7 +160,7 @@ final class Clients {
   }
 
   /** Closes a connection that is no client and was told why. */
-  private void refuse(Link link, String reason, long nowNanos) {
+  void refuse(Link link, String reason, long nowNanos) {
     LOG.atInfo().addKeyValue("remote", link.remote()).log("refused a connection: {}", reason);
     Lingering.begin(link, bounds, nowNanos);
   }

@@ -1,10 +1,14 @@
 package io.apexkv.server.net;
 
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import javax.crypto.KDF;
 import javax.crypto.SecretKey;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -59,6 +63,28 @@ public final class ClusterKeys {
   /** Whether these are real keys, and not {@link #NONE}. */
   public boolean isSecret() {
     return !keys.equals(NONE.keys);
+  }
+
+  /**
+   * For each key, a secret of 32 bytes that serves one other purpose (HKDF, RFC 5869).
+   *
+   * @throws IllegalArgumentException if a key is zeros, which everybody knows
+   */
+  public List<byte[]> derive(String purpose) {
+    if (keys.contains(NONE.keys.getFirst())) {
+      throw new IllegalArgumentException("a key of zeros is no secret");
+    }
+    return keys.stream().map(key -> derive(key, purpose)).toList();
+  }
+
+  private static byte[] derive(SecretKey key, String purpose) {
+    byte[] info = purpose.getBytes(StandardCharsets.US_ASCII);
+    try {
+      return KDF.getInstance("HKDF-SHA256")
+          .deriveData(HKDFParameterSpec.ofExtract().addIKM(key).thenExpand(info, KEY_BYTES));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("every Java has HKDF", impossible);
+    }
   }
 
   List<SecretKey> all() {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 
 /**
  * One TCP connection: bytes in, bytes out, and the {@link ConnectionRole} that they are for. It
@@ -20,7 +22,14 @@ final class Link implements Codec.ByteSink {
   private final SendQueue out;
   private final ServerTransport transport;
   private final SelectionKey key;
+  private final BufferPool.Holder holder = new BufferPool.Holder(this::giveWay);
   private @Nullable ConnectionRole role;
+
+  /** Null for plain text. */
+  private @Nullable TlsStream tls;
+
+  /** Its place among the TLS handshakes of callers. */
+  private final LongestFirst.Member<Link> handshake = new LongestFirst.Member<>(this);
 
   /** Of a peer's connection, on which the {@link Pulse} writes too. */
   private @Nullable PulseLine pulse;
@@ -62,7 +71,6 @@ final class Link implements Codec.ByteSink {
     this.channel = channel;
     this.key = key;
     this.interest = key.interestOps();
-    BufferPool.Holder holder = new BufferPool.Holder(this::giveWay);
     this.in = new ReceiveBuffer(holder, pool);
     this.out = new SendQueue(holder, pool);
     this.receivedNanos = now;
@@ -90,22 +98,98 @@ final class Link implements Codec.ByteSink {
     updateInterest();
   }
 
+  /** What has come in is the beginning of a TLS handshake. */
+  void acceptTls(SSLEngine engine) {
+    TlsStream stream = useTls(engine, transport.clientBuffers());
+    transport.handshakes().admit(handshake);
+    try {
+      stream.takeOver(in);
+      followTls(stream);
+    } catch (IOException broken) {
+      fail(String.valueOf(broken.getMessage()));
+    }
+  }
+
+  /** Begins a TLS handshake with another server. What is sent waits for its end. */
+  void dialTls(SSLEngine engine) {
+    TlsStream stream = useTls(engine, transport.peerBuffers());
+    stream.begin();
+    followTls(stream);
+  }
+
+  private TlsStream useTls(SSLEngine engine, BufferPool pool) {
+    tls = new TlsStream(engine, channel, transport.handshakes().scratch, holder, pool);
+    return tls;
+  }
+
+  /** The thread of {@link Handshakes} has done its part. */
+  void resumeHandshake() {
+    if (tls == null || closed || failure != null) {
+      return;
+    }
+    try {
+      tls.resume(in);
+      followTls(tls);
+    } catch (IOException broken) {
+      fail(String.valueOf(broken.getMessage()));
+    }
+    transport.deliverLater(this);
+  }
+
+  /** After each step of a stream that could begin a computation. */
+  private void followTls(TlsStream stream) {
+    ended = stream.hasInputEnded();
+    if (stream.isComputing()) {
+      transport.handshakes().compute(this, stream);
+    } else if (stream.isEstablished()) {
+      handshake.leave();
+    }
+    if (hasOutput()) {
+      transport.writeLater(this);
+    }
+  }
+
+  boolean hasTls() {
+    return tls != null;
+  }
+
+  /** Null for plain text, and until the handshake has ended. */
+  @Nullable
+  SSLSession session() {
+    return tls != null && tls.isEstablished() ? tls.session() : null;
+  }
+
+  /** Why its TLS handshake has failed, or null. The other side is told, if the link stays open. */
+  @Nullable
+  String tlsProblem() {
+    return tls == null ? null : tls.problem();
+  }
+
   /** Reads once. Never throws: a failure is noted, and delivered like what was read. */
   void read() {
     if (failure != null) {
       return;
     }
     try {
-      switch (in.read(channel)) {
-        case OPEN -> {}
-        case ENDED -> ended = true;
-        case NO_BUFFER -> fail("no buffer is free for the data that it sends");
+      if (tls == null) {
+        readPlain();
+      } else if (!tls.isComputing()) {
+        tls.read(in);
+        followTls(tls);
       }
     } catch (IOException broken) {
       fail(String.valueOf(broken.getMessage()));
     }
     received = true;
     transport.deliverLater(this);
+  }
+
+  private void readPlain() throws IOException {
+    switch (in.read(channel)) {
+      case OPEN -> {}
+      case ENDED -> ended = true;
+      case NO_BUFFER -> fail("no buffer is free for the data that it sends");
+    }
   }
 
   void deliver(Inputs kernel, long nowNanos) {
@@ -128,7 +212,7 @@ final class Link implements Codec.ByteSink {
     if (failure != null || closed) {
       return;
     }
-    if (out.pendingBytes() == 0) {
+    if (pendingBytes() == 0) {
       takesSinceNanos = transport.nowNanos();
       takenBytes = 0;
     }
@@ -140,18 +224,19 @@ final class Link implements Codec.ByteSink {
 
   /** It is a peer's, and heartbeats on it are repeated from now on. */
   void joinPulse() {
-    pulse = transport.pulseLine(channel);
+    pulse = transport.pulseLine(channel, tls);
   }
 
   /**
    * Writes the peer frames that remain in a buffer, unless something waits before them. Only what
-   * the socket does not take now is copied, and queued.
+   * the socket does not take now is copied, and queued. With TLS all is, so that one record has the
+   * frames of a whole flush.
    */
   void sendNow(ByteBuffer bytes, long nowNanos) {
     if (pulse != null) {
       pulse.notice(bytes, bytes.position(), bytes.remaining(), nowNanos);
     }
-    if (out.pendingBytes() == 0 && failure == null && !closed && beginWriting()) {
+    if (tls == null && out.pendingBytes() == 0 && failure == null && !closed && beginWriting()) {
       try {
         role().written(channel.write(bytes), nowNanos);
         endWriting(bytes.remaining());
@@ -172,8 +257,8 @@ final class Link implements Codec.ByteSink {
     }
     try {
       if (beginWriting()) { // else the selector asks again
-        int written = out.write(channel, scratch);
-        endWriting(out.pendingBytes());
+        int written = tls == null ? out.write(channel, scratch) : tls.write(out, scratch);
+        endWriting(pendingBytes());
         takenBytes += written;
         role().written(written, nowNanos);
       }
@@ -204,8 +289,15 @@ final class Link implements Codec.ByteSink {
   /** Ends, because all buffers are in use and it has made no progress with its own for longest. */
   private void giveWay() {
     fail("others need its buffers, which it has held longest without progress");
+    releaseBuffers();
+  }
+
+  private void releaseBuffers() {
     in.release();
     out.release();
+    if (tls != null) {
+      tls.release();
+    }
   }
 
   /** True if the other side ended it, or it failed: nothing more will be read. */
@@ -213,10 +305,13 @@ final class Link implements Codec.ByteSink {
     return ended || failure != null;
   }
 
-  /** Uses other buffers from now on; nothing may be queued to be written. */
+  /** Uses other buffers from now on. */
   void useBuffersOf(BufferPool pool) {
     in.useBuffersOf(pool);
     out.useBuffersOf(pool);
+    if (tls != null) {
+      tls.useBuffersOf(pool);
+    }
   }
 
   /** Why the connection failed, or null if it did not. */
@@ -226,7 +321,12 @@ final class Link implements Codec.ByteSink {
   }
 
   int pendingBytes() {
-    return out.pendingBytes();
+    return out.pendingBytes() + (tls == null ? 0 : tls.unsentBytes());
+  }
+
+  /** Whether something could be written, if the socket had room. */
+  private boolean hasOutput() {
+    return tls == null ? out.pendingBytes() > 0 : tls.hasOutput(out);
   }
 
   /** When something last came in. */
@@ -239,7 +339,7 @@ final class Link implements Codec.ByteSink {
    * taken fewer bytes than it must. If it took enough, the time begins anew.
    */
   boolean isStalled(long nowNanos, long patienceNanos, int leastBytes) {
-    if (out.pendingBytes() == 0 || nowNanos - takesSinceNanos <= patienceNanos) {
+    if (pendingBytes() == 0 || nowNanos - takesSinceNanos <= patienceNanos) {
       return false;
     }
     if (takenBytes < leastBytes) {
@@ -258,6 +358,9 @@ final class Link implements Codec.ByteSink {
   /** Tells the other side that nothing more comes, after everything queued was written. */
   void endOutput() {
     try {
+      if (tls != null) {
+        tls.sayGoodbye();
+      }
       channel.shutdownOutput();
     } catch (IOException broken) {
       fail(String.valueOf(broken.getMessage()));
@@ -271,8 +374,8 @@ final class Link implements Codec.ByteSink {
     }
     closed = true;
     place.leave();
-    in.release();
-    out.release();
+    handshake.leave();
+    releaseBuffers();
     key.cancel();
     try {
       channel.close();
@@ -294,10 +397,10 @@ final class Link implements Codec.ByteSink {
     if (failure == null && !channel.isConnected()) {
       wanted = SelectionKey.OP_CONNECT;
     } else if (failure == null) {
-      if (!ended && !in.isFull() && role.wantsBytes()) {
+      if (!ended && !in.isFull() && role.wantsBytes() && (tls == null || !tls.isComputing())) {
         wanted |= SelectionKey.OP_READ;
       }
-      if (out.pendingBytes() > 0) {
+      if (hasOutput()) {
         wanted |= SelectionKey.OP_WRITE;
       }
     }

@@ -18,6 +18,9 @@ final class Peer {
   /** When to connect next; meaningless while there is a link. */
   long dialAtNanos;
 
+  /** Whether the next attempt is in plain text, because it did not answer the last one in TLS. */
+  boolean lacksTls;
+
   /** Whether it has left the cluster, so that the end of its connection is no failure. */
   boolean isGone;
 

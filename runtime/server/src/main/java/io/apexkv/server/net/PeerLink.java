@@ -73,6 +73,7 @@ final class PeerLink implements ConnectionRole {
   void connected(long nowNanos) {
     state = State.GREETING;
     sinceNanos = nowNanos;
+    peers.secure(link, known());
     greet(peers.hello(greeting, known().node));
   }
 
@@ -112,6 +113,12 @@ final class PeerLink implements ConnectionRole {
   @Override
   public void deliver(Inputs kernel, long nowNanos) {
     unheardNanos = 0;
+    if (link.tlsProblem() != null) {
+      link.fail(
+          "the TLS handshake failed. Both servers need --peer-tls and a cluster key in common ("
+              + link.tlsProblem()
+              + ")");
+    }
     while (link.role() == this && link.in.size() > 0) {
       ByteBuffer head = link.in.first(PeerFrame.HEADER_BYTES);
       int length = PeerFrame.lengthOf(head, link.in.offset(), link.in.size());

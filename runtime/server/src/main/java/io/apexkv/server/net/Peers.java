@@ -11,10 +11,12 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;
+import io.apexkv.server.tls.TlsMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.slf4j.Logger;
@@ -32,6 +34,8 @@ final class Peers {
 
   /** The pause between two attempts to reach a server that is gone. */
   private static final long GONE_DIAL_NANOS = 5_000_000_000L;
+
+  private static final ClusterId NOBODY = new ClusterId(-1, -1);
 
   private final ServerTransport transport;
   private final NetBounds bounds;
@@ -99,6 +103,11 @@ final class Peers {
 
   /** A newcomer's first byte was a peer's. It is not answered before we have recovered. */
   void greet(Link link, Inputs kernel, long nowNanos) {
+    Optional<String> lack = transport.tls().refusalOfServer(link.session());
+    if (lack.isPresent()) {
+      refuseUnread(link, lack.get(), nowNanos);
+      return;
+    }
     bootId = kernel.bootId();
     if (bootId == 0) {
       link.close();
@@ -107,6 +116,21 @@ final class Peers {
     PeerLink role = new PeerLink(this, link, bounds, null, greeting(kernel), nowNanos);
     link.become(role);
     role.deliver(kernel, nowNanos);
+  }
+
+  /** Nothing of what the caller has sent is parsed, and it does not learn the cluster's id. */
+  private void refuseUnread(Link link, String sentence, long nowNanos) {
+    LOG.atWarn().addKeyValue("remote", link.remote()).log("refused a peer: {}", sentence);
+    link.send(frame, 0, new Refusal(Refusal.SENDER, sentence).put(frame, 0, NOBODY, self, 0, crc));
+    Lingering.begin(link, bounds, nowNanos);
+  }
+
+  /** Begins TLS on a connection that we have dialled, unless this one is to be plain text. */
+  void secure(Link link, Peer dialled) {
+    TlsMode mode = transport.tls().peers();
+    if (mode == TlsMode.REQUIRE || (mode == TlsMode.PREFER && !dialled.lacksTls)) {
+      link.dialTls(transport.tls().dialling());
+    }
   }
 
   /** Handshakes prove these keys from now on. */
@@ -252,7 +276,7 @@ final class Peers {
         .addKeyValue("peer", other.node)
         .addKeyValue("peerBoot", BootId.counter(itsBootId))
         .addKeyValue("remote", role.link().remote())
-        .log("peer connected");
+        .log(role.link().hasTls() ? "peer connected with TLS" : "peer connected");
     role.up(other, kernel, itsBootId, nowNanos);
   }
 
@@ -341,6 +365,7 @@ final class Peers {
       return;
     }
     peer.link = null;
+    peer.lacksTls = role.link().hasTls() && role.link().session() == null;
     if (role.isUp()) {
       kernel.peerDown(nowNanos, peer.node);
     }

@@ -1,6 +1,7 @@
 package io.apexkv.server.net;
 
 import io.apexkv.kernel.Timing;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -46,8 +47,8 @@ final class Pulse {
   }
 
   /** Serves a peer's connection until it is closed. */
-  PulseLine add(SocketChannel channel) {
-    PulseLine line = new PulseLine(channel, heartbeatNanos);
+  PulseLine add(SocketChannel channel, @Nullable TlsStream tls) {
+    PulseLine line = new PulseLine(channel, tls, heartbeatNanos);
     lines.add(line);
     return line;
   }

@@ -1,5 +1,6 @@
 package io.apexkv.server.net;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ final class PulseLine {
   }
 
   private final WritableByteChannel channel;
+  private final @Nullable TlsStream tls;
   private final long lateNanos;
   private final Beat heartbeat;
   private final Beat answer;
@@ -58,8 +60,9 @@ final class PulseLine {
   /** Of the pulse's thread: what it has begun to write. */
   private ByteBuffer unwritten = ByteBuffer.allocate(0);
 
-  PulseLine(WritableByteChannel channel, long heartbeatNanos) {
+  PulseLine(WritableByteChannel channel, @Nullable TlsStream tls, long heartbeatNanos) {
     this.channel = channel;
+    this.tls = tls;
     lateNanos = heartbeatNanos * 3 / 2;
     heartbeat = new Beat(heartbeatNanos);
     answer = new Beat(heartbeatNanos * 5 / 2); // the heartbeats may come late themselves
@@ -107,10 +110,14 @@ final class PulseLine {
    * @param mayBegin false if it only finishes what it has begun
    */
   void beat(long nowNanos, long flushedNanos, boolean mayBegin) {
-    if (!unwritten.hasRemaining() && !(mayBegin && begin(nowNanos, flushedNanos))) {
+    boolean isNew = !unwritten.hasRemaining();
+    if (isNew && !(mayBegin && begin(nowNanos, flushedNanos))) {
       return;
     }
     try {
+      if (isNew && tls != null) {
+        unwritten = tls.sealed(unwritten);
+      }
       channel.write(unwritten);
     } catch (IOException broken) {
       unwritten.limit(0); // the loop notices it too

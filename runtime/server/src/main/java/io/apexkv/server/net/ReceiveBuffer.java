@@ -75,6 +75,31 @@ final class ReceiveBuffer implements Codec.Received {
     return Read.OPEN;
   }
 
+  /** Adds the remaining bytes of a buffer. False if the buffers' budget is used up. */
+  boolean append(ByteBuffer bytes) {
+    while (bytes.hasRemaining()) {
+      ByteBuffer into = withRoom();
+      if (into == null) {
+        return false;
+      }
+      int count = Math.min(bytes.remaining(), BufferPool.BUFFER_BYTES - end);
+      into.put(end, bytes, bytes.position(), count);
+      bytes.position(bytes.position() + count);
+      end += count;
+    }
+    return true;
+  }
+
+  /** Consumes all bytes, and puts them into a buffer that has room for them. */
+  void moveTo(ByteBuffer target) {
+    int count = size();
+    if (count > 0) {
+      ByteBuffer bytes = first(count);
+      target.put(target.position(), bytes, offset, count).position(target.position() + count);
+      release();
+    }
+  }
+
   /** True if nothing more can be read before something is consumed. */
   boolean isFull() {
     return size() - aheadBytes >= BufferPool.LARGEST_FRAME_BYTES;
@@ -143,21 +168,12 @@ final class ReceiveBuffer implements Codec.Received {
       pool = other;
       return;
     }
-    ByteBuffer bytes =
-        first(left); // still there after the release: nobody takes a buffer meanwhile
-    int from = offset;
+    // Still there after the release: nobody takes a buffer meanwhile.
+    ByteBuffer bytes = first(left).slice(offset, left);
     release();
     pool = other;
-    while (left > 0) {
-      ByteBuffer into = withRoom();
-      if (into == null) {
-        throw new IllegalStateException("the other pool has a buffer for every connection");
-      }
-      int count = Math.min(left, BufferPool.BUFFER_BYTES);
-      into.put(0, bytes, from, count);
-      end = count;
-      from += count;
-      left -= count;
+    if (!append(bytes)) {
+      throw new IllegalStateException("the other pool has a buffer for every connection");
     }
   }
 

@@ -106,10 +106,28 @@ final class SendQueue {
     }
   }
 
-  /** Takes buffers from another pool from now on; nothing may be queued. */
+  /** Takes as many bytes out as fit into a buffer, and tells how many. */
+  int moveTo(ByteBuffer target) {
+    int moved = 0;
+    while (pendingBytes > 0 && target.hasRemaining()) {
+      ByteBuffer first = buffers.getFirst();
+      int count = Math.min(first.remaining(), target.remaining());
+      target.put(target.position(), first, first.position(), count);
+      target.position(target.position() + count);
+      first.position(first.position() + count);
+      pendingBytes -= count;
+      moved += count;
+      releaseWritten();
+    }
+    return moved;
+  }
+
+  /** Moves to buffers of another pool. At most the end of a TLS handshake is queued then. */
   void useBuffersOf(BufferPool other) {
-    Check.that(buffers.isEmpty(), "a queue changes its pool while it is empty", pendingBytes);
+    ByteBuffer queued = ByteBuffer.allocate(pendingBytes);
+    int bytes = moveTo(queued);
     pool = other;
+    Check.that(append(queued, 0, bytes), "the other pool has a buffer for every connection", bytes);
   }
 
   int pendingBytes() {

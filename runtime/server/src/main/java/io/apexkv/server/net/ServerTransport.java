@@ -9,6 +9,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.server.protocol.Protocols;
+import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -69,6 +71,11 @@ public final class ServerTransport implements AutoCloseable {
   /** Null until {@link #startPulse}. */
   private @Nullable Pulse pulse;
 
+  private ServerTls tls = ServerTls.NONE;
+
+  /** Null without TLS. */
+  private @Nullable Handshakes handshakes;
+
   private long nowNanos;
   private long sweepAtNanos;
 
@@ -115,6 +122,15 @@ public final class ServerTransport implements AutoCloseable {
     peers.useKeys(keys);
   }
 
+  /** Speaks TLS by these rules. Call it before the loop runs. */
+  public void useTls(ServerTls rules, String threadName) {
+    tls = rules;
+    if (rules.isOn()) {
+      handshakes = new Handshakes(this::wake, threadName);
+      handshakes.start();
+    }
+  }
+
   /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
   public void add(GossipPort port) throws IOException {
     port.register(selector);
@@ -147,7 +163,7 @@ public final class ServerTransport implements AutoCloseable {
     }
     sleeping = true;
     // Looked at after the flag is up: whoever had something before that may not have seen it.
-    if (outOfFiles || otherWork.getAsBoolean()) {
+    if (outOfFiles || (handshakes != null && handshakes.hasResults()) || otherWork.getAsBoolean()) {
       selector.selectNow(onReady);
     } else {
       selector.select(onReady, (wait + 999_999) / 1_000_000);
@@ -175,6 +191,9 @@ public final class ServerTransport implements AutoCloseable {
     if (outOfFiles) {
       outOfFiles = false;
       places.makeRoom();
+    }
+    if (handshakes != null) {
+      handshakes.resumeLinks();
     }
     peers.returnCredit(kernel, now);
     if (gossip != null) {
@@ -304,8 +323,16 @@ public final class ServerTransport implements AutoCloseable {
 
   /** What repeats heartbeats on a peer's connection; null if nothing does. */
   @Nullable
-  PulseLine pulseLine(SocketChannel channel) {
-    return pulse == null ? null : pulse.add(channel);
+  PulseLine pulseLine(SocketChannel channel, @Nullable TlsStream stream) {
+    return pulse == null ? null : pulse.add(channel, stream);
+  }
+
+  ServerTls tls() {
+    return tls;
+  }
+
+  Handshakes handshakes() {
+    return Objects.requireNonNull(handshakes, "only a node with TLS has handshakes");
   }
 
   BufferPool clientBuffers() {
@@ -418,7 +445,7 @@ public final class ServerTransport implements AutoCloseable {
       channel.configureBlocking(false);
       SocketOptions.ofNewcomer(channel);
       Link link = register(channel, SelectionKey.OP_READ, clientBuffers);
-      link.become(new Newcomer(link, clients, peers, bounds, nowNanos));
+      link.become(new Newcomer(link, clients, peers, tls, bounds, nowNanos));
       places.arrive(link);
     } catch (IOException gone) {
       channel.close();
@@ -442,6 +469,9 @@ public final class ServerTransport implements AutoCloseable {
   public void close() throws IOException {
     if (pulse != null) {
       pulse.stop();
+    }
+    if (handshakes != null) {
+      handshakes.stop();
     }
     for (SelectionKey key : selector.keys()) {
       if (key.attachment() instanceof Link link) {

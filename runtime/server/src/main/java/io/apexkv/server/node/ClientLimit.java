@@ -26,6 +26,9 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   /** What an idle client costs, with a margin: measured 2.5 KiB. */
   private static final int HEAP_BYTES_A_CLIENT = 8 << 10;
 
+  /** What TLS adds to that. */
+  private static final int HEAP_BYTES_AN_ENGINE = 8 << 10;
+
   private static final int HEAP_SHARE = 3;
 
   /** Of this process, now. */
@@ -41,6 +44,12 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
   /** The same, if another part of the process will open so many files. */
   ClientLimit leaving(int files) {
     return new ClientLimit(mostFiles, openFiles + files, heapBytes);
+  }
+
+  /** The same, if each client may have TLS, which takes more of the heap. */
+  ClientLimit withTls(boolean isOn) {
+    int bytesAClient = HEAP_BYTES_A_CLIENT + (isOn ? HEAP_BYTES_AN_ENGINE : 0);
+    return new ClientLimit(mostFiles, openFiles, heapBytes / bytesAClient * HEAP_BYTES_A_CLIENT);
   }
 
   /**

@@ -165,6 +165,7 @@ public final class Node {
     NetBounds bounds =
         ClientLimit.ofProcess()
             .leaving(otherFiles)
+            .withTls(settings.tls().isOn())
             .applyTo(settings.bounds(), config.members().size() - 1);
     Protocols protocols = new Protocols(config.node(), config.placement(), clock::wallMillis);
     if (config.compatibility().oldClients()) {
@@ -181,6 +182,7 @@ public final class Node {
             layout(config),
             clock.nowNanos());
     transport.useKeys(settings.keys());
+    transport.useTls(settings.tls(), "tls-" + config.node());
     gossip.addTo(transport);
     DiskCounters counters = new DiskCounters();
     String threadName = "disk-" + config.node();
@@ -370,6 +372,7 @@ public final class Node {
     if (settings.durability() == DurabilityMode.UNSAFE) {
       LOG.warn("durability is unsafe: crashes can lose acknowledged writes");
     }
+    Exposure.of(settings).ifPresent(LOG::warn);
     if (!gossip.problem().isEmpty()) {
       LOG.warn("this node does not gossip: {}", gossip.problem());
     }

@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.RedisAtomicity;
+import io.apexkv.server.tls.ServerTls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  * @param keys what seals its gossip
  * @param compatibility what it does for the programs of earlier releases
  * @param redisAtomicity what its Redis port does with keys of several partitions
+ * @param tls whom it lets in, and how
  */
 public record NodeSettings(
     int node,
@@ -48,7 +50,8 @@ public record NodeSettings(
     long recordBytes,
     ClusterKeys keys,
     Compatibility compatibility,
-    RedisAtomicity redisAtomicity) {
+    RedisAtomicity redisAtomicity,
+    ServerTls tls) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -82,7 +85,8 @@ public record NodeSettings(
         DEFAULT_RECORD_BYTES,
         ClusterKeys.NONE,
         Compatibility.DEFAULT,
-        RedisAtomicity.WHOLE);
+        RedisAtomicity.WHOLE,
+        ServerTls.NONE);
   }
 
   /** The same, which must belong to a cluster. */
@@ -129,6 +133,11 @@ public record NodeSettings(
     return but(copy -> copy.redisAtomicity = other);
   }
 
+  /** The same with other rules for TLS. */
+  public NodeSettings withTls(ServerTls other) {
+    return but(copy -> copy.tls = other);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -149,7 +158,8 @@ public record NodeSettings(
         copy.recordBytes,
         copy.keys,
         copy.compatibility,
-        copy.redisAtomicity);
+        copy.redisAtomicity,
+        copy.tls);
   }
 
   /** The components that a {@code with} method can change. */
@@ -164,5 +174,6 @@ public record NodeSettings(
     ClusterKeys keys = keys();
     Compatibility compatibility = compatibility();
     RedisAtomicity redisAtomicity = redisAtomicity();
+    ServerTls tls = tls();
   }
 }

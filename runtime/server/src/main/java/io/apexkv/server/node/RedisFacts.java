@@ -25,6 +25,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
   private final NodeMeters meters;
   private final Clock clock;
   private final long startedNanos;
+  private final boolean isExposed;
 
   RedisFacts(
       NodeSettings settings, NetBounds bounds, Kernel kernel, NodeMeters meters, Clock clock) {
@@ -34,6 +35,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
     this.meters = meters;
     this.clock = clock;
     startedNanos = clock.nowNanos();
+    isExposed = Exposure.of(settings).isPresent();
   }
 
   @Override
@@ -49,6 +51,7 @@ final class RedisFacts implements Supplier<NodeFacts> {
         kernel.state() == NodeState.RECOVERING,
         settings.durability() != DurabilityMode.UNSAFE,
         settings.keys().isSecret(),
+        isExposed,
         upSeconds,
         meters.clients(),
         bounds.connections(),

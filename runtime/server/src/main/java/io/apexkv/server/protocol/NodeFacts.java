@@ -10,6 +10,7 @@ import java.util.List;
  * @param isLoading whether it still reads its log
  * @param syncs whether a write is on disks when it is answered
  * @param hasClusterKey whether it was started with one
+ * @param isExposed whether strangers on other machines could use it
  * @param keyspaces the names of the quorum keyspaces
  */
 public record NodeFacts(
@@ -20,6 +21,7 @@ public record NodeFacts(
     boolean isLoading,
     boolean syncs,
     boolean hasClusterKey,
+    boolean isExposed,
     long upSeconds,
     long clients,
     int mostClients,
@@ -29,6 +31,6 @@ public record NodeFacts(
 
   /** Of a port without a node behind it, at this level. */
   static NodeFacts atLevel(int level) {
-    return new NodeFacts(0, 0, level, false, false, true, false, 0, 0, 0, 0, 0, List.of());
+    return new NodeFacts(0, 0, level, false, false, true, false, false, 0, 0, 0, 0, 0, List.of());
   }
 }

@@ -3,6 +3,7 @@ package io.apexkv.server.protocol;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
 import io.apexkv.kernel.wire.Placement;
+import io.apexkv.server.tls.ServerTls;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,7 +78,8 @@ public final class Protocols {
     String sentence =
         "the first byte of a connection is 0xA9 (client protocol), 0x00 (another server) or text"
             + " (Redis), but got 0x"
-            + HexFormat.of().withUpperCase().toHexDigits((byte) firstByte);
+            + HexFormat.of().withUpperCase().toHexDigits((byte) firstByte)
+            + (firstByte == ServerTls.FIRST_BYTE ? ", which begins TLS; this node has none" : "");
     new BinaryCodec(node).refuse(ErrorWord.MALFORMED, sentence, to);
     return sentence;
   }

@@ -37,7 +37,7 @@ class PulseLineTest {
         public void close() {}
       };
 
-  private final PulseLine line = new PulseLine(socket, 30);
+  private final PulseLine line = new PulseLine(socket, null, 30);
 
   @BeforeEach
   void greet() {

@@ -1,0 +1,76 @@
+package io.apexkv.client;
+
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+
+/**
+ * How a client secures its connections: TLS 1.3, and never plain text. A node's certificate must be
+ * for the host that was dialled, also if the client has learned that host from another node.
+ *
+ * <pre>{@code
+ * ClientTls tls = ClientTls.fromPem(Path.of("ca.pem"), Path.of("client.pem"), Path.of("client-key.pem"));
+ * ApexClient client = ApexClient.builder("10.0.0.1:7001").tls(tls).build();
+ * }</pre>
+ */
+public final class ClientTls {
+
+  private final SSLContext context;
+  private final @Nullable String serverName;
+
+  private ClientTls(SSLContext context, @Nullable String serverName) {
+    this.context = context;
+    this.serverName = serverName;
+  }
+
+  /** With the authorities and the key store of this Java. */
+  public static ClientTls platform() {
+    try {
+      return of(SSLContext.getDefault());
+    } catch (NoSuchAlgorithmException invalid) {
+      throw new IllegalStateException("the javax.net.ssl properties are invalid", invalid);
+    }
+  }
+
+  /** With any keys and authorities, also those that are renewed while the client runs. */
+  public static ClientTls of(SSLContext context) {
+    return new ClientTls(context, null);
+  }
+
+  /**
+   * Trusts the authorities in a PEM file, and shows no certificate.
+   *
+   * @throws IOException with a sentence for the user if the file is not usable
+   */
+  public static ClientTls fromPem(Path authorities) throws IOException {
+    return of(PemContext.of(authorities));
+  }
+
+  /**
+   * The same with a certificate of the client.
+   *
+   * @param key unencrypted, in PKCS #8: {@code BEGIN PRIVATE KEY}
+   */
+  public static ClientTls fromPem(Path authorities, Path certificate, Path key) throws IOException {
+    return of(PemContext.of(authorities, certificate, key));
+  }
+
+  /** The same, if all nodes have a certificate for this name, whatever their addresses are. */
+  public ClientTls withServerName(String name) {
+    return new ClientTls(context, name);
+  }
+
+  SSLEngine engine(String host, int port) {
+    SSLEngine engine = context.createSSLEngine(serverName == null ? host : serverName, port);
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3"});
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+}

@@ -1,0 +1,46 @@
+package io.apexkv.cli.status;
+
+import io.apexkv.cli.command.UserMistake;
+import java.util.List;
+
+/** Tells a node that does not let a command in from one that does not answer. */
+final class NoAnswer {
+
+  /** How the reason of a {@link NodeProbe.Answer.Silent} begins if TLS has failed. */
+  static final String TLS_FAILED = "TLS failed: ";
+
+  private static final String REFUSED = "REFUSED: ";
+
+  private NoAnswer() {}
+
+  /**
+   * For the answers of these addresses, if none is a description.
+   *
+   * @throws UserMistake with the first refusal among them
+   */
+  static void requireNoRefusal(
+      List<String> addresses, List<NodeProbe.Answer> answers, int exitCode) {
+    for (int i = 0; i < answers.size(); i++) {
+      if (answers.get(i) instanceof NodeProbe.Answer.Silent(String reason)
+          && (reason.startsWith(REFUSED) || reason.startsWith(TLS_FAILED))) {
+        throw new UserMistake(exitCode, addresses.get(i) + ": " + reason + ".", remedy(reason));
+      }
+    }
+  }
+
+  private static String remedy(String reason) {
+    if (reason.startsWith(REFUSED)) {
+      return "Give --cacert, --cert and --key, or --cluster-key; see docs/guides/tls.md.";
+    }
+    if (reason.contains("unrecognized SSL message")) {
+      return "That node has no TLS. Leave out the options for it, and variables like APEX_CACERT.";
+    }
+    if (reason.contains("subject alternative") || reason.contains("No name matching")) {
+      return "Dial a host that is in the node's certificate, or add this one: ./apex certs --help";
+    }
+    return reason.contains("fatal alert")
+        ? "Check that the node has a --tls-cert, and that yours is valid and from its authority."
+        : "Check that --cacert or --cluster-key is this cluster's, and that the node's"
+            + " certificate has not expired.";
+  }
+}

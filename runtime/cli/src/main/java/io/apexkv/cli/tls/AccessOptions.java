@@ -1,0 +1,103 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.http.NodeDialer;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.tls.TlsContexts;
+import io.apexkv.server.tls.TlsIdentity;
+import io.apexkv.sim.cli.shell.FileName;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options with which a command reaches a cluster that has TLS. They are those of curl. */
+public final class AccessOptions {
+
+  @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description = "Uses TLS, and trusts the authorities in this PEM file. Default: APEX_CACERT.")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "Uses TLS, and shows this client certificate. Default: APEX_CERT.")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "The key of that certificate. Default: APEX_KEY.")
+  private @Nullable Path key;
+
+  @Option(names = "--tls", description = "Uses TLS, without --cacert with Java's authorities.")
+  private boolean usesTls;
+
+  @Option(
+      names = "--cluster-key",
+      paramLabel = "FILE",
+      description =
+          "Uses TLS with the servers' secret, in place of certificates. Default:"
+              + " APEX_CLUSTER_KEY.")
+  private @Nullable Path clusterKey;
+
+  /**
+   * How to connect; empty if neither options nor variables say.
+   *
+   * @throws UserMistake if a file is invalid, or they do not go together
+   */
+  public Optional<NodeDialer> dialer(Map<String, String> environment) {
+    if (clusterKey != null) {
+      if (hasCertificates()) {
+        throw new UserMistake(
+            "--cluster-key does not go with --tls, --cacert, --cert or --key.", "Leave one out.");
+      }
+      return Optional.of(withClusterKey(clusterKey));
+    }
+    authorities = orVariable(authorities, "APEX_CACERT", environment);
+    certificate = orVariable(certificate, "APEX_CERT", environment);
+    key = orVariable(key, "APEX_KEY", environment);
+    return hasCertificates()
+        ? Optional.of(withCertificates())
+        : Optional.ofNullable(orVariable(null, "APEX_CLUSTER_KEY", environment))
+            .map(AccessOptions::withClusterKey);
+  }
+
+  /** As a server of the cluster that has this key. */
+  public static NodeDialer withClusterKey(Path file) {
+    return NodeDialer.of(ClusterKeyFile.identity(ClusterKeyFile.read(file)));
+  }
+
+  private boolean hasCertificates() {
+    return usesTls || authorities != null || certificate != null || key != null;
+  }
+
+  private NodeDialer withCertificates() {
+    TlsIdentity identity = null;
+    if (certificate != null) {
+      identity =
+          PemFiles.identity(
+              new PemFiles.Named("--cert", certificate),
+              key == null
+                  ? new PemFiles.Named("--key is missing, and --cert", certificate)
+                  : new PemFiles.Named("--key", key));
+    } else if (key != null) {
+      throw new UserMistake("there is a --key, but no --cert.", "Give its certificate too.");
+    }
+    return NodeDialer.of(
+        TlsContexts.ofClient(
+            authorities == null
+                ? List.of()
+                : PemFiles.certificates(new PemFiles.Named("--cacert", authorities)),
+            identity));
+  }
+
+  private static @Nullable Path orVariable(
+      @Nullable Path given, String variable, Map<String, String> environment) {
+    String text = environment.getOrDefault(variable, "");
+    return given != null || text.isEmpty() ? given : FileName.of(text);
+  }
+}

@@ -1,0 +1,100 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.server.tls.NodeCertificate;
+import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a node its PEM files again when they have changed. It compares their content, because tools
+ * that swap links or keep a file's time are common. Invalid files change nothing.
+ */
+final class CertificateWatch {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration WARNING_TIME = Duration.ofDays(14);
+  private static final Duration BETWEEN_WARNINGS = Duration.ofHours(6);
+  private static final int MOST_BYTES = 4 << 20;
+
+  private final NodeTlsOptions.NodeFiles files;
+  private final ServerTls tls;
+
+  /** Checksums of the files at the last look, and of those that were last tried. */
+  private List<Long> seen = List.of();
+
+  private List<Long> tried = List.of();
+  private Instant warnAgainAt = Instant.MIN;
+
+  CertificateWatch(NodeTlsOptions.NodeFiles files, ServerTls tls) {
+    this.files = files;
+    this.tls = tls;
+  }
+
+  void start() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("certificates")
+        .start(
+            () -> {
+              while (true) {
+                look(Instant.now());
+                LockSupport.parkNanos(PAUSE.toNanos());
+              }
+            });
+  }
+
+  /** A change counts when it has stayed for one look: a certificate and its key come one by one. */
+  void look(Instant now) {
+    List<Long> present = files.all().stream().map(CertificateWatch::checksum).toList();
+    if (present.equals(seen) && !present.equals(tried)) {
+      tried = present;
+      renew(now);
+    }
+    seen = present;
+    Instant expiry = tls.expiry().orElseThrow();
+    if (now.plus(WARNING_TIME).isAfter(expiry) && !now.isBefore(warnAgainAt)) {
+      warnAgainAt = now.plus(BETWEEN_WARNINGS);
+      LOG.warn(
+          "the certificate in '{}' {} at {}; clients refuse it from then on",
+          files.certificate(),
+          now.isAfter(expiry) ? "expired" : "expires",
+          expiry);
+    }
+  }
+
+  private void renew(Instant now) {
+    try {
+      NodeCertificate read = files.read();
+      if (read.expiry().isBefore(now) && read.expiry().isBefore(tls.expiry().orElseThrow())) {
+        LOG.warn("the node keeps its certificate: the new one expired at {}", read.expiry());
+      } else if (tls.renew(read)) {
+        LOG.info(
+            "the node has read its TLS files again; its certificate lasts until {}", read.expiry());
+      }
+    } catch (UserMistake invalid) {
+      LOG.warn("the node keeps its certificate: {}", invalid.paragraph());
+    }
+  }
+
+  /** Negative if the file can't be read. */
+  private static long checksum(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      CRC32C crc = new CRC32C();
+      crc.update(in.readNBytes(MOST_BYTES));
+      return crc.getValue();
+    } catch (IOException unreadable) {
+      return -1;
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code apex certs}: makes all keys and certificates that a secure cluster needs. */
+@Command(
+    name = "certs",
+    description = {
+      "Makes the keys and certificates of a secure cluster, or renews them.",
+      "The first time, DIR gets an authority, a cluster key, and a certificate for one client."
+          + " Authority and cluster key are never replaced. Keep ca-key.pem away from the nodes:"
+          + " whoever has it can make clients. See docs/guides/tls.md."
+    },
+    sortOptions = false,
+    exitCodeList = {ExitCodes.OK_TEXT, ExitCodes.FAILED_TEXT, ExitCodes.WRONG_USE_TEXT},
+    footer = {
+      "  ./apex certs tls --hosts 10.0.0.1,10.0.0.2,10.0.0.3",
+      "  ./apex certs tls --client billing --days 90"
+    })
+public final class CertsCommand extends ApexCommand {
+
+  @Parameters(paramLabel = "DIR", description = "The folder for the files.")
+  private Path directory;
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      paramLabel = "HOST",
+      description =
+          "Makes node.pem for these names and IP addresses: those in --peers, and all that clients"
+              + " dial.")
+  private List<String> hosts = List.of();
+
+  @Option(
+      names = "--client",
+      paramLabel = "NAME",
+      description = "Makes NAME.pem for a client. Can be given several times.")
+  private List<String> clients = List.of();
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      defaultValue = "365",
+      description = "How long these certificates are valid. Default: ${DEFAULT-VALUE}.")
+  private int days;
+
+  @Override
+  public Integer call() throws IOException {
+    requireValid();
+    CertFolder folder = new CertFolder(directory);
+    boolean isNew = !folder.has(CertFolder.AUTHORITY);
+    if (!hosts.isEmpty()) {
+      tell(folder, CertFolder.NODE, "for each node", folder.makeNode(hosts, days));
+    }
+    for (String name : isNew && clients.isEmpty() ? List.of(CertFolder.CLIENT) : clients) {
+      tell(folder, name, "for a client", folder.makeClient(name, days));
+    }
+    if (isNew) {
+      say(folder.certificate(CertFolder.AUTHORITY), "for all nodes and clients");
+      say(folder.key(CertFolder.AUTHORITY), "for nobody; it signs further certificates");
+      if (!Files.exists(folder.clusterKey())) {
+        folder.makeClusterKey();
+        say(folder.clusterKey(), "for each node; secret");
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void requireValid() {
+    OptionRange.require("--days", days, 1, CertFolder.MOST_DAYS);
+    if (hosts.isEmpty() && clients.isEmpty()) {
+      throw new UserMistake(
+          "Missing required option: give --hosts or --client.",
+          "For a new cluster: ./apex certs tls --hosts 10.0.0.1,10.0.0.2,10.0.0.3");
+    }
+    for (String host : hosts) {
+      if (!Certificates.isHost(host)) {
+        throw new UserMistake(
+            "--hosts has '" + host + "', expected a name or an IP address.",
+            "Leave out ports and brackets, for example --hosts kv1.example.com,10.0.0.1,::1");
+      }
+    }
+    for (String name : clients) {
+      String lower = name.toLowerCase(Locale.ROOT);
+      if (!lower.matches("[a-z0-9][\\w.@-]{0,63}") || lower.matches("ca|node|.*-key")) {
+        throw new UserMistake(
+            "--client is '" + name + "', expected up to 64 letters, digits and . _ - @.",
+            "Choose a name that is not ca or node, and does not end with -key.");
+      }
+    }
+  }
+
+  private void tell(CertFolder folder, String name, String purpose, Instant until) {
+    say(
+        folder.certificate(name),
+        purpose + "; until " + LocalDate.ofInstant(until, ZoneOffset.UTC));
+    say(folder.key(name), "its key; secret");
+  }
+
+  private void say(Path file, String purpose) {
+    Screen.of(spec).say("%-22s  %s".formatted(file, purpose));
+  }
+}

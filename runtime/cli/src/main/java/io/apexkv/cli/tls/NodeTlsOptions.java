@@ -1,0 +1,124 @@
+package io.apexkv.cli.tls;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.net.ClusterKeys;
+import io.apexkv.server.tls.NodeCertificate;
+import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options of {@code node} about TLS. */
+public final class NodeTlsOptions {
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description =
+          "The node's certificate for clients and HTTP, in PEM, followed by any intermediate ones."
+              + " The node reads its PEM files again when they change. Default: none.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "The key of that certificate.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--tls-client-ca",
+      paramLabel = "FILE",
+      description =
+          "Clients must show a certificate that an authority in this file has signed. Default:"
+              + " they need none.")
+  private @Nullable Path clientAuthorities;
+
+  @Option(
+      names = "--client-tls",
+      paramLabel = "MODE",
+      description =
+          "require: clients must use TLS. prefer: they may also use plain text, and need no"
+              + " certificate. Default: require if there is a --tls-cert, else off.")
+  private @Nullable String clientMode;
+
+  @Option(
+      names = "--peer-tls",
+      paramLabel = "MODE",
+      description =
+          "TLS between servers, proven by --cluster-key: off, prefer or require. prefer falls back"
+              + " to plain text. Default: require if there is a --tls-cert, else off.")
+  private @Nullable String peerMode;
+
+  /**
+   * Reads the files.
+   *
+   * @throws UserMistake if an option or a file is invalid, or they do not go together
+   */
+  public ServerTls open(ClusterKeys keys) {
+    TlsMode peers = mode("--peer-tls", peerMode);
+    TlsMode clients = mode("--client-tls", clientMode);
+    boolean hasFile = certificate != null || key != null || clientAuthorities != null;
+    if (clients == TlsMode.OFF && clientMode != null && hasFile) {
+      throw new UserMistake(
+          "--client-tls is off, but there are files for it.",
+          "Leave out --tls-cert, --tls-key and --tls-client-ca, or give --client-tls prefer.");
+    }
+    if (clients == TlsMode.REQUIRE && peers != TlsMode.REQUIRE) {
+      throw new UserMistake(
+          "clients must use TLS, but --peer-tls is " + peers.label() + ".",
+          "Give --client-tls prefer until all servers run with --peer-tls require.");
+    }
+    NodeCertificate read = hasFile || clients != TlsMode.OFF ? files().read() : null;
+    return new ServerTls(
+        peers, peers == TlsMode.OFF ? null : ClusterKeyFile.identity(keys), clients, read);
+  }
+
+  /** From now on the node gets each new certificate, and warnings about it go to the log. */
+  public void watch(ServerTls tls) {
+    // A pipe can be read only once.
+    if (tls.clients() != TlsMode.OFF && files().all().stream().allMatch(Files::isRegularFile)) {
+      new CertificateWatch(files(), tls).start();
+    }
+  }
+
+  private NodeFiles files() {
+    if (certificate == null || key == null) {
+      throw new UserMistake(
+          "TLS for clients needs both --tls-cert and --tls-key.",
+          "To make them: ./apex certs tls --hosts HOST,...");
+    }
+    return new NodeFiles(certificate, key, clientAuthorities);
+  }
+
+  private TlsMode mode(String option, @Nullable String given) {
+    if (given == null) {
+      return certificate == null ? TlsMode.OFF : TlsMode.REQUIRE;
+    }
+    for (TlsMode mode : TlsMode.values()) {
+      if (mode.label().equalsIgnoreCase(given)) {
+        return mode;
+      }
+    }
+    throw new UserMistake(
+        option + " is '" + given + "', expected off, prefer or require.", "Choose one of these.");
+  }
+
+  /** A node's PEM files. */
+  record NodeFiles(Path certificate, Path key, @Nullable Path clientAuthorities) {
+
+    List<Path> all() {
+      return clientAuthorities == null
+          ? List.of(certificate, key)
+          : List.of(certificate, key, clientAuthorities);
+    }
+
+    NodeCertificate read() {
+      return new NodeCertificate(
+          PemFiles.identity(
+              new PemFiles.Named("--tls-cert", certificate), new PemFiles.Named("--tls-key", key)),
+          clientAuthorities == null
+              ? List.of()
+              : PemFiles.certificates(new PemFiles.Named("--tls-client-ca", clientAuthorities)));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.apexkv.http;
+
+import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.ClientTls;
+import io.apexkv.client.core.Address;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.tls.ClusterIdentity;
+import io.apexkv.server.tls.ServerTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/** Makes every kind of connection to nodes in one way: in plain text, or with TLS. */
+public final class NodeDialer {
+
+  public static final NodeDialer PLAIN = new NodeDialer(null, null);
+
+  private final @Nullable SSLContext context;
+
+  /** What the certificate of each node must be for; null for the host that is dialled. */
+  private final @Nullable String serverName;
+
+  private NodeDialer(@Nullable SSLContext context, @Nullable String serverName) {
+    this.context = context;
+    this.serverName = serverName;
+  }
+
+  /** As a client with TLS. */
+  public static NodeDialer of(SSLContext context) {
+    return new NodeDialer(context, null);
+  }
+
+  /** As somebody who has the cluster key. */
+  public static NodeDialer of(ClusterIdentity cluster) {
+    return new NodeDialer(cluster.dialling(), ClusterIdentity.NAME);
+  }
+
+  /** As a node, to itself and to other servers. */
+  public static NodeDialer of(ServerTls node) {
+    return node.ofOwnCalls().map(NodeDialer::of).orElse(PLAIN);
+  }
+
+  public boolean hasTls() {
+    return context != null;
+  }
+
+  /** Begins a client of these nodes, "host:port,host:port". */
+  public ApexClientBuilder client(String seeds) {
+    ApexClientBuilder builder = ApexClient.builder(seeds);
+    if (context == null) {
+      return builder;
+    }
+    ClientTls tls = ClientTls.of(context);
+    return builder.tls(serverName == null ? tls : tls.withServerName(serverName));
+  }
+
+  /** Connects. It waits {@code limit} at most, now and for each answer. */
+  public NodeConnection connection(String address, Duration limit) throws IOException {
+    return new NodeConnection(socket(address, limit));
+  }
+
+  /** The same for any protocol. */
+  public Socket socket(String address, Duration limit) throws IOException {
+    Address parsed = Address.parse(address);
+    Socket plain = new Socket();
+    try {
+      plain.connect(new InetSocketAddress(parsed.host(), parsed.port()), (int) limit.toMillis());
+      plain.setSoTimeout((int) limit.toMillis());
+      return context == null ? plain : secure(context, plain, parsed);
+    } catch (IOException failed) {
+      plain.close();
+      throw failed;
+    }
+  }
+
+  private Socket secure(SSLContext tls, Socket plain, Address to) throws IOException {
+    plain.setTcpNoDelay(true);
+    String name = serverName == null ? to.host() : serverName;
+    SSLSocket socket =
+        (SSLSocket) tls.getSocketFactory().createSocket(plain, name, to.port(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setProtocols(new String[] {"TLSv1.3"});
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+}

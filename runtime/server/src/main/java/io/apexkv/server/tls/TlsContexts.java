@@ -1,0 +1,58 @@
+package io.apexkv.server.tls;
+
+import io.apexkv.kernel.base.Nullable;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/** Puts the platform's TLS together from keys and certificates in memory. */
+public final class TlsContexts {
+
+  /** The only version. */
+  static final String PROTOCOL = "TLSv1.3";
+
+  private TlsContexts() {}
+
+  /**
+   * For a client.
+   *
+   * @param authorities empty for those of the platform
+   * @param identity null if the client has no certificate
+   */
+  public static SSLContext ofClient(
+      List<X509Certificate> authorities, @Nullable TlsIdentity identity) {
+    return of(new ShownIdentity(identity, null), trusting(authorities));
+  }
+
+  static SSLContext of(KeyManager keys, TrustManager trust) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("every Java has " + PROTOCOL, impossible);
+    }
+  }
+
+  static X509TrustManager trusting(List<X509Certificate> authorities) {
+    try {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      for (X509Certificate authority : authorities) {
+        store.setCertificateEntry(Integer.toString(store.size()), authority);
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(authorities.isEmpty() ? null : store);
+      return (X509TrustManager) factory.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException impossible) {
+      throw new IllegalStateException("every Java has PKIX and PKCS12", impossible);
+    }
+  }
+}
