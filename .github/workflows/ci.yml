@@ -24,7 +24,7 @@ jobs:
       # .ci/run installs only as root. The runner has Python, Node.js, Go, Rust and Chromium; promtool is only unpacked.
       - run: |
           sudo apt-get update -qq
-          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip openjdk-17-jre-headless redis-server
+          sudo apt-get install -y -qq --no-install-recommends redis-tools python3-redis golang-gopkg-redis.v5-dev python3-pip openjdk-17-jre-headless redis-server librust-native-tls-dev
           pipx install ruff
           pipx install mypy
       - run: .ci/run

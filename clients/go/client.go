@@ -2,6 +2,7 @@ package apexkv
 
 import (
 	"context"
+	"crypto/tls"
 	"net"
 	"strconv"
 	"strings"
@@ -25,6 +26,7 @@ type fence struct {
 type settings struct {
 	timeout        time.Duration
 	attemptTimeout time.Duration
+	tls            *tls.Config // nil for plain text
 }
 
 // An Option changes a setting of New.

@@ -3,6 +3,7 @@ package apexkv
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -43,14 +44,15 @@ func newConnection(address string) *connection {
 }
 
 // run connects, and sends and receives until the connection fails.
-func (n *connection) run(name *hostName) {
+func (n *connection) run(name *hostName, config *tls.Config) {
 	socket, err := name.dial(n.life, new(net.Dialer), n.address)
 	if err != nil {
 		n.fail(err)
 		return
 	}
-	go func() { n.fail(n.read(socket)) }()
-	go func() { n.fail(n.write(socket)) }()
+	stream := secured(socket, n.address, config)
+	go func() { n.fail(n.read(stream)) }()
+	go func() { n.fail(n.write(stream)) }()
 	<-n.life.Done()
 	socket.Close()
 }
@@ -80,6 +82,8 @@ func (n *connection) read(socket net.Conn) error {
 			return errors.New("it closed the connection")
 		} else if err != nil {
 			return err
+		} else if a.code == ansError && a.sequence == 0 { // why the node closes the connection
+			return errors.New(a.str())
 		}
 		if e := n.exchangeOf(a); e != nil {
 			e.receive(a)

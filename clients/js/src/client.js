@@ -1,5 +1,6 @@
 'use strict';
 
+const { createSecureContext } = require('node:tls');
 const check = require('./checks');
 const { Core } = require('./core/core');
 const { groupsOfPrefix } = require('./core/placement');
@@ -262,13 +263,24 @@ function seedsOf(addresses, port) {
 }
 
 function settingsOf(options) {
-  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS));
-  return Object.fromEntries(
+  const given = check.options(options, ...Object.keys(DEFAULT_SETTINGS), 'tls');
+  const times = Object.fromEntries(
     Object.entries(DEFAULT_SETTINGS).map(([name, millis]) => [
       name,
       check.number(given[name] ?? millis, name, 'more than 0 and finite', (n) => n > 0 && n < Infinity),
     ]),
   );
+  return { ...times, tls: tlsOf(given.tls) };
+}
+
+/** The options of tls.connect, or null for plain text. */
+function tlsOf(given) {
+  if (given === undefined || given === false) return null;
+  if (given !== true && (typeof given !== 'object' || given === null)) {
+    throw new TypeError(`tls is true or an object like { ca, cert, key }, not ${typeof given}`);
+  }
+  const options = { rejectUnauthorized: true, ...(given === true ? {} : given), minVersion: 'TLSv1.3' };
+  return { ...options, secureContext: options.secureContext ?? createSecureContext(options) };
 }
 
 module.exports = { ApexClient };

@@ -1,5 +1,6 @@
 /// <reference types="node" />
 
+import type { ConnectionOptions } from 'node:tls';
 import type { QuorumKeyspace, Stamped, StampedKeyValue, WriteStamp } from './keyspace.js';
 
 export type { QuorumKeyspace, Stamped, StampedKeyValue, WriteStamp };
@@ -24,6 +25,11 @@ export interface ClientOptions {
   attemptTimeoutMillis?: number;
   /** How long connecting to a node may take. Default: 1000. */
   connectTimeoutMillis?: number;
+  /**
+   * Connects with TLS only: true for Node's authorities, or options like { ca, cert, key }. A node's certificate must be
+   * for the host that was dialled, or for `servername`. Default: plain text.
+   */
+  tls?: boolean | ConnectionOptions;
 }
 
 /**

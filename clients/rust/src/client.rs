@@ -14,7 +14,7 @@ use crate::pending::pending;
 use crate::request::{check_address, Request, Target};
 use crate::wakers::Wakers;
 use crate::wire::{self, Answer, Command, Payload};
-use crate::{ClusterDescription, NodeMetrics, Pending, ReadFrom, Result};
+use crate::{ClusterDescription, NodeMetrics, Pending, ReadFrom, Result, Tls};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -43,10 +43,19 @@ pub struct ApexClient {
 impl ApexClient {
     /// A client that knows one or more addresses, "host:port,host:port". It connects with the first request.
     pub fn connect(addresses: &str) -> Result<ApexClient> {
+        ApexClient::start(addresses, None)
+    }
+
+    /// The same with TLS, and never plain text.
+    pub fn connect_tls(addresses: &str, tls: Tls) -> Result<ApexClient> {
+        ApexClient::start(addresses, Some(tls))
+    }
+
+    fn start(addresses: &str, tls: Option<Tls>) -> Result<ApexClient> {
         let seeds: Vec<String> = addresses.split(',').map(|seed| seed.trim().to_owned()).collect();
         seeds.iter().try_for_each(|seed| check_address(seed))?;
         let eras = Arc::new(Eras::new());
-        let (core, wakers) = (Arc::new(Handle::start(seeds, Arc::clone(&eras))), Arc::default());
+        let (core, wakers) = (Arc::new(Handle::start(seeds, tls, Arc::clone(&eras))), Arc::default());
         Ok(ApexClient {
             core,
             wakers,

@@ -1,8 +1,9 @@
 //! Connections: one thread reads answers, another writes frames, so the core never waits for a socket.
 
 use crate::core::{Event, ATTEMPT_TIMEOUT};
-use crate::wire::Answer;
-use std::io::{self, BufReader, Write};
+use crate::wire::{self, Answer};
+use crate::Tls;
+use std::io::{self, BufReader, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream, ToSocketAddrs};
 use std::sync::mpsc::{channel, Receiver, Sender};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -62,10 +63,10 @@ impl HostName {
 }
 
 /// Begins to connect; what becomes of it is sent as events.
-pub fn open(connection: u64, address: &str, name: &HostName, events: &Sender<Event>) {
+pub fn open(connection: u64, address: &str, name: &HostName, tls: Option<Tls>, events: &Sender<Event>) {
     let (address, name, events) = (address.to_owned(), name.clone(), events.clone());
     thread::spawn(move || {
-        let why = match serve(connection, &address, &name, &events) {
+        let why = match serve(connection, &address, &name, tls, &events) {
             Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => "it closed the connection".into(),
             Err(e) => e.to_string(),
             Ok(()) => return,
@@ -74,18 +75,39 @@ pub fn open(connection: u64, address: &str, name: &HostName, events: &Sender<Eve
     });
 }
 
-fn serve(connection: u64, address: &str, name: &HostName, events: &Sender<Event>) -> io::Result<()> {
+fn serve(connection: u64, address: &str, name: &HostName, tls: Option<Tls>, events: &Sender<Event>) -> io::Result<()> {
     let socket = connect(&name.find(|| Ok(address.to_socket_addrs()?.collect()))?)?;
     socket.set_nodelay(true)?;
+    socket.set_write_timeout(Some(ATTEMPT_TIMEOUT))?;
+    let (input, output) = halves(&socket, address, tls)?;
     let (frames, unsent) = channel();
-    let output = socket.try_clone()?;
-    let writer = thread::spawn(move || write(&output, &unsent));
-    let mut input = BufReader::with_capacity(1 << 16, socket);
+    let writer = thread::spawn(move || {
+        write(output, &unsent);
+        let _ = socket.shutdown(Shutdown::Both);
+    });
+    let mut input = BufReader::with_capacity(1 << 16, input);
     let mut event = Event::Connected(connection, Outlet { frames, writer });
     while events.send(event).is_ok() {
-        event = Event::Received(connection, Answer::read(&mut input)?);
+        let answer = Answer::read(&mut input)?;
+        event = match (answer.sequence == 0).then(|| answer.text(wire::ERROR)).flatten() {
+            Some(why_it_closes) => return Err(io::Error::new(io::ErrorKind::ConnectionRefused, why_it_closes)),
+            None => Event::Received(connection, answer),
+        };
     }
     Ok(())
+}
+
+/// What the reader and the writer use.
+fn halves(socket: &TcpStream, address: &str, tls: Option<Tls>) -> io::Result<(Box<dyn Read>, Box<dyn Write + Send>)> {
+    match tls {
+        None => Ok((Box::new(socket.try_clone()?), Box::new(socket.try_clone()?))),
+        Some(tls) => {
+            socket.set_read_timeout(Some(ATTEMPT_TIMEOUT))?;
+            let (input, output) = tls.secure(address, socket)?;
+            socket.set_read_timeout(None)?;
+            Ok((Box::new(input), Box::new(output)))
+        }
+    }
 }
 
 /// A name may have several addresses: the first that answers counts.
@@ -100,18 +122,16 @@ fn connect(addresses: &[SocketAddr]) -> io::Result<TcpStream> {
     Err(last)
 }
 
-/// Writes frames until the core drops the connection, then closes the socket.
-fn write(mut socket: &TcpStream, frames: &Receiver<Vec<u8>>) {
-    let _ = socket.set_write_timeout(Some(ATTEMPT_TIMEOUT));
+/// Writes frames until the core drops the connection.
+fn write(mut output: impl Write, frames: &Receiver<Vec<u8>>) {
     while let Ok(mut frame) = frames.recv() {
         while let Ok(next) = frames.try_recv() {
             frame.extend_from_slice(&next);
         }
-        if socket.write_all(&frame).is_err() {
+        if output.write_all(&frame).is_err() {
             break;
         }
     }
-    let _ = socket.shutdown(Shutdown::Both);
 }
 
 #[cfg(test)]

@@ -33,7 +33,7 @@ use crate::pending::Reply;
 use crate::request::Request;
 use crate::watch::Inbox;
 use crate::wire::Answer;
-use crate::Error;
+use crate::{Error, Tls};
 use calls::Call;
 use roll_call::RollCall;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -65,6 +65,7 @@ pub enum Event {
 
 pub struct Core {
     events: Sender<Event>,
+    tls: Option<Tls>,
     topology: Topology,
     roll_call: RollCall,
     eras: Arc<Eras>,
@@ -91,9 +92,10 @@ pub struct Core {
 
 impl Core {
     /// Serves events until the client is closed. Connections report to `events`, which leads to `inbox`.
-    pub fn run(seeds: &[String], eras: Arc<Eras>, events: Sender<Event>, inbox: &Receiver<Event>) {
+    pub fn run(seeds: &[String], tls: Option<Tls>, eras: Arc<Eras>, events: Sender<Event>, inbox: &Receiver<Event>) {
         let mut core = Core {
             events,
+            tls,
             topology: Topology::new(seeds),
             roll_call: RollCall::default(),
             eras,

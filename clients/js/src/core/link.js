@@ -1,6 +1,7 @@
 'use strict';
 
 const net = require('node:net');
+const tls = require('node:tls');
 const { readDescription } = require('./description');
 const { lookupThatRemembers } = require('./names');
 const { now, backoffMillis, Timer } = require('./time');
@@ -134,7 +135,10 @@ class Link {
     const colon = this.address.lastIndexOf(':');
     const host = this.address.slice(0, colon).replace(/^\[|\]$/g, '');
     const port = Number(this.address.slice(colon + 1));
-    const socket = net.connect({ host, port, noDelay: true, lookup: this.#lookup });
+    const target = { host, port, noDelay: true, lookup: this.#lookup };
+    const socket = this.#settings.tls
+      ? tls.connect({ servername: net.isIP(host) ? undefined : host, ...this.#settings.tls, ...target }).setNoDelay()
+      : net.connect(target);
     socket.unref(); // requests, watches, leases and locks keep the process alive by their timers
     socket.once('connect', () => socket.unref()); // each further address of a name gets a new handle
     const received = new ByteQueue();
@@ -224,7 +228,9 @@ class Link {
   }
 
   #deliver(answer) {
-    if (answer.isFurther) {
+    if (answer.code === Answer.ERROR && answer.sequence === 0) {
+      this.fail(answer.payload.text()); // why the node closes the connection
+    } else if (answer.isFurther) {
       this.followers.get(answer.sequence)?.further(answer);
     } else {
       this.#inFlight.get(answer.sequence)?.sending.answered(answer);

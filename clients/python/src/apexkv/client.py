@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import enum
 import math
+import ssl
 import struct
 import time
 from concurrent.futures import Future
@@ -73,6 +74,8 @@ class ApexClient:
     :param timeout: seconds that a request may take, with all its tries
     :param attempt_timeout: seconds after which the client closes a connection that leaves a request unanswered, and
         tries again. Raise it, and ``timeout``, if a large value needs longer on a slow link.
+    :param tls: connects with TLS only, for example ``ssl.create_default_context(cafile="ca.pem")``. A node's
+        certificate must be for the host that was dialled.
     """
 
     def __init__(
@@ -82,13 +85,16 @@ class ApexClient:
         *,
         timeout: float = 5.0,
         attempt_timeout: float = 1.5,
+        tls: Optional[ssl.SSLContext] = None,
     ) -> None:
+        if tls is not None and not isinstance(tls, ssl.SSLContext):
+            raise TypeError("tls is a context like ssl.create_default_context(), not %r" % (tls,))
         for seconds in timeout, attempt_timeout:
             if not seconds > 0:
                 raise ValueError("a timeout is a positive number of seconds, not %r" % seconds)
         seeds = [arguments.address(each, port) for each in addresses.split(",")]
         self._timeout = timeout
-        self._runner = Runner(seeds, Settings(timeout=timeout, attempt_timeout=min(attempt_timeout, timeout)))
+        self._runner = Runner(seeds, Settings(timeout, min(attempt_timeout, timeout), tls=tls))
         self._read_from = ReadFrom.LEADER
         self._fences: List[Transaction] = []
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import selectors
 import socket
+import ssl
 import threading
 import time
 from collections import Counter, deque
@@ -16,7 +17,9 @@ from .era import Era
 from .names import Names
 from .state import Settings
 
-READ_BYTES = 1 << 18
+READ_BYTES = 1 << 18  # more than a TLS record, so none stays half read behind a quiet socket
+
+WOULD_BLOCK = BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError
 
 #: How long ``close`` waits for the thread. A signal handler may have interrupted the holder of a lock that it needs.
 CLOSE_SECONDS = 2.0
@@ -26,6 +29,7 @@ class Loop:
     def __init__(self, seeds: List[str], settings: Settings) -> None:
         self._core = Core(seeds, settings, self)
         self._connect_timeout = min(settings.attempt_timeout, 3600)  # a socket takes no infinite one
+        self._tls = settings.tls
         self._selector = selectors.DefaultSelector()
         self._tasks: Deque[Callable[[], None]] = deque()
         self._wakes, self._woken = socket.socketpair()
@@ -127,6 +131,8 @@ class Loop:
     def _open(self, connection: int, address: str, turn: int) -> None:
         try:
             opened = _connect(self._names.find(address), turn, self._connect_timeout)
+            if self._tls is not None:
+                opened = self._tls.wrap_socket(opened, server_hostname=address.rpartition(":")[0].strip("[]"))
         except (OSError, ValueError) as e:
             self._not_opened(connection, str(e))
         else:
@@ -188,9 +194,11 @@ class Loop:
             connection.received += data
             answer = wire.take_frame(connection.received)
             while answer is not None:
+                if answer.code == wire.ERROR and answer.sequence == 0:  # why the node closes the connection
+                    raise ConnectionError(wire.text(answer.payload))
                 self._now().links.received(connection.number, answer)
                 answer = wire.take_frame(connection.received)
-        except BlockingIOError:
+        except WOULD_BLOCK:
             pass
         except (OSError, wire.MalformedFrame) as e:
             self._lost(connection, str(e))
@@ -199,7 +207,7 @@ class Loop:
         if connection.unsent:
             try:
                 del connection.unsent[: connection.socket.send(connection.unsent)]
-            except BlockingIOError:
+            except WOULD_BLOCK:
                 pass
             except OSError as e:
                 self._lost(connection, str(e))

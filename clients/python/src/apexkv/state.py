@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ssl
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Callable, Dict, List, NamedTuple, Optional, Protocol
 
@@ -22,6 +23,7 @@ class Settings(NamedTuple):
     window: int = 1024  # writes of one group that may be unanswered at a time
     pending: int = 16_384  # requests submitted and not ended; beyond it they fail with BUSY
     pending_bytes: int = 64 << 20  # of their payloads; likewise
+    tls: Optional[ssl.SSLContext] = None
 
 
 class Transport(Protocol):

@@ -1,5 +1,7 @@
 package io.apexkv.client;
 
+import java.nio.charset.StandardCharsets;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.io.EOFException;
@@ -161,11 +163,21 @@ final class SocketConnection {
       if (frameBytes == ClientFrame.INCOMPLETE || frameBytes > available) {
         break;
       }
+      requireNoFarewell(offset, frameBytes);
       frames.frame(this, in, offset, frameBytes);
       offset += frameBytes;
       available -= frameBytes;
     }
     keep(offset, available, frameBytes);
+  }
+
+  /** An ERROR that answers no request tells why the node closes the connection. */
+  private void requireNoFarewell(int offset, int frameBytes) throws ProtocolException {
+    if (ClientFrame.sequence(in, offset) == 0 && ClientFrame.command(in, offset) == ClientAnswer.ERROR) {
+      int head = Math.min(ClientFrame.HEADER_BYTES + Integer.BYTES, frameBytes);
+      ByteBuffer text = in.slice(offset + head, frameBytes - head);
+      throw new ProtocolException(StandardCharsets.US_ASCII.decode(text).toString());
+    }
   }
 
   /** Moves the beginning of an incomplete frame to the front, where the whole of it has room. */

@@ -13,6 +13,7 @@ import io.apexkv.server.node.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,6 +111,44 @@ class BootstrapEndToEndTest {
     SpawnedNode alone = Objects.requireNonNull(nodes.get(3));
     assertEquals(64, alone.awaitExit());
     assertTrue(alone.errors().contains("Only node 1 founds a cluster alone"), alone.errors());
+  }
+
+  @Test
+  @Timeout(240)
+  void foundersWithTlsFindEachOtherAndNoticeAServerThatKnewThem() throws Exception {
+    configure();
+    resolve("node1", "node2", "node3");
+    Path tls = temporary.resolve("tls");
+    ApexRun.apex("certs", tls.toString(), "--hosts", "127.0.0.1").ended(0);
+    Files.writeString(
+        temporary.resolve("apexkv.yaml"),
+        """
+        secure: true
+        cluster-key: '%1$s/cluster-key'
+        tls-cert: '%1$s/node.pem'
+        tls-key: '%1$s/node-key.pem'
+        tls-client-ca: '%1$s/ca.pem'
+        """
+            .formatted(tls),
+        StandardOpenOption.APPEND);
+    String first = "node1:" + ports.get(0) + ":1";
+    start(1, "--peers", first);
+    await(1, "formatted the directory");
+    start(2, "--peers", first + ",node2:" + ports.get(1) + ":2");
+    await(2, "peer connected with TLS");
+
+    Objects.requireNonNull(nodes.get(1)).kill();
+    Files.move(data(1), temporary.resolve("lost"));
+    start(1, "--peers", first);
+    await(1, "founds no new one");
+
+    stop();
+    Files.move(data(1), temporary.resolve("lost1"));
+    Files.move(data(2), temporary.resolve("lost2"));
+    for (int id = 1; id <= 3; id++) {
+      start(id);
+    }
+    await(3, "peer connected with TLS");
   }
 
   private ClusterMap mapWith(int server) {

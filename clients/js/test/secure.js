@@ -1,0 +1,24 @@
+'use strict';
+
+// The Node.js program of clients/conformance/tls.
+
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const { ApexClient } = require('../src');
+
+async function main(address, ...files) {
+  const [ca, cert, key] = files.map((file) => fs.readFileSync(file));
+  const client = new ApexClient(address, { timeoutMillis: 4000, tls: ca && { ca, cert, key } });
+  try {
+    const value = '0123456789'.repeat(100_000);
+    await client.put('tls:js', value);
+    assert.ok((await client.get('tls:js')) === value, 'another value came back');
+  } finally {
+    await client.close();
+  }
+}
+
+main(...process.argv.slice(2)).catch((error) => {
+  console.log(error.message);
+  process.exitCode = 1;
+});
