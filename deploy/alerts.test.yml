@@ -140,3 +140,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: apexkv, peer: "3"}
             exp_annotations: {summary: "Server 3 can't keep up with its leader. Check its disk and link."}
+
+  - name: a certificate has 14 days and two minutes left
+    interval: 1m
+    input_series:
+      - {series: 'apexkv_tls_expiry_timestamp_seconds{instance="a"}', values: 1209720x5}
+    alert_rule_test:
+      - {alertname: ApexKVCertificateExpires, eval_time: 1m}
+      - alertname: ApexKVCertificateExpires
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The certificate of a expires within 14 days. Renew it."}

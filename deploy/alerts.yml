@@ -75,3 +75,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Server {{ $labels.peer }} can't keep up with its leader. Check its disk and link."
+
+      - alert: ApexKVCertificateExpires
+        expr: apexkv_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within 14 days. Renew it."

@@ -1,5 +1,6 @@
-# Three nodes (docs/guides/deploy.md). It needs Kubernetes 1.28, the image in your registry, and a key for gossip:
-#   kubectl create secret generic apexkv --from-literal=cluster-key=$(openssl rand -hex 32)
+# Three nodes (docs/guides/deploy.md). It needs Kubernetes 1.28, the image in your registry, and keys:
+#   ./apex certs tls --hosts 'apexkv,*.apexkv-peers.default.svc'
+#   kubectl create secret generic apexkv --from-file=tls/{cluster-key,ca.pem,node.pem,node-key.pem}
 #   kubectl apply -f deploy/kubernetes.yaml
 
 # Gives each pod its name. Pods must find each other before they are ready.
@@ -54,6 +55,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9001"
+        prometheus.io/scheme: https # Prometheus needs a client certificate
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -92,6 +94,11 @@ spec:
             - {name: APEX_NODE_PORT, value: "7001"}
             - {name: APEX_NODE_MEMORY, value: 1g}
             - {name: APEX_NODE_CLUSTER_KEY, value: /key/cluster-key}
+            - {name: APEX_NODE_SECURE, value: "true"}
+            - {name: APEX_NODE_TLS_CERT, value: /key/node.pem}
+            - {name: APEX_NODE_TLS_KEY, value: /key/node-key.pem}
+            - {name: APEX_NODE_TLS_CLIENT_CA, value: /key/ca.pem}
+            - {name: APEX_CLUSTER_KEY, value: /key/cluster-key} # for commands in the pod
           ports:
             - {name: client, containerPort: 7001}
             - {name: gossip, containerPort: 8001, protocol: UDP}

@@ -1,5 +1,6 @@
 package io.apexkv.bench;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.ApexException;
 import io.apexkv.client.Watch;
@@ -36,13 +37,13 @@ final class FanOut implements AutoCloseable {
 
   /** No watches yet. */
   FanOut(List<String> servers) {
-    writer = ApexClient.connect(String.join(",", servers));
+    writer = NodeAccess.client(servers).build();
   }
 
   /** Spreads watches over new clients, and returns when all have begun. */
   void watch(List<String> servers, int count, int clientCount) {
     for (int i = 0; i < clientCount; i++) {
-      clients.add(ApexClient.connect(String.join(",", servers)));
+      clients.add(NodeAccess.client(servers).build());
     }
     for (; watchers < count; watchers++) {
       Watch watch = clients.get(watchers % clientCount).watch(KEY);

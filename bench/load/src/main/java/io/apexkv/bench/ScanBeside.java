@@ -1,5 +1,6 @@
 package io.apexkv.bench;
 
+import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.KeyValue;
 import io.apexkv.client.core.Scan;
@@ -22,7 +23,7 @@ final class ScanBeside implements Beside.Work {
    * @param leastKeys what each scan must find
    */
   ScanBeside(List<String> servers, int leastKeys) {
-    client = ApexClient.connect(String.join(",", servers));
+    client = NodeAccess.client(servers).build();
     this.leastKeys = leastKeys;
   }
 

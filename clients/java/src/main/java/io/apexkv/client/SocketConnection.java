@@ -1,8 +1,7 @@
 package io.apexkv.client;
 
-import java.nio.charset.StandardCharsets;
-import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.io.EOFException;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -173,7 +173,8 @@ final class SocketConnection {
 
   /** An ERROR that answers no request tells why the node closes the connection. */
   private void requireNoFarewell(int offset, int frameBytes) throws ProtocolException {
-    if (ClientFrame.sequence(in, offset) == 0 && ClientFrame.command(in, offset) == ClientAnswer.ERROR) {
+    if (ClientFrame.sequence(in, offset) == 0
+        && ClientFrame.command(in, offset) == ClientAnswer.ERROR) {
       int head = Math.min(ClientFrame.HEADER_BYTES + Integer.BYTES, frameBytes);
       ByteBuffer text = in.slice(offset + head, frameBytes - head);
       throw new ProtocolException(StandardCharsets.US_ASCII.decode(text).toString());

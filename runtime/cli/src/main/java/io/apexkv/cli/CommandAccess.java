@@ -5,14 +5,17 @@ import io.apexkv.cli.process.LocalTls;
 import io.apexkv.cli.tls.AccessOptions;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.http.NodeDialer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** Gives every command that can name nodes the options for TLS, and applies them. */
 final class CommandAccess {
+
+  private static final List<String> NAMES_OF_NODES = List.of("--servers", "--join");
 
   private CommandAccess() {}
 
@@ -20,8 +23,7 @@ final class CommandAccess {
   static void offer(CommandLine parent) {
     for (CommandLine command : parent.getSubcommands().values()) {
       CommandSpec spec = command.getCommandSpec();
-      boolean namesNodes =
-          spec.findOption("--servers") != null || spec.findOption("--join") != null;
+      boolean namesNodes = NAMES_OF_NODES.stream().anyMatch(spec.optionsMap()::containsKey);
       if (namesNodes && spec.findOption("--cacert") == null) { // an alias comes again
         command.addMixin("access", new AccessOptions());
       }
@@ -29,14 +31,18 @@ final class CommandAccess {
     }
   }
 
-  /** What the user has chosen for the command that will run, or else what its cluster needs. */
+  /** Options come first, then what a local cluster needs, then variables. */
   static void apply(CommandSpec command, Map<String, String> environment) {
-    Optional<Function<String, NodeDialer>> chosen =
-        mixin(command, AccessOptions.class)
-            .flatMap(options -> options.dialer(environment))
-            .map(dialer -> _ -> dialer);
-    DirOption dir = mixin(command, DirOption.class).orElseGet(DirOption::new);
-    NodeAccess.choose(chosen.orElse(new LocalTls(dir)::dialer));
+    ParseResult parsed = command.commandLine().getParseResult();
+    Optional<DirOption> dir = mixin(command, DirOption.class);
+    boolean hasOwnNodes =
+        dir.isEmpty() && NAMES_OF_NODES.stream().noneMatch(parsed::hasMatchedOption);
+    Optional<AccessOptions> options = mixin(command, AccessOptions.class).filter(_ -> !hasOwnNodes);
+    boolean areGiven = options.filter(AccessOptions::areGiven).isPresent();
+    NodeDialer chosen = options.flatMap(some -> some.dialer(environment)).orElse(NodeDialer.PLAIN);
+    LocalTls local = new LocalTls(dir.orElseGet(DirOption::new));
+    NodeAccess.choose(
+        address -> areGiven || hasOwnNodes ? chosen : local.dialer(address).orElse(chosen));
   }
 
   private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {

@@ -8,7 +8,7 @@
  * <ol>
  *   <li>{@code text}, {@code log}, {@code command}: output, a node's messages, and what all
  *       commands share.
- *   <li>{@code config}: the options of a node.
+ *   <li>{@code config}, {@code tls}: the options of a node, and keys and certificates.
  *   <li>{@code process}: the files and processes of a cluster on this machine.
  *   <li>{@code status}: what the nodes of a cluster say.
  *   <li>{@code bootstrap}: how a node gets its data directory.

@@ -45,18 +45,19 @@ public final class NodeDialer {
     return node.ofOwnCalls().map(NodeDialer::of).orElse(PLAIN);
   }
 
-  public boolean hasTls() {
-    return context != null;
+  /** Null for plain text. */
+  public @Nullable ClientTls tls() {
+    if (context == null) {
+      return null;
+    }
+    ClientTls tls = ClientTls.of(context);
+    return serverName == null ? tls : tls.withServerName(serverName);
   }
 
   /** Begins a client of these nodes, "host:port,host:port". */
   public ApexClientBuilder client(String seeds) {
-    ApexClientBuilder builder = ApexClient.builder(seeds);
-    if (context == null) {
-      return builder;
-    }
-    ClientTls tls = ClientTls.of(context);
-    return builder.tls(serverName == null ? tls : tls.withServerName(serverName));
+    ClientTls tls = tls();
+    return tls == null ? ApexClient.builder(seeds) : ApexClient.builder(seeds).tls(tls);
   }
 
   /** Connects. It waits {@code limit} at most, now and for each answer. */

@@ -110,7 +110,7 @@ final class NodeScrape {
                       (double) expiry.getEpochSecond()));
               counter(
                   "tls_plain_clients",
-                  "Connections and HTTP requests that --client-tls prefer has let in without TLS.",
+                  "Connections and HTTP requests without TLS or a needed certificate that were let in.",
                   tls.plainClients());
             });
   }

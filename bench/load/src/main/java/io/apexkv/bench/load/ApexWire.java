@@ -11,7 +11,7 @@ import io.apexkv.kernel.wire.KeyspaceFrames;
 import io.apexkv.kernel.wire.ResultCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -106,7 +106,7 @@ public final class ApexWire implements Wire {
   }
 
   @Override
-  public void open(SocketChannel channel) throws IOException {
+  public void open(ByteChannel channel) throws IOException {
     if (!sessions) {
       return;
     }
@@ -125,7 +125,7 @@ public final class ApexWire implements Wire {
     numbers.grant(answer.getInt(ClientFrame.HEADER_BYTES + 8));
   }
 
-  private static void fill(SocketChannel channel, ByteBuffer answer) throws IOException {
+  private static void fill(ByteChannel channel, ByteBuffer answer) throws IOException {
     while (answer.hasRemaining()) {
       if (channel.read(answer) < 0) {
         throw new IOException("the server closed the connection instead of opening a session");

@@ -1,9 +1,14 @@
 package io.apexkv.bench.load;
 
+import io.apexkv.cli.tls.NodeAccess;
+import io.apexkv.client.ClientTls;
+import io.apexkv.client.LoadTls;
 import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 
@@ -19,6 +24,10 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
   private static final int NOTHING = -1;
 
   final SocketChannel channel;
+
+  /** The channel, or TLS on it. */
+  private final ByteChannel stream;
+
   private final Wire wire;
   private final Operations operations;
   private final Tally tally;
@@ -66,10 +75,13 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
     int readBytes = Math.min(READ_BYTES, ALL_READ_BYTES / load.connections());
     in = ByteBuffer.allocateDirect(Math.max(readBytes, 2 * wire.answerBytes()));
     out = ByteBuffer.allocateDirect(depth * wire.requestBytes() + PROTOCOL_BYTES);
-    channel = SocketChannel.open(target.address(index));
+    InetSocketAddress address = target.address(index);
+    ClientTls tls = NodeAccess.tls(address.getHostString() + ":" + address.getPort());
+    channel = SocketChannel.open(address);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     try {
-      wire.open(channel);
+      stream = tls == null ? channel : new LoadTls(tls, address, channel);
+      wire.open(stream);
     } catch (IOException refused) {
       channel.close();
       throw refused;
@@ -112,13 +124,17 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
    * @return whether all of it went
    */
   boolean send() throws IOException {
-    if (out.position() == 0) {
+    if (isSent()) {
       return true;
     }
     out.flip();
-    channel.write(out);
+    stream.write(out);
     out.compact();
-    return out.position() == 0;
+    return isSent();
+  }
+
+  private boolean isSent() {
+    return out.position() == 0 && !(stream instanceof LoadTls tls && tls.hasUnsent());
   }
 
   /**
@@ -128,14 +144,18 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
    * @throws IOException also if the server has closed the connection
    */
   int receive() throws IOException {
-    if (channel.read(in) < 0) {
-      throw new IOException("the server closed the connection");
-    }
-    nowNanos = System.nanoTime();
     batch = 0;
-    in.flip();
-    wire.read(in, out, this);
-    in.compact();
+    boolean mayHaveMore = true;
+    while (mayHaveMore) {
+      if (stream.read(in) < 0) {
+        throw new IOException("the server closed the connection");
+      }
+      mayHaveMore = stream instanceof LoadTls && !in.hasRemaining();
+      nowNanos = System.nanoTime();
+      in.flip();
+      wire.read(in, out, this);
+      mayHaveMore &= in.compact().hasRemaining();
+    }
     tally.publish(batch);
     return batch;
   }

@@ -2,7 +2,7 @@ package io.apexkv.bench.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 
 /** RESP, Redis's protocol: answers come in the order of their requests. */
@@ -42,7 +42,7 @@ public final class RedisWire implements Wire {
   }
 
   @Override
-  public void open(SocketChannel channel) {}
+  public void open(ByteChannel channel) {}
 
   @Override
   public boolean mayAsk() {

@@ -2,7 +2,7 @@ package io.apexkv.bench.load;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 
 /**
  * A protocol on one connection. A <i>slot</i>, 0 to depth - 1, stands for an open request. The wire
@@ -40,7 +40,7 @@ public interface Wire {
    * @param channel connected, and blocking
    * @throws IOException with what went wrong, as a sentence
    */
-  void open(SocketChannel channel) throws IOException;
+  void open(ByteChannel channel) throws IOException;
 
   /** Whether the protocol allows one more request now. */
   boolean mayAsk();

@@ -5,7 +5,7 @@ import io.apexkv.bench.load.Wire;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -122,7 +122,7 @@ final class EtcdWire implements Wire {
   }
 
   @Override
-  public void open(SocketChannel channel) throws IOException {
+  public void open(ByteChannel channel) throws IOException {
     ByteBuffer hello = ByteBuffer.allocate(256);
     hello.put(PREFACE);
     head(hello, 6, SETTINGS, 0, 0);

@@ -1,6 +1,5 @@
 package io.apexkv.cli.node;
 
-
 import io.apexkv.cli.status.NodeInfo;
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.sim.cli.shell.ShellLine;
@@ -22,7 +21,7 @@ final class StartLines {
       String info = NodeInfo.ask(node, PATIENCE);
       if (!info.isEmpty()) {
         List<String> lines = new ArrayList<>(of(directory, info));
-        if (NodeAccess.dialer(node).hasTls()) {
+        if (NodeAccess.tls(node) != null) {
           lines.add("Add the other servers' options for TLS, such as --tls-cert.");
         }
         return lines;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The TLS of a local cluster that was started with {@code --secure}. */
@@ -27,30 +28,28 @@ public final class LocalTls {
     this.dir = dir;
   }
 
-  /** Its commands prove the cluster key. Any other address gets plain text. */
-  public synchronized NodeDialer dialer(String address) {
-    ClusterFiles files = dir.files();
-    if (!address.startsWith(LocalCluster.HOST + ":") || !isSecureAt(files, address)) {
-      return NodeDialer.PLAIN;
-    }
+  /** Commands prove the key of a secure cluster. Empty if the address is not of this cluster. */
+  public Optional<NodeDialer> dialer(String address) {
+    return clusterAt(address).map(cluster -> cluster.isSecure() ? withKey() : NodeDialer.PLAIN);
+  }
+
+  private synchronized NodeDialer withKey() {
     if (withKey == null) {
-      withKey = AccessOptions.withClusterKey(files.key());
+      withKey = AccessOptions.withClusterKey(dir.files().key());
     }
     return withKey;
   }
 
   /** Also for a node that has left, because the map may still have it. */
-  private static boolean isSecureAt(ClusterFiles files, String address) {
+  private Optional<LocalCluster> clusterAt(String address) {
     try {
-      if (!files.hasCluster()) {
-        return false;
-      }
-      LocalCluster cluster = LocalCluster.read(files);
-      int port = Integer.parseInt(address.substring(LocalCluster.HOST.length() + 1));
-      return cluster.isSecure()
-          && (cluster.ports().ports().contains(port) || cluster.joined().containsValue(port));
-    } catch (IOException | UserMistake unreadable) {
-      return false; // a command that means this cluster reports that itself
+      LocalCluster cluster = LocalCluster.read(dir.files());
+      return Stream.concat(cluster.ports().ports().stream(), cluster.joined().values().stream())
+          .filter(port -> address.equals(LocalCluster.HOST + ":" + port))
+          .findAny()
+          .map(_ -> cluster);
+    } catch (IOException | UserMistake none) {
+      return Optional.empty(); // a command that means this cluster reports that itself
     }
   }
 

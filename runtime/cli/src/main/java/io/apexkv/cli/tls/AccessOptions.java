@@ -66,6 +66,11 @@ public final class AccessOptions {
             .map(AccessOptions::withClusterKey);
   }
 
+  /** Before {@link #dialer}: whether the command line has any of them. */
+  public boolean areGiven() {
+    return clusterKey != null || hasCertificates();
+  }
+
   /** As a server of the cluster that has this key. */
   public static NodeDialer withClusterKey(Path file) {
     return NodeDialer.of(ClusterKeyFile.identity(ClusterKeyFile.read(file)));

@@ -1,8 +1,10 @@
 package io.apexkv.cli.tls;
 
 import io.apexkv.client.ApexClientBuilder;
+import io.apexkv.client.ClientTls;
 import io.apexkv.http.NodeConnection;
 import io.apexkv.http.NodeDialer;
+import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +29,11 @@ public final class NodeAccess {
 
   public static NodeDialer dialer(String address) {
     return byAddress.apply(address);
+  }
+
+  /** Null if this node is reached in plain text. */
+  public static @Nullable ClientTls tls(String address) {
+    return dialer(address).tls();
   }
 
   /** Connects. It waits {@code limit} at most, now and for each answer. */

@@ -128,7 +128,12 @@ class SecureNodeTest {
         assertHas("REFUSED", assertThrows(IOException.class, binary::describe).toString());
       }
       for (String path :
-          List.of("/v1/kv/secret", "/v1/watch/secret", "/metrics", "/", "/health/live/../../v1/kv/secret")) {
+          List.of(
+              "/v1/kv/secret",
+              "/v1/watch/secret",
+              "/metrics",
+              "/",
+              "/health/live/../../v1/kv/secret")) {
         assertHas(" 403 ", get(refused, path));
       }
       assertHas(" 200 ", get(refused, "/health/live"));
@@ -185,7 +190,8 @@ class SecureNodeTest {
     SSLContext context = keys.ofClient();
     try (SSLSocket socket = secure(context, out -> out)) {
       socket.setEnabledProtocols(new String[] {"TLSv1.2"});
-      assertHas("protocol_version", assertThrows(SSLException.class, socket::startHandshake).toString());
+      assertHas(
+          "protocol_version", assertThrows(SSLException.class, socket::startHandshake).toString());
     }
   }
 

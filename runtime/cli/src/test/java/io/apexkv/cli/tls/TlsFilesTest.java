@@ -67,7 +67,8 @@ class TlsFilesTest {
     TlsIdentity expected = keys.identity("node");
     var inner = PrivateKeyInfo.getInstance(expected.key().getEncoded()).parsePrivateKey();
     var withCurve =
-        new ECPrivateKey(256, ECPrivateKey.getInstance(inner).getKey(), SECObjectIdentifiers.secp256r1);
+        new ECPrivateKey(
+            256, ECPrivateKey.getInstance(inner).getKey(), SECObjectIdentifiers.secp256r1);
     try (Writer file = Files.newBufferedWriter(key);
         PemWriter pem = new PemWriter(file)) {
       pem.writeObject(new PemObject("EC PARAMETERS", SECObjectIdentifiers.secp256r1.getEncoded()));
@@ -108,7 +109,9 @@ class TlsFilesTest {
     assertMistake("needs a --cluster-key", () -> peers.open(ClusterKeys.NONE));
     ClusterKeys withZeros = ClusterKeys.parse(ClusterKeys.generate() + "0".repeat(64));
     assertMistake("may be zeros", () -> peers.open(withZeros));
-    apex("node", "--secure", "--data-dir", temporary.toString()).ended(64).said("--secure is given");
+    apex("node", "--secure", "--data-dir", temporary.toString())
+        .ended(64)
+        .said("--secure is given");
   }
 
   private void open(List<String> arguments) {
@@ -121,7 +124,8 @@ class TlsFilesTest {
     byte[] secret = ClusterKeys.parse("01".repeat(32)).derive("apexkv tls").getFirst();
     byte[] shown = Certificates.ofClusterKey(secret).certificate().getPublicKey().getEncoded();
     assertEquals(
-        "56d8fa2223a75cacfcf2c7dc932f527f6832cab21d8d9d21729b58f56a30ad64", HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(shown)));
+        "56d8fa2223a75cacfcf2c7dc932f527f6832cab21d8d9d21729b58f56a30ad64",
+        HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(shown)));
   }
 
   @Test

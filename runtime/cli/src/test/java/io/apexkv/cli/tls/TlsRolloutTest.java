@@ -101,7 +101,9 @@ class TlsRolloutTest {
     ClusterKeys keys = ClusterKeys.parse(keyFile);
     ServerTls tls = Keys.options(options).open(keys);
     rules.put(id, tls);
-    nodes.put(id, RunningNode.start(RunningNode.settings(id, members, data(id)).withKeys(keys).withTls(tls)));
+    nodes.put(
+        id,
+        RunningNode.start(RunningNode.settings(id, members, data(id)).withKeys(keys).withTls(tls)));
   }
 
   /** Each node must be connected to both others before the next one stops. */

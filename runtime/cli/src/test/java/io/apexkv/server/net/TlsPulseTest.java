@@ -32,7 +32,10 @@ class TlsPulseTest {
     PeerFrame.seal(beat, 0, beat.capacity(), new Crc());
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (var listener = ServerSocketChannel.open().bind(new InetSocketAddress(loopback, 0));
-        Socket peer = keys.ofClient().getSocketFactory().createSocket(loopback, listener.socket().getLocalPort());
+        Socket peer =
+            keys.ofClient()
+                .getSocketFactory()
+                .createSocket(loopback, listener.socket().getLocalPort());
         SocketChannel channel = listener.accept()) {
       var heard = CompletableFuture.supplyAsync(() -> read(peer, 3 * beat.capacity()));
       BufferPool pool = new BufferPool(1 << 20);
@@ -40,7 +43,8 @@ class TlsPulseTest {
       ReceiveBuffer in = new ReceiveBuffer(holder, pool);
       SendQueue out = new SendQueue(holder, pool);
       ByteBuffer[] gathered = new ByteBuffer[16];
-      TlsStream tls = new TlsStream(keys.ofNode().accepting(), channel, new TlsScratch(), holder, pool);
+      TlsStream tls =
+          new TlsStream(keys.ofNode().accepting(), channel, new TlsScratch(), holder, pool);
       while (!tls.isEstablished()) {
         if (tls.isComputing()) {
           tls.compute();

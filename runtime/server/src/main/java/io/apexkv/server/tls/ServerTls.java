@@ -128,7 +128,7 @@ public final class ServerTls {
     return Optional.ofNullable(current).map(Current::certificate).map(NodeCertificate::expiry);
   }
 
-  /** How many clients have been let in without TLS. */
+  /** How many clients have been let in that {@link TlsMode#REQUIRE} would refuse. */
   public long plainClients() {
     return plainClients.sum();
   }
@@ -199,7 +199,8 @@ public final class ServerTls {
 
   /** Counts a client that was let in. */
   public void admitted(@Nullable SSLSession session) {
-    if (session == null && clients == TlsMode.PREFER) {
+    if (clients == TlsMode.PREFER
+        && (session == null || (checksClients && certificateOf(session) == null))) {
       plainClients.increment();
     }
   }

@@ -1,0 +1,67 @@
+package io.apexkv.client;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.SocketChannel;
+
+/**
+ * The Java client's TLS for the load generator. It is in this package because that is not public.
+ */
+public final class LoadTls implements ByteChannel {
+
+  private final SocketChannel socket;
+  private final TlsChannel tls;
+
+  /** Makes the handshake, on a socket that blocks. */
+  public LoadTls(ClientTls how, InetSocketAddress address, SocketChannel socket)
+      throws IOException {
+    this.socket = socket;
+    tls = new TlsChannel(how.engine(address.getHostString(), address.getPort()), socket);
+    if (!tls.handshake()) {
+      throw new IOException("the socket does not block");
+    }
+  }
+
+  /** If it fills the buffer, more may wait although the socket is quiet. */
+  @Override
+  public int read(ByteBuffer into) throws IOException {
+    int begin = into.position();
+    takeAll(into);
+    if (into.position() == begin) {
+      tls.receive();
+      takeAll(into);
+    }
+    return into.position() - begin;
+  }
+
+  private void takeAll(ByteBuffer into) throws IOException {
+    boolean hasMore = true;
+    while (hasMore && into.hasRemaining()) {
+      hasMore = tls.take(into);
+    }
+  }
+
+  @Override
+  public int write(ByteBuffer bytes) throws IOException {
+    int begin = bytes.position();
+    tls.write(bytes);
+    return bytes.position() - begin;
+  }
+
+  /** Whether bytes that it has taken wait for the next write. */
+  public boolean hasUnsent() {
+    return tls.hasUnsent();
+  }
+
+  @Override
+  public boolean isOpen() {
+    return socket.isOpen();
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}
