@@ -8,7 +8,7 @@ here=clients/conformance/tls
 library=$1
 shift
 place=$(mktemp -d)
-tls=$place/cluster/tls
+tls=$place/cluster/local-tls
 port=7431
 
 finish() {

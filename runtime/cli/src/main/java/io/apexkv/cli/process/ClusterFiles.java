@@ -18,7 +18,7 @@ import java.util.List;
  *   .apex/cluster      ports, groups and node options ({@link LocalCluster}); written last: if it
  *                      exists, every data directory was formatted
  *   .apex/cluster-key  seals the nodes' gossip ({@link LocalKey})
- *   .apex/tls          the certificates of a secure cluster ({@link LocalTls})
+ *   .apex/local-tls    the certificates of a secure cluster ({@link LocalTls})
  *   .apex/lock         held by the one command that starts or stops nodes
  *   .apex/node-1/data  the node's data directory
  *   .apex/node-1/log   messages, one JSON object per line; older ones are in log.1 to log.4
@@ -53,7 +53,7 @@ public record ClusterFiles(Path root) {
   }
 
   CertFolder certificates() {
-    return new CertFolder(root.resolve("tls"));
+    return new CertFolder(root.resolve("local-tls"));
   }
 
   public Path lock() {

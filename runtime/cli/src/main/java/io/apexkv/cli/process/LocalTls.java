@@ -1,7 +1,5 @@
 package io.apexkv.cli.process;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.tls.AccessOptions;
 import io.apexkv.cli.tls.CertFolder;
@@ -68,11 +66,8 @@ public final class LocalTls {
         "--tls-client-ca=" + folder.certificate(CertFolder.AUTHORITY));
   }
 
-  /** The certificates and keys of {@link #prepare}; none unless the cluster is secure. */
-  static List<Path> madeFiles(ClusterFiles files) throws IOException {
-    if (!Files.readAllLines(files.cluster(), ISO_8859_1).contains("secure=true")) {
-      return List.of();
-    }
+  /** The certificates and keys of {@link #prepare}. */
+  static List<Path> madeFiles(ClusterFiles files) {
     CertFolder folder = files.certificates();
     return Stream.of(CertFolder.AUTHORITY, CertFolder.NODE, CertFolder.CLIENT)
         .flatMap(name -> Stream.of(folder.certificate(name), folder.key(name)))

@@ -38,7 +38,7 @@ final class Handshakes {
     thread.start();
   }
 
-  /** A caller begins. The member leaves when its handshake has ended. */
+  /** A caller begins. The member leaves when it has proved enough, or is closed. */
   void admit(LongestFirst.Member<Link> member) {
     if (underWay.size() >= MOST_AT_ONCE) {
       Objects.requireNonNull(underWay.first()).close();

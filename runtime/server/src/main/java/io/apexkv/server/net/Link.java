@@ -141,12 +141,15 @@ final class Link implements Codec.ByteSink {
     ended = stream.hasInputEnded();
     if (stream.isComputing()) {
       transport.handshakes().compute(this, stream);
-    } else if (stream.isEstablished()) {
-      handshake.leave();
     }
     if (hasOutput()) {
       transport.writeLater(this);
     }
+  }
+
+  /** The caller is welcome, so newer handshakes no longer close it. */
+  void leaveHandshakes() {
+    handshake.leave();
   }
 
   boolean hasTls() {

@@ -36,6 +36,9 @@ final class Newcomer implements ConnectionRole {
       sinceNanos = nowNanos;
       link.acceptTls(tls.accepting());
     }
+    if (link.session() != null && tls.refusalOfClient(link.session()).isEmpty()) {
+      link.leaveHandshakes();
+    }
     String problem = link.tlsProblem();
     if (problem != null) {
       clients.refuse(link, "its TLS handshake failed: " + problem, nowNanos);
