@@ -19,6 +19,9 @@ abstract class OrderedBinding extends Binding {
 
   private static final String END_OF_KEY = "/}";
 
+  /** 0 until the first read: YCSB sets the properties after it has made the binding. */
+  private int mostFields;
+
   OrderedBinding(String system) {
     super(system);
   }
@@ -68,10 +71,15 @@ abstract class OrderedBinding extends Binding {
   }
 
   private int mostFields() {
-    return Integer.parseInt(
-        getProperties()
-            .getProperty(
-                CoreWorkload.FIELD_COUNT_PROPERTY, CoreWorkload.FIELD_COUNT_PROPERTY_DEFAULT));
+    if (mostFields == 0) {
+      mostFields =
+          Integer.parseInt(
+              getProperties()
+                  .getProperty(
+                      CoreWorkload.FIELD_COUNT_PROPERTY,
+                      CoreWorkload.FIELD_COUNT_PROPERTY_DEFAULT));
+    }
+    return mostFields;
   }
 
   @Override
