@@ -45,7 +45,10 @@ refused() {
 
 ./apex certs "$tls" --hosts 127.0.0.1 >/dev/null
 ./apex certs "$place/other" --hosts 127.0.0.1 >/dev/null
-./apex up --secure --dir "$place/cluster" --ports $port,$((port + 1)),$((port + 2)) >"$place/lines" 2>"$place/up" ||
+# A long connection changes its keys after 128 GiB. Here each value passes several such changes.
+echo 'jdk.tls.keyLimits=AES/GCM/NoPadding KeyUpdate 2^17' >"$place/java.security"
+APEX_JAVA_OPTS="${APEX_JAVA_OPTS:-} -Djava.security.properties=$place/java.security" \
+  ./apex up --secure --dir "$place/cluster" --ports $port,$((port + 1)),$((port + 2)) >"$place/lines" 2>"$place/up" ||
   { cat "$place/up" && exit 1; }
 own=("$tls/client.pem" "$tls/client-key.pem")
 
@@ -81,3 +84,7 @@ for language in "$@"; do
   for run in "${runs[@]}"; do wait "$run"; done
   echo "$language works with a certificate, and is refused in five ways"
 done
+if grep -h 'no connection with peer' "$place"/cluster/node-*/log | grep -Ei 'tag|record|crypt|message'; then
+  echo 'tls: a connection between servers broke' >&2
+  exit 1
+fi
