@@ -110,7 +110,8 @@ final class NodeScrape {
                       (double) expiry.getEpochSecond()));
               counter(
                   "tls_plain_clients",
-                  "Connections and HTTP requests without TLS or a needed certificate that were let in.",
+                  "Connections and HTTP requests without TLS or a needed certificate that were let"
+                      + " in.",
                   tls.plainClients());
             });
   }
