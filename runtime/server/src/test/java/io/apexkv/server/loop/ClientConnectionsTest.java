@@ -126,7 +126,7 @@ class ClientConnectionsTest {
     assertEquals(ClientAnswer.ERROR, error.code());
     assertEquals(
         "MALFORMED: the first byte of a connection is 0xA9 (client protocol), 0x00 (another"
-            + " server) or text (Redis), but got 0x16",
+            + " server) or text (Redis), but got 0x16, which begins TLS; this node has none",
         error.text());
     assertTrue(client.ends());
     assertEquals(0, node.kernel.count(line -> line.startsWith("opened")));
