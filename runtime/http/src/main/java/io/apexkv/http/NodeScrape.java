@@ -100,20 +100,15 @@ final class NodeScrape {
   }
 
   private void tls(ServerTls tls) {
-    tls.expiry()
-        .ifPresent(
-            expiry -> {
-              metrics.add(
-                  gaugeOf(
-                      "tls_expiry_timestamp_seconds",
-                      "When the node's certificate expires.",
-                      (double) expiry.getEpochSecond()));
-              counter(
-                  "tls_plain_clients",
-                  "Connections and HTTP requests without TLS or a needed certificate that were let"
-                      + " in.",
-                  tls.plainClients());
-            });
+    metrics.add(
+        gaugeOf(
+            "tls_expiry_timestamp_seconds",
+            "When the node's certificate expires; infinite without one.",
+            tls.expiry().map(at -> (double) at.getEpochSecond()).orElse(Double.POSITIVE_INFINITY)));
+    counter(
+        "tls_plain_clients",
+        "Connections and HTTP requests that were let in without TLS, or a needed certificate.",
+        tls.plainClients());
   }
 
   private void disk(DiskTimes disk) {

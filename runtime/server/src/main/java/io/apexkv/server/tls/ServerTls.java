@@ -199,7 +199,7 @@ public final class ServerTls {
 
   /** Counts a client that was let in. */
   public void admitted(@Nullable SSLSession session) {
-    if (clients == TlsMode.PREFER
+    if (clients != TlsMode.REQUIRE
         && (session == null || (checksClients && certificateOf(session) == null))) {
       plainClients.increment();
     }
