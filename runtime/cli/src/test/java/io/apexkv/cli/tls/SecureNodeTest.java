@@ -84,6 +84,7 @@ class SecureNodeTest {
 
   @AfterAll
   static void stop() throws Exception {
+    NodeAccess.choose(_ -> NodeDialer.PLAIN); // commands in this process have chosen TLS
     http.close();
     node.close();
   }
