@@ -61,6 +61,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -280,7 +281,8 @@ public final class Main {
     if (thrown instanceof StandardOutput.Closed) {
       return ExitCodes.FAILED; // StandardOutput reports it
     }
-    if (thrown instanceof UserMistake mistake) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    if (cause instanceof UserMistake mistake) { // also of a thread that asked a node
       complain(command, Advice.completed(mistake.paragraph(), command));
       return mistake.exitCode();
     }

@@ -33,7 +33,9 @@ public final class AccessOptions {
       description = "The key of that certificate. Default: APEX_KEY.")
   private @Nullable Path key;
 
-  @Option(names = "--tls", description = "Uses TLS. Without --cacert, it trusts Java's authorities.")
+  @Option(
+      names = "--tls",
+      description = "Uses TLS. Without --cacert, it trusts Java's authorities.")
   private boolean usesTls;
 
   @Option(

@@ -131,7 +131,7 @@ final class PemFiles {
       if (new PEMParser(text).readObject() instanceof PEMKeyPair pair) {
         return pair.getPrivateKeyInfo().getEncoded();
       }
-    } catch (IOException | IllegalArgumentException | IllegalStateException damaged) {
+    } catch (IOException | RuntimeException damaged) {
       // Said below.
     }
     throw named.mistake(
