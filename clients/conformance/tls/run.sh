@@ -84,7 +84,9 @@ for language in "$@"; do
   for run in "${runs[@]}"; do wait "$run"; done
   echo "$language works with a certificate, and is refused in five ways"
 done
-if grep -h 'no connection with peer' "$place"/cluster/node-*/log | grep -Ei 'tag|record|crypt|message'; then
+# A node that still starts ends connections in these ways. A record that can't be read has other words.
+of_a_start='it closed the connection|Connection (refused|reset)|Broken pipe|did not greet in time'
+if grep -h 'no connection with peer' "$place"/cluster/node-*/log | grep -Ev "$of_a_start"; then
   echo 'tls: a connection between servers broke' >&2
   exit 1
 fi
