@@ -7,6 +7,7 @@ import io.apexkv.client.core.Address;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.tls.ClusterIdentity;
 import io.apexkv.server.tls.ServerTls;
+import io.apexkv.server.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -85,7 +86,7 @@ public final class NodeDialer {
     SSLSocket socket =
         (SSLSocket) tls.getSocketFactory().createSocket(plain, name, to.port(), true);
     SSLParameters parameters = socket.getSSLParameters();
-    parameters.setProtocols(new String[] {"TLSv1.3"});
+    parameters.setProtocols(new String[] {TlsContexts.PROTOCOL});
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
     socket.startHandshake();

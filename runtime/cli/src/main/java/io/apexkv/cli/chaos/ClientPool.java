@@ -2,6 +2,7 @@ package io.apexkv.cli.chaos;
 
 import io.apexkv.cli.tls.NodeAccess;
 import io.apexkv.client.ApexClient;
+import io.apexkv.client.ApexClientBuilder;
 import io.apexkv.client.core.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +41,7 @@ final class ClientPool implements AutoCloseable {
   /** The same with another limit for an operation with all its repetitions. */
   ApexClient withSessions(Duration operation) {
     return add(
-        NodeAccess.client(List.of(seeds.split(",")))
+        builder()
             .timeout(operation)
             .attemptTimeout(ATTEMPT)
             .backoff(Duration.ofMillis(5), Duration.ofMillis(40))
@@ -49,13 +50,13 @@ final class ClientPool implements AutoCloseable {
 
   /** A client as a user gets it: under sessions, and with the default patience. */
   ApexClient withDefaults() {
-    return add(NodeAccess.client(List.of(seeds.split(","))).build());
+    return add(builder().build());
   }
 
   /** Writes without sessions: sent once, and UNKNOWN if the answer is lost. */
   ApexClient withoutSessions() {
     return add(
-        NodeAccess.client(List.of(seeds.split(",")))
+        builder()
             .timeout(OPERATION)
             .attemptTimeout(ATTEMPT)
             .backoff(Duration.ofMillis(5), Duration.ofMillis(40))
@@ -103,5 +104,9 @@ final class ClientPool implements AutoCloseable {
       clients.clear();
     }
     all.forEach(ApexClient::close);
+  }
+
+  private ApexClientBuilder builder() {
+    return NodeAccess.client(List.of(seeds.split(",")));
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
  * <pre>
  *   .apex/cluster      ports, groups and node options ({@link LocalCluster}); written last: if it
  *                      exists, every data directory was formatted
- *   .apex/cluster-key  seals the nodes' gossip ({@link LocalKey})
+ *   .apex/cluster-key  the nodes' secret; the first start of a node makes it
  *   .apex/local-tls    the certificates of a secure cluster ({@link LocalTls})
  *   .apex/lock         held by the one command that starts or stops nodes
  *   .apex/node-1/data  the node's data directory
@@ -49,7 +49,11 @@ public record ClusterFiles(Path root) {
   }
 
   Path key() {
-    return root.resolve("cluster-key");
+    return keyFolder().clusterKey();
+  }
+
+  CertFolder keyFolder() {
+    return new CertFolder(root);
   }
 
   CertFolder certificates() {

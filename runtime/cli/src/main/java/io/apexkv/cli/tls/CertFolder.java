@@ -57,12 +57,17 @@ public record CertFolder(Path folder) {
     return save(name, Certificates.ofClient(authority, name, until(authority, days)));
   }
 
-  Path clusterKey() {
+  public Path clusterKey() {
     return folder.resolve("cluster-key");
   }
 
-  void makeClusterKey() throws IOException {
+  /** Makes the cluster key. False if there is one already, which stays. */
+  public boolean makeClusterKey() throws IOException {
+    if (Files.exists(clusterKey())) {
+      return false;
+    }
     write(clusterKey(), ClusterKeys.generate(), true);
+    return true;
   }
 
   /** No certificate is of use after its authority. */

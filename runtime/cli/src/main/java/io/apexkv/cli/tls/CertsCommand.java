@@ -6,7 +6,6 @@ import io.apexkv.cli.command.OptionRange;
 import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -73,8 +72,7 @@ public final class CertsCommand extends ApexCommand {
     if (isNew) {
       say(folder.certificate(CertFolder.AUTHORITY), "for all nodes and clients");
       say(folder.key(CertFolder.AUTHORITY), "for nobody; it signs further certificates");
-      if (!Files.exists(folder.clusterKey())) {
-        folder.makeClusterKey();
+      if (folder.makeClusterKey()) {
         say(folder.clusterKey(), "for each node; secret");
       }
     }

@@ -16,7 +16,7 @@ import javax.net.ssl.X509TrustManager;
 public final class TlsContexts {
 
   /** The only version. */
-  static final String PROTOCOL = "TLSv1.3";
+  public static final String PROTOCOL = "TLSv1.3";
 
   private TlsContexts() {}
 
