@@ -19,6 +19,7 @@ import java.util.List;
  * @param diskMode how the host makes writes durable, in words for a person; shown by DESCRIBE
  * @param joined whether this server came after the cluster was founded
  * @param compatibility what it does for the programs of earlier releases
+ * @param spilling when keys leave its memory
  */
 public record Config(
     ClusterId cluster,
@@ -31,7 +32,8 @@ public record Config(
     DurabilityMode durability,
     String diskMode,
     boolean joined,
-    Compatibility compatibility) {
+    Compatibility compatibility,
+    Spilling spilling) {
 
   /** Most groups of a cluster, a bound on tables that have a row for each. */
   public static final int MAX_GROUPS = 1024;
@@ -71,6 +73,34 @@ public record Config(
         diskMode,
         false,
         Compatibility.DEFAULT);
+  }
+
+  /** The config of a node whose keys all stay in memory. */
+  public Config(
+      ClusterId cluster,
+      int node,
+      List<Member> members,
+      int groups,
+      Timing timing,
+      Limits limits,
+      Memory memory,
+      DurabilityMode durability,
+      String diskMode,
+      boolean joined,
+      Compatibility compatibility) {
+    this(
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        memory,
+        durability,
+        diskMode,
+        joined,
+        compatibility,
+        Spilling.NEVER);
   }
 
   public Config {
@@ -204,6 +234,24 @@ public record Config(
         durability,
         diskMode,
         joined,
+        other,
+        spilling);
+  }
+
+  /** The same with another rule for when keys leave memory. */
+  public Config with(Spilling other) {
+    return new Config(
+        cluster,
+        node,
+        members,
+        groups,
+        timing,
+        limits,
+        memory,
+        durability,
+        diskMode,
+        joined,
+        compatibility,
         other);
   }
 
@@ -220,6 +268,7 @@ public record Config(
         durability,
         diskMode,
         joined,
-        compatibility);
+        compatibility,
+        spilling);
   }
 }

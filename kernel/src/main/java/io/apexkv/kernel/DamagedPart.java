@@ -13,7 +13,9 @@ public enum DamagedPart {
   /** This node's copies of the quorum keyspaces. */
   LOCAL_GROUP("quorum copies"),
   /** The keys of a replica, which differ from those of a majority. */
-  STATE("state");
+  STATE("state"),
+  /** A file with keys of a group that have left memory. */
+  TABLE("table");
 
   private final String label;
 

@@ -9,6 +9,9 @@ public interface FileContent {
 
   FileContent ZEROS = (fileOffset, buffer, length) -> Bytes.zero(buffer, 0, length);
 
+  /** Zeros that the host need not write. So a later write into the file may find no room. */
+  FileContent UNWRITTEN = (fileOffset, buffer, length) -> Bytes.zero(buffer, 0, length);
+
   /**
    * Puts a part of the file at the beginning of a buffer. Offset and length are multiples of {@link
    * Memory#ALIGNMENT_BYTES}.

@@ -20,7 +20,9 @@ public record FileId(Kind kind, long id) implements Comparable<FileId> {
     /** Entries of a group that have left the shared log: its number times 2^32, plus a count. */
     PARKED(4, "parked"),
     /** Keeps room for the next snapshots, and holds nothing; from level 2 on. */
-    BALLAST(5, "ballast");
+    BALLAST(5, "ballast"),
+    /** Sorted keys of a group: its number times 2^37, plus a random name; from level 2 on. */
+    TABLE(6, "table");
 
     private final int code;
     private final String label;

@@ -38,7 +38,10 @@ public interface Host {
   /** Closes a client connection once the replies already given to the host are written. */
   void closeConnection(long connection);
 
-  /** Makes a file and fills it; complete when file and directory entry are durable. */
+  /**
+   * Makes a file and fills it, unless it is {@link FileContent#UNWRITTEN}; complete when file and
+   * directory entry are durable.
+   */
   void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content);
 
   /**

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node tells of its damage, its scrubs, and peers that lag: the payload of REPAIRS in {@code
- * docs/reference/wire-protocol.md}. Counts are since its process began.
+ * What a node tells of its damage, its scrubs, its tables, and peers that lag: the payload of
+ * REPAIRS in {@code docs/reference/wire-protocol.md}. Counts are since its process began.
  *
  * @param damages the open ones, the oldest first; at most {@link #MOST_DAMAGES}
  * @param laggingPeers followers that fall behind although this node slows writes down for them
@@ -20,11 +20,12 @@ public record RepairReport(
     List<OpenDamage> damages,
     Scrubs scrubs,
     List<Integer> laggingPeers,
-    boolean diskHangs) {
+    boolean diskHangs,
+    TableReport tables) {
 
   public static final int MOST_DAMAGES = 1024;
 
-  private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES;
+  private static final int FIXED_BYTES = 6 * Long.BYTES + 2 + 2 * Integer.BYTES + TableReport.BYTES;
   private static final int DAMAGE_BYTES = 4 * Long.BYTES + 1;
 
   /**
@@ -40,7 +41,7 @@ public record RepairReport(
       return switch (place.part()) {
         case SUPERBLOCK, LOCAL_GROUP -> false;
         case LOG -> group == 0 || group == raftGroup;
-        case SNAPSHOT, PARKED, STATE -> group == raftGroup;
+        case SNAPSHOT, PARKED, STATE, TABLE -> group == raftGroup;
       };
     }
   }
@@ -62,6 +63,22 @@ public record RepairReport(
     laggingPeers = List.copyOf(laggingPeers);
   }
 
+  /** That of a node without tables. */
+  public RepairReport(
+      long found,
+      long repaired,
+      List<OpenDamage> damages,
+      Scrubs scrubs,
+      List<Integer> laggingPeers,
+      boolean diskHangs) {
+    this(found, repaired, damages, scrubs, laggingPeers, diskHangs, TableReport.NONE);
+  }
+
+  /** The same with these tables. */
+  public RepairReport with(TableReport others) {
+    return new RepairReport(found, repaired, damages, scrubs, laggingPeers, diskHangs, others);
+  }
+
   /** How many damages are open, also those that are not listed. */
   public long open() {
     return found - repaired;
@@ -80,7 +97,8 @@ public record RepairReport(
       out.putLong(damage.place().code()).putLong(damage.group()).putLong(damage.offset());
       out.putLong(damage.ageMillis()).put(flag(damage.isStuck()));
     }
-    return out.put(flag(diskHangs)).flip();
+    tables.encode(out.put(flag(diskHangs)));
+    return out.flip();
   }
 
   private static byte flag(boolean isSet) {
@@ -104,7 +122,14 @@ public record RepairReport(
       for (int left = in.getInt(); left != 0; left--) {
         laggingPeers.add(in.getInt());
       }
-      return new RepairReport(found, repaired, damages(in), scrubs, laggingPeers, in.get() != 0);
+      return new RepairReport(
+          found,
+          repaired,
+          damages(in),
+          scrubs,
+          laggingPeers,
+          in.get() != 0,
+          TableReport.decode(in));
     } catch (BufferUnderflowException tooShort) {
       return null;
     }

@@ -141,5 +141,9 @@ public enum Trace {
   /** Writes are limited for a peer that falls behind: peer, bytes a second; 0 when that ends. */
   PEER_LAGS,
   /** A peer falls behind even at the lowest limit: peer, bytes a second that it takes. */
-  PEER_TOO_SLOW
+  PEER_TOO_SLOW,
+  /** Keys have left memory: bytes of the new tables, runs of the group. */
+  SPILLED,
+  /** A merge of runs has ended: runs of the group, bytes of their tables. */
+  MERGED
 }

@@ -8,6 +8,7 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.table.TableExchange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -23,6 +24,10 @@ import java.nio.ByteBuffer;
  */
 public final class BackupRequests implements CommandHandler {
 
+  /** The answer to a SAVE_SNAPSHOT without its third field, if the snapshot names tables. */
+  public static final String NEEDS_TABLES =
+      "UNSUPPORTED: this group has keys in tables; use the 'apex backup' of the nodes' version";
+
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   private final KernelClock clock;
@@ -31,6 +36,7 @@ public final class BackupRequests implements CommandHandler {
   private final Snapshots snapshots;
   private final Answers answers;
   private final Transfers transfers;
+  private final TableExchange tables;
 
   public BackupRequests(
       KernelClock clock,
@@ -38,7 +44,9 @@ public final class BackupRequests implements CommandHandler {
       Answers answers,
       Routes routes,
       Snapshots snapshots,
+      TableExchange tables,
       Transfers transfers) {
+    this.tables = tables;
     this.clock = clock;
     this.life = life;
     this.answers = answers;
@@ -60,14 +68,15 @@ public final class BackupRequests implements CommandHandler {
   }
 
   private void saveSnapshot(Request request, ByteBuffer frame, int offset, int length) {
-    if (length != PAYLOAD + 16 || frame.getLong(offset + PAYLOAD + 8) < 1) {
+    boolean takesTables = length == PAYLOAD + 24 && frame.getLong(offset + PAYLOAD + 16) == 1;
+    if ((length != PAYLOAD + 16 && !takesTables) || frame.getLong(offset + PAYLOAD + 8) < 1) {
       answers.error(
           request, "MALFORMED: SAVE_SNAPSHOT has a payload of 16 bytes: group, and index from 1");
       return;
     }
     GroupService group = routes.named(request, frame, offset);
     if (group != null) {
-      save(request, group, frame.getLong(offset + PAYLOAD + 8));
+      save(request, group, frame.getLong(offset + PAYLOAD + 8), takesTables);
     }
   }
 
@@ -83,19 +92,14 @@ public final class BackupRequests implements CommandHandler {
   }
 
   /** Offers the newest snapshot if it includes an entry; otherwise asks for a newer one. */
-  private void save(Request request, GroupService service, long version) {
+  private void save(Request request, GroupService service, long version, boolean takesTables) {
     if (!serves(request)) {
       return;
     }
     long group = service.number();
     SnapshotHeader newest = snapshots.newest(group);
     if (newest != null && newest.version() >= version && !snapshots.files().isDamaged(group)) {
-      snapshots.keep(clock.nowNanos(), group);
-      answers.encoded(
-          request,
-          ClientAnswer.SNAPSHOT,
-          SnapshotOffer.SNAPSHOT_BYTES,
-          (buffer, at) -> transfers.putSnapshot(group, buffer, at));
+      offer(request, group, takesTables);
     } else if (service.raft().view().replica() == 0) {
       answers.error(request, "BUSY: this node has no replica of group " + group);
     } else if (service.version() < version) {
@@ -104,6 +108,23 @@ public final class BackupRequests implements CommandHandler {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
       answers.error(request, "BUSY: this node loads a snapshot, or has no disk space for one");
+    }
+  }
+
+  /** A client that knows no tables would take their rows for all the data. */
+  private void offer(Request request, long group, boolean takesTables) {
+    if (!takesTables && tables.saved(group) == null) {
+      answers.error(request, "BUSY: this node still loads group " + group);
+    } else if (!takesTables && tables.hasRows(group)) {
+      answers.error(request, NEEDS_TABLES);
+    } else {
+      snapshots.keep(clock.nowNanos(), group);
+      tables.hold(group);
+      answers.encoded(
+          request,
+          ClientAnswer.SNAPSHOT,
+          SnapshotOffer.SNAPSHOT_BYTES,
+          (buffer, at) -> transfers.putSnapshot(group, buffer, at));
     }
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.kernel.commands;
 
 import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.TableReport;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.DiskRoom;
@@ -10,6 +11,7 @@ import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * Answers GET_REPAIRS and SCRUB. The first works while the node recovers, and finds most damage.
@@ -21,6 +23,7 @@ public final class RepairRequests implements CommandHandler {
   private final Repairs repairs;
   private final LaggingPeers lags;
   private final DiskRoom disk;
+  private final Supplier<TableReport> tables;
   private final Runnable beginScrub;
 
   public RepairRequests(
@@ -29,7 +32,9 @@ public final class RepairRequests implements CommandHandler {
       LaggingPeers lags,
       DiskRoom disk,
       Repairs repairs,
+      Supplier<TableReport> tables,
       Runnable beginScrub) {
+    this.tables = tables;
     this.disk = disk;
     this.life = life;
     this.beginScrub = beginScrub;
@@ -49,7 +54,7 @@ public final class RepairRequests implements CommandHandler {
     } else if (isScrub && !life.isServing()) {
       answers.error(request, life.refusal());
     } else {
-      ByteBuffer report = repairs.report(lags.tooSlow(), disk.hangs()).encode();
+      ByteBuffer report = repairs.report(lags.tooSlow(), disk.hangs()).with(tables.get()).encode();
       answers.whole(request, ClientAnswer.REPAIRS, report);
       if (isScrub) {
         beginScrub.run();

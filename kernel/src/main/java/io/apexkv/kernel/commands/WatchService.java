@@ -12,6 +12,7 @@ import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.replica.Histories;
 import io.apexkv.kernel.route.Routes;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.watch.GroupHistory;
@@ -165,8 +166,7 @@ public final class WatchService implements CommandHandler {
     if (after < group.version()) {
       if ((options & WatchFrames.FROM_NOW) != 0) {
         after = group.version();
-      } else if (!isPrefix
-          && group.state().engine().prefetch(key, 0, key.limit()) == Engine.READY) {
+      } else if (!isPrefix && isAtHand(group.state().engine(), key)) {
         after = isUnchanged(group, key, after) ? group.version() : after;
       } else if (!isPrefix && after < history.floor()) {
         return "BUSY: the key is being fetched; watch again";
@@ -185,6 +185,17 @@ public final class WatchService implements CommandHandler {
     return null;
   }
 
+  private boolean isAtHand(Engine engine, ByteBuffer key) {
+    ColdItems cold = engine.cold();
+    return cold == null
+        ? engine.prefetch(key, 0, key.limit()) == Engine.READY
+        : peek(engine, cold, key) != ColdItems.Presence.UNKNOWN;
+  }
+
+  private ColdItems.Presence peek(Engine engine, ColdItems cold, ByteBuffer key) {
+    return cold.peek(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item);
+  }
+
   /**
    * A key that is present proves by its version that no history is needed. But a place from before
    * a jump may be in a lost history, where the key had a later value.
@@ -192,8 +203,12 @@ public final class WatchService implements CommandHandler {
   private boolean isUnchanged(GroupService group, ByteBuffer key, long since) {
     Engine engine = group.state().engine();
     boolean mayBeLost = since <= group.version() - group.applied();
-    return engine.get(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item)
-        && (mayBeLost ? item.changed() == since : item.changed() <= since);
+    ColdItems cold = engine.cold();
+    boolean isPresent =
+        cold == null
+            ? engine.get(engine.hash(key, 0, key.limit()), key, 0, key.limit(), item)
+            : peek(engine, cold, key) == ColdItems.Presence.PRESENT;
+    return isPresent && (mayBeLost ? item.changed() == since : item.changed() <= since);
   }
 
   /** Why this node takes no watch now; null if it does. */

@@ -10,6 +10,8 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.store.snapshot.FileRoom;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotSpace;
+import io.apexkv.kernel.store.table.TableRoom;
+import io.apexkv.kernel.store.table.Tiers;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.DiskSpace;
 import io.apexkv.kernel.store.wal.Halt;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
  * Keeps the node's files to the {@link DiskPlan}: it limits the log, holds the {@link Ballast}, and
  * clears room for new snapshot files. It makes or deletes one file at a time.
  */
-final class DiskKeeper implements FileRoom {
+final class DiskKeeper implements FileRoom, TableRoom {
   /** The data is measured so often, and sooner if it may outgrow the disk. */
   private static final long MEASURE_NANOS = 20_000_000;
 
@@ -52,6 +54,7 @@ final class DiskKeeper implements FileRoom {
   private final Ballast ballast;
   private final ExpectedGrowth growth;
   private final Supplier<Groups> groups;
+  private final Supplier<Tiers> tiers;
   private final Halt halt;
   private final long segmentBytes;
   private final long electionTimeoutNanos;
@@ -65,6 +68,13 @@ final class DiskKeeper implements FileRoom {
   private long ballastAtNanos = Long.MIN_VALUE;
   private boolean isBusy;
 
+  /**
+   * As of the last measurement: what tables may take at times, and what of that is kept for them.
+   */
+  private long mostTableBytes;
+
+  private long workBytes;
+
   /** Bytes of work since the last measurement. The data has grown by no more than that. */
   private long unmeasuredBytes;
 
@@ -75,7 +85,7 @@ final class DiskKeeper implements FileRoom {
   private boolean isReplaying = true;
 
   /**
-   * @param groups are made later, on top of this
+   * @param groups are made later, on top of this, and so are {@code tiers}
    */
   DiskKeeper(
       Config config,
@@ -85,7 +95,9 @@ final class DiskKeeper implements FileRoom {
       Wal wal,
       SnapshotSpace snapshots,
       Supplier<Groups> groups,
+      Supplier<Tiers> tiers,
       Halt halt) {
+    this.tiers = tiers;
     this.life = life;
     this.plan = plan;
     this.wal = wal;
@@ -135,13 +147,20 @@ final class DiskKeeper implements FileRoom {
       snapshots.measureSessions();
     }
     snapshots.measure();
+    workBytes = tiers.get().workBytes();
+    mostTableBytes = tiers.get().liveBytes() + Math.max(workBytes, tiers.get().largestBytes());
+  }
+
+  /** The room that snapshots, spills and merges should have for certain. */
+  private long usualBytes() {
+    return snapshots.usualBytes() + workBytes;
   }
 
   private void divide() {
     long otherBytes = space.bytes() - logBytes() - heldBytes();
     long parkedBytes = otherBytes - space.bytes(FileId.Kind.SUPERBLOCK);
     long roomBytes = space.capacityBytes() - 2L * Superblock.FILE_BYTES - parkedBytes;
-    plan.divide(roomBytes, logBytes(), snapshots);
+    plan.divide(roomBytes, logBytes(), dueTableBytes(), snapshots);
   }
 
   private long logBytes() {
@@ -211,9 +230,9 @@ final class DiskKeeper implements FileRoom {
     } else if (isInTheWay) {
       isBusy = ballast.release(done) || snapshots.deleteIdle(done);
     } else if (hasGranted && !space.isChanging()) {
-      isBusy = heldBytes() > snapshots.usualBytes() && ballast.release(done);
+      isBusy = heldBytes() > usualBytes() && ballast.release(done);
       hasGranted = isBusy;
-    } else if (heldBytes() > 2 * snapshots.usualBytes()) {
+    } else if (heldBytes() > 2 * usualBytes()) {
       isBusy = ballast.release(done);
     } else if (mayAddBallast()) {
       addBallast();
@@ -229,9 +248,9 @@ final class DiskKeeper implements FileRoom {
 
   /** The log's files do not count: it may take two rounds of snapshots to free the last one. */
   private void addBallast() {
-    long neededBytes = snapshots.leastBytes();
+    long neededBytes = snapshots.leastBytes() + workBytes;
     long freeBytes = freeBytes() - Math.max(0, plan.leastLogBytes() - logBytes());
-    long bytes = Math.min(snapshots.usualBytes() - heldBytes(), freeBytes);
+    long bytes = Math.min(usualBytes() - heldBytes(), freeBytes);
     if (heldBytes() < neededBytes && bytes >= Memory.ALIGNMENT_BYTES) {
       isBusy = true;
       ballast.add(bytes, done, refused);
@@ -260,10 +279,29 @@ final class DiskKeeper implements FileRoom {
         spareBytes < 0
             ? SnapshotFiles.leastFileBytes(payloadBytes)
             : SnapshotFiles.newFileBytes(payloadBytes) + spareBytes / 4;
+
     long clearedBytes = freeBytes() + ballast.bytes() + snapshots.idleBytes(group);
     long replaceableBytes =
-        snapshots.replaceableBytes(group, plan.roomBytes() - plan.leastLogBytes());
+        snapshots.replaceableBytes(
+            group, plan.roomBytes() - plan.leastLogBytes() - dueTableBytes());
     return Math.min(plannedBytes, Math.min(clearedBytes, replaceableBytes));
+  }
+
+  /** What tables may still take at times, beyond their present files. */
+  private long dueTableBytes() {
+    return Math.max(0, mostTableBytes - space.bytes(FileId.Kind.TABLE));
+  }
+
+  /** The data must stay so small that a peer's state fits beside that of any group. */
+  @Override
+  public boolean mayGrow(long tableBytes) {
+    if (!space.isKnown()) {
+      return true;
+    }
+    measure();
+    divide();
+    long roomBytes = plan.roomBytes() + space.bytes(FileId.Kind.TABLE) - plan.leastLogBytes();
+    return mostTableBytes + 2 * tableBytes + snapshots.roundBytes() <= roomBytes;
   }
 
   @Override
@@ -294,7 +332,8 @@ final class DiskKeeper implements FileRoom {
   }
 
   /** Whether another file may take so much. The next snapshot must still find its room. */
-  boolean canSpare(long bytes) {
+  @Override
+  public boolean canSpare(long bytes) {
     return !space.isKnown() || heldBytes() + freeBytes() - bytes >= snapshots.leastBytes();
   }
 

@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.wal.LogLimit;
  *
  * <pre>
  * snapshots   one file of each group, and one more        SnapshotSpace
+ * tables      those of all groups, and those of the largest once more
  * the rest    three segments beyond the log's budget      deletions, and the segment ahead
  *             two thirds of what is left                  the budget, at most the configured one
  *             the last third                              parked files, slow snapshots, new data
@@ -44,17 +45,18 @@ final class DiskPlan {
   /**
    * @param newRoomBytes what snapshots, ballast and log may take together
    * @param logBytes what the log's files take now
+   * @param dueBytes what tables may take of the room for a while
    */
-  void divide(long newRoomBytes, long logBytes, SnapshotSpace snapshots) {
+  void divide(long newRoomBytes, long logBytes, long dueBytes, SnapshotSpace snapshots) {
     roomBytes = newRoomBytes;
-    restBytes = roomBytes - snapshots.usualBytes();
+    restBytes = roomBytes - snapshots.usualBytes() - dueBytes;
     long segments = (restBytes / segmentBytes - SEGMENTS_BEYOND_BUDGET) * 2 / 3;
     budgetBytes = Math.clamp(segments * segmentBytes, leastLogBytes(), limits.logBudgetBytes());
     graceBytes = Math.clamp(segments * segmentBytes / 2 * 3 - budgetBytes, 0, budgetBytes);
     long beyondRoundBytes = roomBytes - logBytes - snapshots.roundBytes();
     missingBytes = Math.max(0, Math.max(leastLogBytes() - restBytes, -beyondRoundBytes));
     long tightBytes = (snapshots.usualBytes() + snapshots.leastBytes()) / 2;
-    isLogInTheWay = logBytes + tightBytes > roomBytes;
+    isLogInTheWay = logBytes + tightBytes + dueBytes > roomBytes;
     isScarce = restBytes - Math.max(logBytes, leastLogBytes()) < snapshots.usualBytes() / 4;
   }
 

@@ -12,6 +12,7 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.table.Tiers;
 
 /** Makes the groups of a node, each with an empty engine, and drops their replicas. */
 final class GroupMaker {
@@ -24,6 +25,7 @@ final class GroupMaker {
   private final KernelClock clock;
   private final Slabs slabs;
   private final EngineFactory engines;
+  private final Tiers tiers;
   private final Groups groups;
   private final int maxValueBytes;
   private boolean hasVacated;
@@ -34,6 +36,7 @@ final class GroupMaker {
       KernelClock clock,
       Slabs slabs,
       EngineFactory engines,
+      Tiers tiers,
       Groups groups,
       GroupServices services,
       KeyspaceService keyspaces) {
@@ -41,6 +44,7 @@ final class GroupMaker {
     this.clock = clock;
     this.slabs = slabs;
     this.engines = engines;
+    this.tiers = tiers;
     this.groups = groups;
     this.services = services;
     this.keyspaces = keyspaces;
@@ -78,7 +82,10 @@ final class GroupMaker {
     } else if (id == ClusterMap.GROUP) {
       services.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
     } else {
-      services.create(group, engines.create(id, slabs, maxValueBytes, hashSeed));
+      services.create(
+          group,
+          engines.create(
+              id, slabs, maxValueBytes, hashSeed, memtable -> tiers.engine(id, memtable)));
     }
     return group;
   }

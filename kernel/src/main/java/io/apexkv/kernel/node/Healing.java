@@ -3,6 +3,7 @@ package io.apexkv.kernel.node;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.DamagedPart;
 import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.peer.PeerReceiver;
 import io.apexkv.kernel.raft.Group;
@@ -43,6 +44,7 @@ final class Healing implements PeerReceiver {
   private final LostStates states;
   private final Refill refill;
   private final HoleWatch holes;
+  private final Repairs repairs;
 
   Healing(
       KernelClock clock,
@@ -51,7 +53,9 @@ final class Healing implements PeerReceiver {
       Snapshots snapshots,
       LostStates states,
       Refill refill,
-      HoleWatch holes) {
+      HoleWatch holes,
+      Repairs repairs) {
+    this.repairs = repairs;
     this.clock = clock;
     this.groups = groups;
     this.wal = wal;
@@ -112,6 +116,15 @@ final class Healing implements PeerReceiver {
     replica.stateLoss().begin(clock.nowNanos(), index, bytes);
     snapshots.lose(group, replica.view().firstIndex());
     return true;
+  }
+
+  /** A replica needs a damaged table. If it is the only one, it serves all other keys meanwhile. */
+  void tableDamaged(long group) {
+    if (groups.group(group).view().configuration().rows().size() == 1) {
+      repairs.stuck(DamagedPart.TABLE, group);
+    } else {
+      lose(DamagedPart.TABLE, group, 0);
+    }
   }
 
   /** Asks the peers for a snapshot that makes all entries of a replica needless. */

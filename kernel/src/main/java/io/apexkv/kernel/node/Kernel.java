@@ -18,6 +18,7 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.TableReport;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -67,6 +68,7 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.scrub.Scrub;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.table.Tiers;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Loss;
@@ -77,6 +79,7 @@ import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.FrameError;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -120,6 +123,7 @@ public final class Kernel implements Inputs {
   private final Disk disk = new Disk();
   private final Wal wal;
   private final Snapshots snapshots;
+  private final Tiers tiers;
   private final DiskWatch diskWatch;
   private final DiskKeeper diskKeeper;
   private final LogAccess log;
@@ -193,11 +197,17 @@ public final class Kernel implements Inputs {
     snapshots = new Snapshots(config, disk, wal, traces, repairs, news, news);
     DiskPlan plan = new DiskPlan(config.limits());
     diskKeeper =
-        new DiskKeeper(config, life, plan, disk, wal, snapshots.space(), this::groups, news);
+        new DiskKeeper(
+            config, life, plan, disk, wal, snapshots.space(), this::groups, this::tiers, news);
     snapshots.files().getRoomFrom(diskKeeper);
+    tiers =
+        new Tiers(
+            config, seed, clock, disk, slabs, snapshots, diskKeeper, traces, repairs, news, news);
+    snapshots.keepTablesIn(tiers);
     diskWatch = new DiskWatch(config.limits(), plan, life, traces, wal, snapshots, this::groups);
     lags = new LaggingPeers(config, outbox, traces, wal::bytesBehind);
-    SnapshotExchange exchange = new SnapshotExchange(clock, wal, snapshots, lags, this::groups);
+    SnapshotExchange exchange =
+        new SnapshotExchange(clock, wal, snapshots, tiers.exchange(), lags, this::groups);
     transfers = new Transfers(config, disk, wal, snapshots.files(), outbox, traces, news, exchange);
     log = new LogAccess(config, clock, traces, wal, diskWatch, this::groups);
     groups = new Groups(config, pools, seed, outbox, log, transfers, diskWatch, news);
@@ -224,7 +234,7 @@ public final class Kernel implements Inputs {
     pace = budgets.pace();
     Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
     replayOrder = new ReplayOrder(slabs, config.timing());
-    appliers = new Appliers(clock, life, traces, groups, log, snapshots, replayOrder);
+    appliers = new Appliers(clock, life, traces, groups, log, snapshots, slabs, replayOrder);
     Histories histories = new Histories(config.placement(), clock, pools.memory(), link, outbox);
     services =
         new GroupServices(
@@ -232,7 +242,7 @@ public final class Kernel implements Inputs {
     maps = new MapService(config, clock, life, traces, outbox, services);
     keyspaces =
         new KeyspaceService(config, clock, life, traces, outbox, kept, scratch, services, maps);
-    maker = new GroupMaker(limits, seed, clock, slabs, engines, groups, services, keyspaces);
+    maker = new GroupMaker(limits, seed, clock, slabs, engines, tiers, groups, services, keyspaces);
     ServerLiveness liveness =
         new ServerLiveness(config.node(), clock, groups, maps, keyspaces, gossip, slabs, diskWatch);
 
@@ -243,12 +253,12 @@ public final class Kernel implements Inputs {
     Refill refill =
         new Refill(config, clock, life, wal, transfers, maps, keyspaces, epochs, repairs);
     HoleWatch holes = new HoleWatch(config.timing(), groups, wal, transfers, lostStates, repairs);
-    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes);
+    healing = new Healing(clock, groups, wal, snapshots, lostStates, refill, holes, repairs);
     CheckPasses passes = new CheckPasses(config, clock, services, maps);
     scrubs =
         new Scrubs(
             clock,
-            new Scrub(config, disk, wal, snapshots.files(), repairs),
+            new Scrub(config, disk, wal, snapshots.files(), tiers, repairs),
             new LogMending(config.timing(), groups, wal, snapshots, healing, repairs, news),
             passes,
             new Digests(config, groups, outbox, healing, repairs, passes));
@@ -271,9 +281,11 @@ public final class Kernel implements Inputs {
             new KeyspaceRequests(config, life, admission, answers, maps, keyspaces),
             new SessionRequests(limits, admission, answers, routes),
             watches,
-            new RepairRequests(life, answers, lags, diskWatch, repairs, scrubs::demand),
+            new RepairRequests(
+                life, answers, lags, diskWatch, repairs, tiers::report, scrubs::demand),
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
-            new BackupRequests(clock, life, answers, routes, snapshots, transfers),
+            new BackupRequests(
+                clock, life, answers, routes, snapshots, tiers.exchange(), transfers),
             new ClusterRequests(
                 clock,
                 life,
@@ -487,7 +499,7 @@ public final class Kernel implements Inputs {
     slabs.expect(
         groups.unpromisedBytes(), groups.knownUnpromisedBytes() + snapshots.unloadedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
-    groups.setMemoryIsShort(slabs.isShort());
+    groups.setMemoryIsShort(tiers.isShort());
     clocks.flush(nowNanos);
     boolean isDrained =
         life.state() == NodeState.STOPPING && admission.isIdle() && forwardAnswers.isIdle();
@@ -522,6 +534,7 @@ public final class Kernel implements Inputs {
   private boolean serve() {
     replies.beginFlush(host);
     forwardAnswers.flush();
+    tiers.flush(clock.nowNanos(), wal.notes().isDurablyAtLevel2());
     appliers.beginFlush();
     held.flush(requests);
     replicaReads.flush(requests);
@@ -582,6 +595,7 @@ public final class Kernel implements Inputs {
     }
     long deadline = Math.min(groups.nextDeadlineNanos(), nextServiceNanos());
     deadline = Math.min(deadline, snapshots.nextDeadlineNanos(clock.nowNanos()));
+    deadline = Math.min(deadline, tiers.nextDeadlineNanos());
     deadline = Math.min(deadline, diskWatch.nextDeadlineNanos());
     deadline = Math.min(deadline, transfers.nextDeadlineNanos());
     deadline = Math.min(deadline, healing.nextDeadlineNanos());
@@ -659,6 +673,18 @@ public final class Kernel implements Inputs {
     return repairs;
   }
 
+  /** What this node has in tables. */
+  public TableReport tableReport() {
+    return tiers.report();
+  }
+
+  /** The files of the tables that its states or its newest snapshots name. */
+  public List<FileId> neededTables() {
+    List<FileId> files = new ArrayList<>();
+    tiers.tables().forEach(table -> files.add(table.file()));
+    return files;
+  }
+
   /** Whether damage has taken entries that a replica needs back. */
   public boolean hasHoles() {
     return groups.isAny(view -> view.firstHole() != 0);
@@ -697,6 +723,10 @@ public final class Kernel implements Inputs {
     return wal;
   }
 
+  Tiers tiers() {
+    return tiers;
+  }
+
   Scrubs scrubs() {
     return scrubs;
   }
@@ -711,7 +741,7 @@ public final class Kernel implements Inputs {
 
   /** What the lower parts tell, given to those that act on it. */
   private final class News
-      implements RaftListener, WalListener, LogRecovery.Owner, Snapshots.Losses {
+      implements RaftListener, WalListener, LogRecovery.Owner, Snapshots.Losses, Tiers.Damages {
 
     /** Keeps the first reason to stop; the next flush tells the host. */
     @Override
@@ -730,6 +760,16 @@ public final class Kernel implements Inputs {
     }
 
     @Override
+    public void tableDamaged(long group) {
+      healing.tableDamaged(group);
+    }
+
+    @Override
+    public void stateBlocked(long group) {
+      healing.lose(DamagedPart.TABLE, group, 0);
+    }
+
+    @Override
     public void tornTailCut(long file, long offset) {
       traces.add(Trace.TORN_TAIL_CUT, 0, file, offset);
     }
@@ -742,6 +782,7 @@ public final class Kernel implements Inputs {
       wal.notes().booted(life.bootId());
       rollbackGuard.recovered();
       logDoubt.recovered(clock.nowNanos());
+      tiers.recovered();
       snapshots.recovered(bootCounter);
       groups.recovered(clock.nowNanos(), clock.wallMillis());
       clocks.recovered(clock.nowNanos());

@@ -6,6 +6,8 @@ import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LaggingPeers;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.table.Runs;
+import io.apexkv.kernel.store.table.TableExchange;
 import io.apexkv.kernel.store.wal.Wal;
 import io.apexkv.kernel.transfer.TransferOwner;
 import java.util.function.Supplier;
@@ -16,6 +18,7 @@ final class SnapshotExchange implements TransferOwner {
   private final KernelClock clock;
   private final Wal wal;
   private final Snapshots snapshots;
+  private final TableExchange tables;
   private final LaggingPeers lags;
   private final Supplier<Groups> groups;
 
@@ -23,10 +26,16 @@ final class SnapshotExchange implements TransferOwner {
    * @param groups are made later, on top of this
    */
   SnapshotExchange(
-      KernelClock clock, Wal wal, Snapshots snapshots, LaggingPeers lags, Supplier<Groups> groups) {
+      KernelClock clock,
+      Wal wal,
+      Snapshots snapshots,
+      TableExchange tables,
+      LaggingPeers lags,
+      Supplier<Groups> groups) {
     this.clock = clock;
     this.wal = wal;
     this.snapshots = snapshots;
+    this.tables = tables;
     this.lags = lags;
     this.groups = groups;
   }
@@ -40,6 +49,7 @@ final class SnapshotExchange implements TransferOwner {
   @Override
   public void servesPeer(long group, boolean isLast) {
     snapshots.keepForPeer(clock.nowNanos(), group, isLast);
+    tables.hold(group);
   }
 
   @Override
@@ -55,6 +65,7 @@ final class SnapshotExchange implements TransferOwner {
   @Override
   public void servesClient(long group) {
     snapshots.keep(clock.nowNanos(), group);
+    tables.hold(group);
   }
 
   @Override
@@ -85,6 +96,16 @@ final class SnapshotExchange implements TransferOwner {
   @Override
   public void release() {
     snapshots.release();
+  }
+
+  @Override
+  public TableExchange tables() {
+    return tables;
+  }
+
+  @Override
+  public void tablesArrived(long group, Runs runs) {
+    tables.arrived(group, runs);
   }
 
   @Override

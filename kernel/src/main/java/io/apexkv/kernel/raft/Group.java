@@ -253,6 +253,11 @@ public final class Group {
     log.appliedTo(index);
   }
 
+  /** The same for the next entry, whose bytes then no longer count as waiting for memory. */
+  public void applied(long index, int entryBytes) {
+    log.applied(index, entryBytes);
+  }
+
   /**
    * Tells whether there is memory for the next committed entry. A replica without it is
    * <em>stalled</em>: it votes and keeps the log, but leads no more, since it can answer nobody.

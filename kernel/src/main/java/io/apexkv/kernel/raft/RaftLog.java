@@ -181,6 +181,12 @@ final class RaftLog {
         : index.bytesBetween(appliedIndex + 1, toIndex + 1);
   }
 
+  /** The next entry is applied, and had so many bytes. */
+  void applied(long entryIndex, int bytes) {
+    index.applied(entryIndex, bytes);
+    appliedTo(entryIndex);
+  }
+
   // Growing and shrinking.
 
   /** Appends a new entry; false if memory has no room. */

@@ -66,6 +66,14 @@ final class TailIndex {
     removeFirst();
   }
 
+  /** An entry of so many bytes is applied. If it has no row, the mark moves behind it. */
+  void applied(long index, int bytes) {
+    if (index == markIndex && index < firstIndex) {
+      markIndex++;
+      markStart += bytes;
+    }
+  }
+
   /** Entries of so many bytes, from an index on, stand before all that it has ever had. */
   void prepend(long index, long bytes) {
     markStart = (markIndex == NO_MARK ? startOf(firstIndex) : markStart) - bytes;

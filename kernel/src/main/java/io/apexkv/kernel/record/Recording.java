@@ -8,6 +8,7 @@ import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.List;
  *   groups u32 · electionTimeoutNanos u64 · heartbeatNanos u64
  *   with the flag GOSSIP: its times, a u64 each, in the order of {@link GossipTiming}
  *   with the flag SCRUBS: their period u64
+ *   with the flag SPILLS: the mode u32 · memtableBytes u64
  *   the limits, a u64 each, in the order of {@link Limits} · diskMode string · heldLevel u32
  *   inputs, as docs/internals/contract.md says; after a flush, hash u64
  *   0 u8                      the end, if the recorder could write it
@@ -41,6 +43,7 @@ public final class Recording {
   private static final int GOSSIP = 2;
   private static final int OLD_CLIENTS = 4;
   private static final int SCRUBS = 8;
+  private static final int SPILLS = 16;
 
   private Recording() {}
 
@@ -51,6 +54,7 @@ public final class Recording {
     GossipTiming gossip = config.timing().gossip();
     int flags = (config.joined() ? JOINED : 0) | (gossip.isOn() ? GOSSIP : 0);
     flags |= config.timing().scrubNanos() > 0 ? SCRUBS : 0;
+    flags |= config.spilling().equals(Spilling.NEVER) ? 0 : SPILLS;
     head.put((byte) (flags | (config.compatibility().oldClients() ? OLD_CLIENTS : 0)));
     head.put((byte) config.durability().ordinal()).putLong(seed);
     head.putInt(config.memory().chunkBytes()).putInt(config.memory().available());
@@ -69,6 +73,9 @@ public final class Recording {
     }
     if ((flags & SCRUBS) != 0) {
       head.putLong(config.timing().scrubNanos());
+    }
+    if ((flags & SPILLS) != 0) {
+      head.putInt(config.spilling().mode().ordinal()).putLong(config.spilling().memtableBytes());
     }
     Limits limits = config.limits();
     head.putLong(limits.maxValueBytes()).putLong(limits.walSegmentBytes());
@@ -112,7 +119,7 @@ public final class Recording {
       throw new IllegalArgumentException(
           "this is a recording of version " + version + ", expected version " + VERSION);
     }
-    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS);
+    int flags = versionAndMode >> Byte.SIZE & (JOINED | GOSSIP | OLD_CLIENTS | SCRUBS | SPILLS);
     DurabilityMode durability = durability(versionAndMode & 0xFFFF & ~(flags << Byte.SIZE));
     boolean joined = (flags & JOINED) != 0;
     long seed = source.u64();
@@ -133,6 +140,7 @@ public final class Recording {
     if ((flags & SCRUBS) != 0) {
       timing = timing.withScrubs(source.u64());
     }
+    Spilling spilling = (flags & SPILLS) == 0 ? Spilling.NEVER : spilling(source);
     Limits limits =
         Limits.DEFAULT
             .but()
@@ -163,8 +171,17 @@ public final class Recording {
             durability,
             diskMode,
             joined,
-            compatibility),
+            compatibility,
+            spilling),
         seed);
+  }
+
+  private static Spilling spilling(InputSource source) {
+    int mode = source.u32();
+    if (mode < 0 || mode >= Spilling.Mode.values().length) {
+      throw new IllegalArgumentException("this recording has an unknown mode of spilling: " + mode);
+    }
+    return new Spilling(Spilling.Mode.values()[mode], source.u64());
   }
 
   private static DurabilityMode durability(int code) {

@@ -11,7 +11,9 @@ import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.SnapshotRoom;
 import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -21,8 +23,9 @@ import java.nio.ByteBuffer;
  * each confirmed read exactly between the entries that it must and must not see: with index i,
  * after entry i and before entry i + 1. Only {@link ReadTurns} may answer one later.
  *
- * <p>One thing at a time: while the engine fetches a key, for a read or an entry, nothing behind it
- * moves, so results never depend on the order in which a disk answers.
+ * <p>While the engine fetches a key for an entry, nothing behind it moves, so results never depend
+ * on the order in which a disk answers. A read of a key on disk holds nothing up ({@link
+ * ColdReads}).
  */
 final class Applier implements SnapshotRoom {
 
@@ -55,6 +58,7 @@ final class Applier implements SnapshotRoom {
   private final KernelClock clock;
   private final TraceQueue traces;
   private final Snapshots snapshots;
+  private final Slabs slabs;
   private final long number;
   private final EntryRun entryRun;
   private final Ahead ahead;
@@ -77,7 +81,9 @@ final class Applier implements SnapshotRoom {
       KernelClock clock,
       TraceQueue traces,
       LogView log,
-      Snapshots snapshots) {
+      Snapshots snapshots,
+      Slabs slabs) {
+    this.slabs = slabs;
     this.group = group;
     this.machine = machine;
     this.clock = clock;
@@ -145,7 +151,8 @@ final class Applier implements SnapshotRoom {
         usedBytes += awaitedTicket == Engine.READY ? reads.serveFirst() : 0;
       } else if (findEntry(lastIndex, reads)) {
         boolean isApplied = applyEntry(budgetBytes - usedBytes, writes);
-        usedBytes += machine.workBytes();
+        usedBytes +=
+            machine.workBytes() + (machine.engine().cold() == null ? 0 : ColdItems.WORK_BYTES);
         if (!isApplied) {
           break;
         }
@@ -189,6 +196,10 @@ final class Applier implements SnapshotRoom {
       outcome = machine.apply(index, entry.buffer(), entry.offset());
     }
     stalled = outcome == Outcome.NO_ROOM;
+    ColdItems cold = machine.engine().cold();
+    if (cold != null && outcome != Outcome.WAITS) {
+      cold.unpin();
+    }
     if (stalled || outcome == Outcome.WAITS) {
       if (machine.begun() != null) {
         entryRun.release(); // the machine has a copy
@@ -196,7 +207,7 @@ final class Applier implements SnapshotRoom {
       return false;
     }
     applied = index;
-    group.applied(index);
+    group.applied(index, EntryCodec.bytes(entry.buffer(), entry.offset()));
     writes.applied(index, outcome, entry.buffer(), entry.offset());
     entryRun.next();
     return true;
@@ -207,7 +218,7 @@ final class Applier implements SnapshotRoom {
     if (touched > applied) {
       return;
     }
-    long end = Math.min(group.view().commitIndex(), applied + Ahead.KEYS);
+    long end = Math.min(group.view().commitIndex(), applied + ahead.keys());
     touched = applied + 1;
     machine.addKey(ahead, entry.buffer(), entry.offset());
     next.set(entry.buffer(), entry.offset());
@@ -241,7 +252,7 @@ final class Applier implements SnapshotRoom {
     if (stalled) {
       entryRun.release();
     }
-    return tellStall(stalled, applied);
+    return tellStall(stalled && !slabs.relief().comes(), applied);
   }
 
   /** Tells Raft and the host of a stall behind an index, or of its end; false if they know. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class Appliers {
   private final Groups groups;
   private final LogView log;
   private final Snapshots snapshots;
+  private final Slabs slabs;
   private final ReplayOrder replayOrder;
   private final ArrayList<Place> places = new ArrayList<>();
 
@@ -65,7 +67,9 @@ public final class Appliers {
       Groups groups,
       LogView log,
       Snapshots snapshots,
+      Slabs slabs,
       ReplayOrder replayOrder) {
+    this.slabs = slabs;
     this.clock = clock;
     this.life = life;
     this.traces = traces;
@@ -77,7 +81,7 @@ public final class Appliers {
 
   /** Makes the applier of a new group, for {@link #add}. */
   Applier create(Group raft, EntryMachine machine) {
-    return new Applier(raft, machine, clock, traces, log, snapshots);
+    return new Applier(raft, machine, clock, traces, log, snapshots, slabs);
   }
 
   /** The group takes part in flushes and snapshots from now on. */

@@ -10,6 +10,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.FreshTime;
 import io.apexkv.kernel.state.StateMachine;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -145,12 +146,16 @@ final class ExpiryTicks {
     if (read.command == ClientCommand.SCAN) {
       return nowMillis; // any key may be on its page
     }
+    long hash = engine.hash(key, offset, length);
+    ColdItems cold = engine.cold();
+    if (cold != null && cold.isCold(hash, key, offset, length)) {
+      return 0; // it does not expire
+    }
     if (engine.prefetch(key, offset, length) != Engine.READY) {
       return nowMillis;
     }
     boolean isDue =
-        engine.get(engine.hash(key, offset, length), key, offset, length, value)
-            && value.expiresAtMillis() <= nowMillis;
+        engine.get(hash, key, offset, length, value) && value.expiresAtMillis() <= nowMillis;
     return isDue ? value.expiresAtMillis() : 0;
   }
 

@@ -19,9 +19,9 @@ import java.util.List;
  * Decides whether an entry may enter the log of a group that this node leads, and appends it. All
  * limits act here, so that applying need not wait for room. Only Raft's own entries go past it.
  *
- * <p>Some room comes back soon: when disks and followers have caught up, or when a snapshot is
- * written. The gate {@linkplain #holds holds} a client's write for that. Waiting does not end full
- * memory and full disks, so then it refuses at once.
+ * <p>Some room comes back soon: when disks and followers have caught up, or when a snapshot or a
+ * table is written. The gate {@linkplain #holds holds} a client's write for that. Waiting does not
+ * end full memory and full disks, so then it refuses at once.
  */
 public final class Gate {
 
@@ -36,6 +36,8 @@ public final class Gate {
     MAJORITY_SHORT,
     TOO_MANY_VALUES,
     NO_MEMORY,
+    /** Memory is being freed, but too slowly. */
+    SPILLS_LAG,
     TOO_MANY_ENTRIES
   }
 
@@ -44,7 +46,8 @@ public final class Gate {
       Config config, KernelClock clock, Lifecycle life, Slabs slabs, Budgets budgets) {
 
     Gate of(Group raft, EntryMachine machine) {
-      return new Gate(config, clock, life, raft, budgets, new Promises(machine, slabs, budgets));
+      return new Gate(
+          config, clock, life, raft, budgets, slabs, new Promises(machine, slabs, budgets));
     }
   }
 
@@ -58,6 +61,7 @@ public final class Gate {
   private final Lifecycle life;
   private final Group raft;
   private final Budgets budgets;
+  private final Slabs slabs;
   private final Promises promises;
   private final long group;
 
@@ -76,7 +80,9 @@ public final class Gate {
       Lifecycle life,
       Group raft,
       Budgets budgets,
+      Slabs slabs,
       Promises promises) {
+    this.slabs = slabs;
     this.config = config;
     this.clock = clock;
     this.life = life;
@@ -105,12 +111,18 @@ public final class Gate {
     if (!budgets.isLogFull(group, true)
         && !budgets.awaitsFile()
         && budgets.mayAcceptAny(bytes)
-        && raft.hasRoom(bytes + ENTRY_BYTES)) {
+        && raft.hasRoom(bytes + ENTRY_BYTES)
+        && !awaitsMemory(bytes)) {
       holdsUntilNanos = HAS_ROOM;
       return isPaced && budgets.pace().isAhead(clock.nowNanos());
     }
     holdsUntilNanos = Math.min(holdsUntilNanos, clock.nowNanos() + patienceNanos);
     return clock.nowNanos() < holdsUntilNanos && !raft.view().isStalled() && !budgets.staysFull();
+  }
+
+  /** Followers that spill are short of memory only while they lag. */
+  private boolean awaitsMemory(int bytes) {
+    return slabs.relief().holdsWrite(bytes) || (slabs.relief().isInUse() && raft.majorityIsShort());
   }
 
   /**
@@ -126,7 +138,12 @@ public final class Gate {
     if (obstacle == null && promises.reserve(room, transaction)) {
       return propose(proposal, room, transaction, canWait);
     }
-    if (obstacle == null || obstacle == Verdict.MAJORITY_SHORT) {
+    if (obstacle == null
+        && slabs.relief().isInUse()
+        && slabs.relief().holdsWrite(proposal.payloadBytes())) {
+      return Verdict.SPILLS_LAG;
+    }
+    if (obstacle == null || obstacle == Verdict.MAJORITY_SHORT || obstacle == Verdict.NO_MEMORY) {
       refusedRoom = Room.withoutSlots(room, config.limits().maxValueBytes());
     }
     return obstacle == null ? Verdict.NO_MEMORY : obstacle;
@@ -175,6 +192,9 @@ public final class Gate {
     if (obstacle != null) {
       return obstacle;
     }
+    if (Room.hasValue(room) && slabs.relief().refusesValues() && Config.isPartition(group)) {
+      return Verdict.NO_MEMORY;
+    }
     if (room != Room.NONE && !Room.isUpkeep(room) && raft.majorityIsShort()) {
       return Verdict.MAJORITY_SHORT;
     }
@@ -208,7 +228,9 @@ public final class Gate {
     if (refusedRoom == Room.NONE || !raft.isLeader()) {
       return false;
     }
-    if (raft.majorityIsShort() || !promises.reserve(refusedRoom, null)) {
+    if (raft.majorityIsShort()
+        || slabs.relief().refusesValues()
+        || !promises.reserve(refusedRoom, null)) {
       return true;
     }
     promises.cancel(refusedRoom, null);
@@ -227,12 +249,14 @@ public final class Gate {
       case MAJORITY_SHORT ->
           "BUSY: most nodes have no memory left for values of group "
               + group
-              + "; delete some, or restart these nodes with more --memory";
+              + (slabs.relief().isInUse() ? ", or their disks lag. If this lasts," : ";")
+              + " delete some, or restart these nodes with more --memory";
       case TOO_MANY_VALUES -> "BUSY: too many values wait to be replicated";
       case NO_MEMORY ->
           Room.hasValue(room) || Room.isUpkeep(room)
               ? "BUSY: the memory for values is used up, or promised to what is to be applied"
               : NewSessions.NO_MEMORY;
+      case SPILLS_LAG -> "BUSY: writes come faster than the disk takes keys from memory; try again";
       case TOO_MANY_ENTRIES -> "BUSY: too many entries wait to be replicated";
       case APPENDED -> throw new IllegalArgumentException("the entry was not refused");
     };

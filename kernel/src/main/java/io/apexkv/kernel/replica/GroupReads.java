@@ -21,6 +21,7 @@ public final class GroupReads implements Applier.Reads {
   private final ExpiryTicks ticks;
   private final PendingWrites writes;
   private final PendingReads reads;
+  private final ReadAnswers readAnswers;
   private final Admission admission;
   private final Answers answers;
   private final Group raft;
@@ -44,6 +45,7 @@ public final class GroupReads implements Applier.Reads {
     this.ticks = ticks;
     this.writes = writes;
     this.reads = reads;
+    this.readAnswers = readAnswers;
     this.admission = admission;
     this.answers = answers;
     raft = applier.raft();
@@ -102,8 +104,7 @@ public final class GroupReads implements Applier.Reads {
 
   @Override
   public long prefetchFirst() {
-    int slot = waiting.firstSlot();
-    return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot));
+    return readAnswers.prefetch(waiting.firstSlot(), engine);
   }
 
   @Override

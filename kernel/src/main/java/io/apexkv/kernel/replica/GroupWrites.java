@@ -77,7 +77,7 @@ public final class GroupWrites implements Applier.Writes {
       }
       case MAJORITY_SHORT, NO_MEMORY ->
           traces.add(Trace.MEMORY_FULL, number, Room.bytes(room), admission.pendingBytes());
-      case TOO_MANY_VALUES, TOO_MANY_ENTRIES ->
+      case TOO_MANY_VALUES, TOO_MANY_ENTRIES, SPILLS_LAG ->
           traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
       case STALLED, LOG_FULL, DISKS_FULL -> {} // these are traced when they begin
     }

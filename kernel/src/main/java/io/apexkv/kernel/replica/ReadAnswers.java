@@ -6,6 +6,7 @@ import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.state.EntryMachine;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -21,6 +22,7 @@ final class ReadAnswers {
   private final Answers answers;
   private final Histories histories;
   private final Scans scans;
+  private final ColdReads coldReads;
   private final Request answering = new Request();
   private final ValueRef value = new ValueRef();
 
@@ -36,11 +38,21 @@ final class ReadAnswers {
     this.answers = answers;
     this.histories = histories;
     scans = new Scans(answers, reads, limits);
+    coldReads = new ColdReads(reads, admission, answers, scans);
   }
 
-  /** Whether a read's key is resident. If not, the engine fetches it. */
-  boolean isReady(int slot, Engine engine) {
-    return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot)) == Engine.READY;
+  /** {@link Engine#READY} if a read can be answered or begun; else a ticket. */
+  long prefetch(int slot, Engine engine) {
+    ColdItems cold = engine.cold();
+    if (cold == null) {
+      return engine.prefetch(reads.key(slot), 0, reads.keyLength(slot));
+    }
+    return reads.request(slot).command == ClientCommand.SCAN ? cold.prefetchPage() : Engine.READY;
+  }
+
+  private boolean isCold(int slot, Engine engine) {
+    ColdItems cold = engine.cold();
+    return cold != null && cold.isCold(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
   }
 
   /** About how long the answer would be. A page counts as the longest value. */
@@ -49,13 +61,23 @@ final class ReadAnswers {
     if (command == ClientCommand.SCAN) {
       return limits.maxValueBytes();
     }
-    boolean hasValue = command != ClientCommand.READ_INDEX && find(slot, state);
+    boolean hasValue =
+        command != ClientCommand.READ_INDEX && !isCold(slot, state.engine()) && find(slot, state);
     return ClientFrame.HEADER_BYTES + (hasValue ? value.length() : 0);
   }
 
   /** Answers a read whose key is resident, and frees its slot; returns the answer's bytes. */
   int answer(int slot, Applier applier) {
     EntryMachine state = applier.machine();
+    ColdItems cold = state.engine().cold();
+    int command = reads.request(slot).command;
+    if (cold != null && command == ClientCommand.SCAN) {
+      histories.scanned(applier.raft().view().group());
+      return coldReads.scan(slot, cold, applier.version(), state.sessions().logTimeMillis());
+    }
+    if (cold != null && command != ClientCommand.READ_INDEX && isCold(slot, state.engine())) {
+      return coldReads.get(slot, cold);
+    }
     reads.request(slot).copyTo(answering);
     admission.finish(answering);
     if (answering.command == ClientCommand.READ_INDEX) {

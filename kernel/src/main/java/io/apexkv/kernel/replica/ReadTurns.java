@@ -7,6 +7,7 @@ import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
 import io.apexkv.kernel.raft.Group;
+import io.apexkv.kernel.store.Engine;
 import java.util.ArrayDeque;
 import java.util.Objects;
 
@@ -149,7 +150,7 @@ final class ReadTurns {
   private int answer(LongQueue line, int mostBytes) {
     int bytes = 0;
     while (bytes < mostBytes && !line.isEmpty()) {
-      if (!answers.isReady((int) line.first(), applier.machine().engine())) {
+      if (answers.prefetch((int) line.first(), applier.machine().engine()) != Engine.READY) {
         return mostBytes;
       }
       bytes += answers.answer((int) line.removeFirst(), applier);

@@ -3,15 +3,20 @@ package io.apexkv.kernel.replica;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.PendingReads;
 import io.apexkv.kernel.clients.Request;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdPage;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.ScanRange;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Answers SCAN. A page is made in one step between two entries, so it shows one state of its group.
@@ -46,6 +51,9 @@ final class Scans {
   /** The key that was looked at last. */
   private final ValueRef last = new ValueRef();
 
+  /** Has the keys of the answer in place of the engine, if any are on disk. */
+  private @Nullable ColdPage page;
+
   /** Where the next field of the answer goes. */
   private int at;
 
@@ -68,10 +76,43 @@ final class Scans {
    * @return the work, in bytes of entries that would take as long
    */
   int answer(Request to, int slot, Engine engine, long index, long logTimeMillis) {
-    int length = reads.keyLength(slot);
-    String problem = range.parse(reads.key(slot), 0, length);
-    reads.remove(slot);
+    page = null;
+    parse(slot);
+    return answer(to, slot, engine, seek(engine), index, logTimeMillis);
+  }
+
+  /** Reads the keys of a SCAN from a group that has some on disk. */
+  void read(int slot, ColdItems cold, long logTimeMillis, ColdItems.PageReader reader) {
+    parse(slot);
+    KeySpan span =
+        new KeySpan(
+            KeySpan.copyOf(range.lower(), 0, range.lowerLength()),
+            KeySpan.copyOf(range.upper(), 0, range.upperLength()),
+            range.isBackwards());
+    cold.read(span, range.limit(), MOST_BYTES, logTimeMillis, reader);
+  }
+
+  /** Answers with them. */
+  int answer(Request to, int slot, ColdPage keys, long index, long logTimeMillis) {
+    page = keys;
+    parse(slot);
+    return answer(to, slot, null, keys.first(item), index, logTimeMillis);
+  }
+
+  private void parse(int slot) {
+    String problem = range.parse(reads.key(slot), 0, reads.keyLength(slot));
     Check.that(problem == null, "a SCAN that waits is well formed");
+  }
+
+  private int answer(
+      Request to,
+      int slot,
+      @Nullable Engine engine,
+      boolean hasFirst,
+      long index,
+      long logTimeMillis) {
+    int length = reads.keyLength(slot);
+    reads.remove(slot);
     if (!answers.begin(to, longestAnswerBytes)) {
       return ClientFrame.HEADER_BYTES;
     }
@@ -79,7 +120,7 @@ final class Scans {
     at = first;
     int count = 0;
     int seen = 0;
-    boolean hasMore = seek(engine) && isInRange();
+    boolean hasMore = hasFirst && isInRange();
     while (hasMore && count < range.limit() && seen < ScanRange.MOST_KEYS) {
       if (item.expiresAtMillis() > logTimeMillis) {
         if (count > 0 && at - first + itemBytes() > keysBytes) {
@@ -90,10 +131,15 @@ final class Scans {
       }
       seen++;
       last.set(item);
-      hasMore = engine.step(range.isBackwards(), item) && isInRange();
+      hasMore = step(engine) && isInRange();
     }
     ValueRef rest = range.isBackwards() ? last : item;
-    putString(rest.buffer(), rest.keyOffset(), hasMore ? rest.keyLength() : 0);
+    if (hasMore) {
+      putString(rest.buffer(), rest.keyOffset(), rest.keyLength());
+    } else {
+      ByteBuffer bound = page == null ? KeySpan.OPEN : page.rest();
+      putString(bound, 0, bound.capacity());
+    }
 
     int head = first - ScanRange.PAGE_HEAD_BYTES;
     int payloadBytes = at - head;
@@ -102,6 +148,12 @@ final class Scans {
     answers.buffer().putInt(head + Long.BYTES + 1, count);
     answers.endRead(to, ClientAnswer.PAGE, payloadBytes);
     return ClientFrame.HEADER_BYTES + length + payloadBytes + seen * KEY_WORK_BYTES;
+  }
+
+  private boolean step(@Nullable Engine engine) {
+    return engine == null
+        ? Objects.requireNonNull(page).step(item)
+        : engine.step(range.isBackwards(), item);
   }
 
   private boolean seek(Engine engine) {

@@ -1,8 +1,11 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
@@ -22,6 +25,8 @@ final class DoubtfulNumbers {
   private final long sureVersion;
   private final long newVersion;
   private final LockQueue queue = new LockQueue();
+  private @Nullable PageWalk walk;
+  private int workBytes;
 
   /**
    * @param sureVersion all numbers above it are doubtful
@@ -33,7 +38,53 @@ final class DoubtfulNumbers {
     this.newVersion = newVersion;
   }
 
-  /** Looks at every key once. It needs no memory of the store, and no snapshot may be under way. */
+  /**
+   * Goes on with the keys that do not expire, if any may be on disk. {@link #takeBack} has to
+   * follow, and changes none of them again.
+   */
+  EntryMachine.Outcome takeBackCold(int budgetBytes) {
+    ColdItems cold = engine.cold();
+    workBytes = 0;
+    if (cold == null) {
+      return EntryMachine.Outcome.READY;
+    }
+    walk = walk == null ? new PageWalk(cold, KeySpan.OPEN) : walk;
+    for (; walk.peek() == PageWalk.Next.ITEM && workBytes < budgetBytes; walk.take()) {
+      ValueRef item = walk.item();
+      if (item.expiresAtMillis() == Items.NEVER && isDoubtful(item.changed())) {
+        if (cold.pin(item.buffer(), item.keyOffset(), item.keyLength()) != Engine.READY) {
+          return EntryMachine.Outcome.WAITS;
+        }
+        if (!engine.hasRoom(item.keyLength(), item.length())) {
+          return EntryMachine.Outcome.NO_ROOM;
+        }
+        change(copyOf(item), item.keyLength());
+        cold.unpin();
+      }
+      workBytes += item.itemBytes() + PageDigest.KEY_WORK_BYTES;
+    }
+    if (walk.peek() == PageWalk.Next.FAILED) {
+      cold.block();
+    }
+    return walk.peek() == PageWalk.Next.END
+        ? EntryMachine.Outcome.READY
+        : EntryMachine.Outcome.WAITS;
+  }
+
+  /** The work of the last such call, in bytes of entries that would take as long. */
+  int workBytes() {
+    return workBytes;
+  }
+
+  /** Whether it has begun to change keys before the jump is applied. */
+  boolean hasBegun() {
+    return walk != null;
+  }
+
+  /**
+   * Looks at every key in memory once. It needs no memory of the store, and no snapshot may be
+   * under way.
+   */
   void takeBack() {
     ValueRef item = new ValueRef();
     boolean isFound = engine.firstFrom(ByteBuffer.allocate(0), 0, 0, item);

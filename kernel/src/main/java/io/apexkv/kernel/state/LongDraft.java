@@ -2,6 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -136,6 +137,7 @@ final class LongDraft {
     }
     int before = draft.workBytes();
     boolean goesOn = draft.take(engine, next++);
+    unpin();
     if (section == Clauses.IF) {
       holds &= goesOn;
     } else if (!goesOn || draft.workBytes() > LongTxn.MOST_MADE_BYTES) {
@@ -172,12 +174,36 @@ final class LongDraft {
   }
 
   private int measureClause() {
-    int clause = next++;
+    int clause = next;
     if (!draft.changes(clause) || draft.item(clause) == Draft.ABSENT) {
+      next++;
       return PARSE_WORK_BYTES;
     }
+    if (!pin(clause)) {
+      return 0;
+    }
+    next++;
     neededBytes += growthBytes(draft.hash(clause), draft.items(), draft.item(clause));
+    unpin();
     return KEY_WORK_BYTES / 2;
+  }
+
+  /** Brings a clause's key within reach again; false if that has to wait for a {@link #ticket}. */
+  boolean pin(int clause) {
+    ColdItems cold = engine.cold();
+    ticket =
+        cold == null
+            ? Engine.READY
+            : cold.pin(text, clauses.keyOffset(clause), clauses.keyLength(clause));
+    return ticket == Engine.READY;
+  }
+
+  /** All keys together may be larger than memory, so each is let go at once. */
+  void unpin() {
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      cold.unpin();
+    }
   }
 
   /**

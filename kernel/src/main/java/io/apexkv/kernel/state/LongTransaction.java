@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Records;
@@ -143,22 +144,49 @@ public final class LongTransaction {
       nextClause++;
       return 1;
     }
+    if (!decided.pin(clause)) {
+      return 0;
+    }
     hash[0] = draft.hash(clause);
     int item = draft.item(clause);
     if (item == Draft.ABSENT) {
-      Clauses clauses = draft.clauses();
-      engine.delete(
-          hash[0], clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
-      nextClause++;
-      return LongDraft.KEY_WORK_BYTES;
+      return deleteKey(decided, draft.clauses());
     }
     long growthBytes = decided.growthBytes(hash[0], draft.items(), item);
     if (creditBytes < growthBytes && removedParts < order.parts()) {
       return removePart(decided);
     }
     int workBytes = store(draft.items(), item, growthBytes);
-    nextClause += isStalled ? 0 : 1;
+    return isStalled ? makeRoom(decided) : endClause(decided, workBytes);
+  }
+
+  private int deleteKey(LongDraft decided, Clauses clauses) {
+    int key = clauses.keyOffset(nextClause);
+    int keyLength = clauses.keyLength(nextClause);
+    ColdItems cold = engine.cold();
+    isStalled =
+        cold != null
+            && cold.isCold(hash[0], clauses.buffer(), key, keyLength)
+            && !engine.hasRoom(keyLength, 0);
+    if (isStalled) {
+      return makeRoom(decided);
+    }
+    engine.delete(hash[0], clauses.buffer(), key, keyLength);
+    return endClause(decided, LongDraft.KEY_WORK_BYTES);
+  }
+
+  private int endClause(LongDraft decided, int workBytes) {
+    decided.unpin();
+    nextClause++;
     return workBytes;
+  }
+
+  /**
+   * A key on disk has no slot that its new item could take over, so parts may have to go sooner.
+   */
+  private int makeRoom(LongDraft decided) {
+    isStalled = engine.cold() == null || removedParts == order.parts();
+    return isStalled ? 0 : removePart(decided);
   }
 
   private boolean hasResultsToStore(LongDraft decided) {

@@ -1,12 +1,6 @@
 package io.apexkv.kernel.state;
 
-import io.apexkv.kernel.Limits;
-import io.apexkv.kernel.base.Bytes;
-import io.apexkv.kernel.base.Crc;
-import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
 
 /**
@@ -36,9 +30,9 @@ public record PageDigest(
   /** The key with which a pass begins, and ends. */
   public static final ByteBuffer NO_KEY = ByteBuffer.allocate(0);
 
-  private static final int MOST_KEYS = 1024;
-  private static final int MOST_BYTES = 256 << 10;
-  private static final int KEY_WORK_BYTES = 256;
+  static final int MOST_KEYS = 1024;
+  static final int MOST_BYTES = 256 << 10;
+  static final int KEY_WORK_BYTES = 256;
 
   /** How many pages these contents have at most, about. */
   public static long pages(Engine engine) {
@@ -50,39 +44,6 @@ public record PageDigest(
     ByteBuffer payload = ByteBuffer.allocate(1 + key.capacity());
     payload.put(0, (byte) (isDemanded ? 1 : 0)).put(1, key, 0, key.capacity());
     return payload;
-  }
-
-  static PageDigest of(Engine engine, long index, ByteBuffer buffer, int entry) {
-    int payload = entry + EntryCodec.HEADER_BYTES;
-    int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
-    ValueRef item = new ValueRef();
-    Crc crc = new Crc();
-    long digest = 0;
-    int keys = 0;
-    int bytes = 0;
-    boolean hasMore = engine.firstFrom(buffer, payload + 1, keyBytes, item);
-    while (hasMore && keys < MOST_KEYS && bytes < MOST_BYTES) {
-      digest = with(digest, item, crc);
-      keys++;
-      bytes += item.keyLength() + item.length();
-      hasMore = engine.step(false, item);
-    }
-    ByteBuffer nextKey = hasMore ? ByteBuffer.allocate(item.keyLength()) : NO_KEY;
-    if (hasMore) {
-      Bytes.copy(item.buffer(), item.keyOffset(), nextKey, 0, item.keyLength());
-    }
-    long term = EntryCodec.term(buffer, entry);
-    boolean isDemanded = buffer.get(payload) != 0;
-    int workBytes = bytes + keys * KEY_WORK_BYTES;
-    return new PageDigest(index, term, digest, keyBytes == 0, isDemanded, nextKey, workBytes);
-  }
-
-  /** Not {@link Bytes#hash64}: some bytes make it forget its seed, and so all earlier items. */
-  private static long with(long digest, ValueRef item, Crc crc) {
-    long next = Mix.mix64(digest + crc.of(item.buffer(), item.keyOffset(), item.keyLength()));
-    next = Mix.mix64(next + crc.of(item.buffer(), item.offset(), item.length()));
-    next = Mix.mix64(Mix.mix64(next + item.created()) + item.changed());
-    return Mix.mix64(Mix.mix64(next + item.expiresAtMillis()) + item.lease());
   }
 
   public boolean isLast() {

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
@@ -39,6 +40,11 @@ public final class StateMachine implements EntryMachine {
   /** The next entry, if it is a long transaction that has begun. */
   private @Nullable LongTransaction running;
 
+  /** The same for a CHECK, and for a JUMP that takes numbers back. */
+  private @Nullable PageHasher hasher;
+
+  private @Nullable DoubtfulNumbers doubtful;
+
   // What became of the last entry.
   private long ticket = Engine.READY;
   private int workBytes;
@@ -52,6 +58,7 @@ public final class StateMachine implements EntryMachine {
   private long askedNumber;
   private long askedLowest;
   private int askedSessionsAtMost;
+  private boolean needsTombstone;
 
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
@@ -146,6 +153,7 @@ public final class StateMachine implements EntryMachine {
       askedNumber = LogEntry.number(buffer, payload);
       askedLowest = LogEntry.lowestUnanswered(buffer, payload);
       parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
+      needsTombstone = operation.code() == ClientCommand.DEL && isCold(buffer);
     } else if (askedKind == EntryCodec.OPEN_SESSION) {
       askedSessionsAtMost = LogEntry.sessionsAtMost(buffer, payload);
     }
@@ -156,7 +164,41 @@ public final class StateMachine implements EntryMachine {
       ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
     }
     boolean isReady = ticket == Engine.READY && giveToSnapshot(buffer, entry, snapshot);
-    return isReady ? Outcome.READY : Outcome.WAITS;
+    if (!isReady) {
+      return Outcome.WAITS;
+    }
+    return switch (askedKind) {
+      case EntryCodec.CHECK -> prepareCheck(index, buffer, entry);
+      case EntryCodec.JUMP -> prepareJump(index, buffer, payload, budgetBytes);
+      default -> Outcome.READY;
+    };
+  }
+
+  private boolean isCold(ByteBuffer buffer) {
+    ColdItems cold = engine.cold();
+    int key = operation.keyOffset();
+    int length = operation.keyLength();
+    return cold != null && cold.isCold(engine.hash(buffer, key, length), buffer, key, length);
+  }
+
+  /** A page with a damaged table is not compared. That damage is repaired in any case. */
+  private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
+    hasher = hasher == null ? new PageHasher(index, buffer, entry) : hasher;
+    PageWalk.Next end = hasher.hash(engine);
+    hasher = end == PageWalk.Next.FAILED ? null : hasher;
+    return end == PageWalk.Next.WAIT ? Outcome.WAITS : Outcome.READY;
+  }
+
+  private Outcome prepareJump(long index, ByteBuffer payload, int offset, int budgetBytes) {
+    long sureVersion = payload.getLong(offset + Long.BYTES);
+    if (sureVersion >= versions.at(index - 1)) {
+      return Outcome.READY;
+    }
+    long newVersion = index + versions.offsetAfter(index, payload.getLong(offset));
+    doubtful = doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion) : doubtful;
+    Outcome outcome = doubtful.takeBackCold(budgetBytes);
+    workBytes = doubtful.workBytes();
+    return outcome;
   }
 
   private Outcome prepareTransaction(
@@ -207,7 +249,9 @@ public final class StateMachine implements EntryMachine {
   }
 
   private boolean hasRoomForValue() {
-    return !operation.stores() || engine.hasRoom(operation.keyLength(), operation.valueLength());
+    return operation.stores()
+        ? engine.hasRoom(operation.keyLength(), operation.valueLength())
+        : !needsTombstone || engine.hasRoom(operation.keyLength(), 0);
   }
 
   @Override
@@ -217,11 +261,13 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public boolean isChanging() {
-    return running != null && running.isChanging();
+    return (running != null && running.isChanging()) || (doubtful != null && doubtful.hasBegun());
   }
 
   @Override
   public void forgetBegun() {
+    hasher = null;
+    doubtful = null;
     if (running != null) {
       running.end();
       running = null;
@@ -256,7 +302,7 @@ public final class StateMachine implements EntryMachine {
     return switch (askedKind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
       case EntryCodec.JUMP -> Outcome.JUMPED;
-      case EntryCodec.CHECK -> check(index, buffer, entry);
+      case EntryCodec.CHECK -> check();
       case EntryCodec.COMMAND ->
           isTransaction
               ? applyTransaction(buffer, payload)
@@ -275,19 +321,21 @@ public final class StateMachine implements EntryMachine {
     };
   }
 
-  private Outcome check(long index, ByteBuffer buffer, int entry) {
-    PageDigest page = PageDigest.of(engine, index, buffer, entry);
-    workBytes += page.workBytes();
-    checks.accept(page);
+  private Outcome check() {
+    if (hasher != null) {
+      PageDigest page = hasher.page();
+      hasher = null;
+      workBytes += page.workBytes();
+      checks.accept(page);
+    }
     return Outcome.NONE;
   }
 
   private void jump(long index, ByteBuffer payload, int offset) {
-    long sureVersion = payload.getLong(offset + Long.BYTES);
-    boolean hasDoubtful = sureVersion < versions.at(index - 1);
     versions.jump(index, payload.getLong(offset));
-    if (hasDoubtful) {
-      new DoubtfulNumbers(engine, sureVersion, versions.at(index)).takeBack();
+    if (doubtful != null) {
+      doubtful.takeBack();
+      doubtful = null;
       sessions.clear(); // they keep answers with such numbers
     }
   }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.KeptResults;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
@@ -47,10 +48,17 @@ public final class TransactionEntry {
 
   private static final int LAST_FIELDS_BYTES = 8;
 
+  /** The most that is assumed of a value on disk. An entry is padded to what it may return. */
+  private static final int MOST_GUESSED_BYTES = 16 << 10;
+
   private final int maxValueBytes;
   private final Clauses clauses = new Clauses();
   private final long[] hashes = new long[Clauses.MOST];
   private final int[] storedLengths = new int[Clauses.MOST];
+
+  /** By clause: what its value may have if it is on disk; else 0. */
+  private final int[] guessedLengths = new int[Clauses.MOST];
+
   private final int[] bounds = new int[Clauses.MOST];
   private final ValueRef value = new ValueRef();
   private ByteBuffer payload = ByteBuffer.allocate(0);
@@ -158,9 +166,10 @@ public final class TransactionEntry {
     for (int i = 0; i < clauses.count(); i++) {
       ClauseKind kind = clauses.kind(i);
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+      guessedLengths[i] = 0;
       boolean isFound = kind.keepsValue() && find(engine, i);
       storedLengths[i] = isFound ? value.length() : 0;
-      mayGrow |= mayGrow(kind, isFound);
+      mayGrow |= guessedLengths[i] > 0 || mayGrow(kind, isFound);
       stores |= kind.stores();
     }
     isUpkeep = stores && !mayGrow;
@@ -207,6 +216,15 @@ public final class TransactionEntry {
     ByteBuffer frame = clauses.buffer();
     int key = clauses.keyOffset(clause);
     int keyLength = clauses.keyLength(clause);
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      ColdItems.Presence presence = cold.peek(hashes[clause], frame, key, keyLength, value);
+      if (presence == ColdItems.Presence.UNKNOWN) {
+        guessedLengths[clause] =
+            Math.clamp(cold.mostValueBytes(frame, key, keyLength), 1, MOST_GUESSED_BYTES);
+      }
+      return presence == ColdItems.Presence.PRESENT;
+    }
     return engine.prefetch(frame, key, keyLength) == Engine.READY
         && engine.get(hashes[clause], frame, key, keyLength, value);
   }
@@ -236,7 +254,8 @@ public final class TransactionEntry {
     }
     int previous = clauses.previous(clause, hashes);
     int stored = storedLengths[clause];
-    int slack = withSlack ? stored / 4 + SLACK_BYTES + SLACK_APPENDS * own : 0;
+    int slack =
+        withSlack ? guessedLengths[clause] + stored / 4 + SLACK_BYTES + SLACK_APPENDS * own : 0;
     int bound = (previous < 0 ? stored + slack : bounds[previous]) + own;
     return withSlack ? Math.min(bound, maxValueBytes) : bound;
   }

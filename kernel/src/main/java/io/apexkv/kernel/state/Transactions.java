@@ -3,6 +3,8 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
+import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Records;
@@ -10,6 +12,7 @@ import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.Clauses;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Applies the transactions of a group, each completely or not at all. All that may have to wait
@@ -32,6 +35,7 @@ final class Transactions {
   private final Slabs slabs;
   private final Draft draft;
   private final LeaseKeys leaseKeys;
+  private final Ahead ahead;
 
   /** The entry whose keys are being fetched, and how many of them are resident. */
   private long fetchedIndex;
@@ -46,6 +50,9 @@ final class Transactions {
   private int count;
   private int leaseWorkBytes;
 
+  /** By clause, a bit each: whether it deletes a cold key, whose tombstone needs a slot. */
+  private long tombstones;
+
   // By slot: first those of the items, in the order of their clauses, and then that of the results.
   private long[] hashes = new long[0];
   private int[] neededBytes = new int[0];
@@ -58,6 +65,7 @@ final class Transactions {
     this.slabs = slabs;
     this.draft = draft;
     leaseKeys = new LeaseKeys(engine);
+    ahead = new Ahead(engine);
   }
 
   /** Takes up the flags in the header of the next entry. */
@@ -72,6 +80,9 @@ final class Transactions {
     number = LogEntry.number(entry, payload);
     lowestUnanswered = LogEntry.lowestUnanswered(entry, payload);
     fetchedKeys = index == fetchedIndex ? fetchedKeys : 0;
+    if (index != fetchedIndex) {
+      beginReads(clauses);
+    }
     fetchedIndex = index;
     for (; fetchedKeys < clauses.count(); fetchedKeys++) {
       long ticket =
@@ -80,7 +91,24 @@ final class Transactions {
         return ticket;
       }
     }
-    return Engine.READY;
+    return pinAll(clauses);
+  }
+
+  /** The keys of one transaction wait for the disk together. */
+  private void beginReads(Clauses clauses) {
+    for (int i = 1; engine.cold() != null && i < clauses.count(); i++) {
+      ahead.add(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+    }
+  }
+
+  /** A key may have left memory while the entry waited for later ones. */
+  private long pinAll(Clauses clauses) {
+    ColdItems cold = engine.cold();
+    long ticket = Engine.READY;
+    for (int i = 0; cold != null && ticket == Engine.READY && i < clauses.count(); i++) {
+      ticket = cold.pin(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
+    }
+    return ticket;
   }
 
   /** Computes what the entry would do, and what it needs. */
@@ -88,9 +116,14 @@ final class Transactions {
     draft.make(engine, version, logTimeMillis);
     count = 0;
     leaseWorkBytes = 0;
+    tombstones = 0;
     for (int i = 0; i < draft.clauses().count(); i++) {
       if (draft.changes(i) && draft.item(i) != Draft.ABSENT) {
         need(draft.hash(i), Items.slotBytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
+      } else if (draft.changes(i) && isCold(i)) {
+        int bytes = Items.bytes(draft.clauses().keyLength(i), 0);
+        need(draft.hash(i), bytes, bytes);
+        tombstones |= 1L << i;
       }
     }
     items = count;
@@ -98,6 +131,17 @@ final class Transactions {
     if (session != 0 && resultsBytes > 0 && !draft.isOutgrown()) {
       need(0, resultsBytes, KeptResults.slotBytes(draft.resultsBound()));
     }
+  }
+
+  private boolean isCold(int clause) {
+    ColdItems cold = engine.cold();
+    Clauses clauses = draft.clauses();
+    return cold != null
+        && cold.isCold(
+            draft.hash(clause),
+            clauses.buffer(),
+            clauses.keyOffset(clause),
+            clauses.keyLength(clause));
   }
 
   private void need(long hash, int bytes, int promised) {
@@ -175,6 +219,9 @@ final class Transactions {
     int next = 0;
     for (int i = 0; i < clauses.count(); i++) {
       if (draft.changes(i) && draft.item(i) == Draft.ABSENT) {
+        if ((tombstones & 1L << i) != 0) {
+          Objects.requireNonNull(engine.cold()).lendSlot(slots[next++]);
+        }
         engine.delete(draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       } else if (draft.changes(i)) {
         engine.store(slots[next++], draft.hash(i), draft.items(), draft.item(i));

@@ -40,10 +40,15 @@ public final class Versions {
 
   /** Applies the JUMP at an index, which has its leader's wall clock. */
   void jump(long index, long wallMillis) {
+    offset = offsetAfter(index, wallMillis);
+  }
+
+  /** The offset that this JUMP would set. */
+  long offsetAfter(long index, long wallMillis) {
     long millis = Math.clamp(wallMillis, 0, Long.MAX_VALUE / PER_MILLI);
     long byClock = millis * PER_MILLI;
     boolean isUsable = byClock > at(index) && byClock <= HIGHEST_JUMP;
     long wanted = isUsable ? byClock : at(index) + BLIND_JUMP + byClock % BLIND_SPREAD;
-    offset = Math.max(offset, Math.min(wanted, HIGHEST_JUMP - index));
+    return Math.max(offset, Math.min(wanted, HIGHEST_JUMP - index));
   }
 }

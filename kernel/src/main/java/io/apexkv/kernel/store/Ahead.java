@@ -8,7 +8,11 @@ public final class Ahead {
   /** So many that their loads fit between the processor and memory. */
   public static final int KEYS = 16;
 
+  /** So many reads keep a disk busy. */
+  private static final int COLD_KEYS = 256;
+
   private final Engine engine;
+  private final ValueRef unused = new ValueRef();
   private final long[] hashes = new long[KEYS];
   private int count;
 
@@ -24,9 +28,20 @@ public final class Ahead {
     hashes[count++] = hash;
   }
 
-  /** Adds a key. */
+  /** Adds a key. If it is on disk, its read begins. */
   public void add(ByteBuffer buffer, int key, int keyLength) {
-    add(engine.hash(buffer, key, keyLength));
+    long hash = engine.hash(buffer, key, keyLength);
+    ColdItems cold = engine.cold();
+    if (cold == null) {
+      add(hash);
+    } else {
+      cold.peek(hash, buffer, key, keyLength, unused);
+    }
+  }
+
+  /** How many keys are worth being added at a time. */
+  public int keys() {
+    return engine.cold() == null ? KEYS : COLD_KEYS;
   }
 
   /** Touches what was added since. */

@@ -65,7 +65,7 @@ final class Blocks {
     freeCount = new int[topOrder + 1];
   }
 
-  /** It may take so many chunks from now on, which is no fewer than before. */
+  /** It may take so many chunks from now on, which is no fewer than it holds. */
   void growTo(int chunks) {
     mostChunks = chunks;
   }

@@ -16,6 +16,9 @@ public final class DigestingEngine extends ForwardingEngine {
   private final ValueRef item = new ValueRef();
   private long digest;
 
+  /** Whether the snapshot that is loaded has told the digest of all its items. */
+  private boolean hasSummary;
+
   /** Stands before an engine that is empty. */
   public DigestingEngine(Engine engine) {
     super(engine);
@@ -74,14 +77,32 @@ public final class DigestingEngine extends ForwardingEngine {
   @Override
   public PutStatus load(ByteBuffer buffer, int offset, int length) {
     PutStatus status = engine.load(buffer, offset, length);
-    digest += status == PutStatus.OK ? Items.digest(buffer, offset) : 0;
+    if (RunsSummary.is(buffer, offset)) {
+      digest = RunsSummary.digest(buffer, offset);
+      hasSummary = true;
+    }
+    digest += status == PutStatus.OK && !hasSummary ? Items.digest(buffer, offset) : 0;
     return status;
+  }
+
+  /** Nobody reads the tables at a load, so their snapshot has to keep the digest. */
+  @Override
+  public void beginSweep(ItemSink sink) {
+    long swept = digest;
+    engine.beginSweep(
+        (buffer, offset, length) -> {
+          if (RunsSummary.is(buffer, offset)) {
+            RunsSummary.setDigest(buffer, offset, swept);
+          }
+          sink.item(buffer, offset, length);
+        });
   }
 
   /** The digest is right again when all keys are gone. */
   @Override
   public boolean clear() {
     digest = 0;
+    hasSummary = false;
     return engine.clear();
   }
 

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.LongMap;
+import java.util.function.Function;
 
 /** The engines of one kernel, each behind a {@link DigestingEngine}. */
 public final class DigestingEngines implements EngineFactory {
@@ -18,8 +19,21 @@ public final class DigestingEngines implements EngineFactory {
 
   @Override
   public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
-    DigestingEngine engine =
-        new DigestingEngine(factory.create(group, slabs, maxValueBytes, hashSeed));
+    return digesting(group, factory.create(group, slabs, maxValueBytes, hashSeed));
+  }
+
+  @Override
+  public Engine create(
+      long group,
+      Slabs slabs,
+      int maxValueBytes,
+      long hashSeed,
+      Function<MemoryEngine, Engine> tiers) {
+    return digesting(group, factory.create(group, slabs, maxValueBytes, hashSeed, tiers));
+  }
+
+  private Engine digesting(long group, Engine contents) {
+    DigestingEngine engine = new DigestingEngine(contents);
     engines.put(group, engine);
     return engine;
   }

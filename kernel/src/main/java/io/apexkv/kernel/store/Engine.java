@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
@@ -45,6 +46,14 @@ public interface Engine {
    *     call itself
    */
   long prefetch(ByteBuffer key, int keyOffset, int keyLength);
+
+  /**
+   * The keys that have left memory; null if none has. While there are such, {@link #prefetch} pins
+   * its key, and {@link #firstFrom} and its like see only the keys in memory.
+   */
+  default @Nullable ColdItems cold() {
+    return null;
+  }
 
   /** The hash of a key, which the operations on it want. */
   long hash(ByteBuffer key, int keyOffset, int keyLength);

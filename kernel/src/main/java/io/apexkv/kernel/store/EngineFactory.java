@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store;
 
+import java.util.function.Function;
+
 /** Makes a node's engines, one for each group: what a host chooses a kind of storage by. */
 @FunctionalInterface
 public interface EngineFactory {
@@ -14,6 +16,21 @@ public interface EngineFactory {
   Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed);
 
   /**
+   * The same for a group whose keys may leave memory. A factory that ignores {@code tiers} can't
+   * read a directory that has tables.
+   *
+   * @param tiers puts the tables under a memory engine
+   */
+  default Engine create(
+      long group,
+      Slabs slabs,
+      int maxValueBytes,
+      long hashSeed,
+      Function<MemoryEngine, Engine> tiers) {
+    return create(group, slabs, maxValueBytes, hashSeed);
+  }
+
+  /**
    * Lets time pass for all engines: those that wait for something complete it here. The kernel
    * calls it in every flush.
    */
@@ -24,9 +41,24 @@ public interface EngineFactory {
     return Long.MAX_VALUE;
   }
 
-  /** Engines in memory. */
+  /** Engines in memory, over tables where the kernel wants them. */
   EngineFactory MEMORY =
-      (group, slabs, maxValueBytes, hashSeed) -> new MemoryEngine(slabs, maxValueBytes, hashSeed);
+      new EngineFactory() {
+        @Override
+        public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
+          return new MemoryEngine(slabs, maxValueBytes, hashSeed);
+        }
+
+        @Override
+        public Engine create(
+            long group,
+            Slabs slabs,
+            int maxValueBytes,
+            long hashSeed,
+            Function<MemoryEngine, Engine> tiers) {
+          return tiers.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
+        }
+      };
 
   /** The same for a group that is read at any moment, and so must be in memory. */
   default Engine createInMemory(long group, Slabs slabs, int maxValueBytes, long hashSeed) {

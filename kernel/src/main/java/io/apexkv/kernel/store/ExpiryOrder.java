@@ -19,12 +19,22 @@ final class ExpiryOrder {
   private final ItemTreap byLease;
   private long first = Blocks.NONE;
   private long firstMillis = Items.NEVER;
+  private long items;
+  private long itemBytes;
 
   ExpiryOrder(Slabs slabs, long secret) {
     this.slabs = slabs;
     plain = new ItemTreap(slabs, secret, Items::expiresAtMillis, 0);
     renewable = new ItemTreap(slabs, secret, Items::expiresAtMillis, 0);
     byLease = new ItemTreap(slabs, secret, Items::lease, ItemTreap.LINK_BYTES);
+  }
+
+  long items() {
+    return items;
+  }
+
+  long itemBytes() {
+    return itemBytes;
   }
 
   /** The address of the item that expires first, or {@link Blocks#NONE}. */
@@ -74,6 +84,7 @@ final class ExpiryOrder {
   /** Takes up an item that is whole, if it has an expiry time. */
   void add(long address) {
     if (Items.expires(slabs.buffer(address), Blocks.offset(address))) {
+      count(address, 1);
       byTime(address).add(address);
       findFirst();
       if (isLeased(address)) {
@@ -85,6 +96,7 @@ final class ExpiryOrder {
   /** Forgets an item before it changes or is freed, if it has an expiry time. */
   void remove(long address) {
     if (first != Blocks.NONE && Items.expires(slabs.buffer(address), Blocks.offset(address))) {
+      count(address, -1);
       byTime(address).remove(address);
       findFirst();
       if (isLeased(address)) {
@@ -107,6 +119,11 @@ final class ExpiryOrder {
     Bytes.copy(
         buffer, item, slabs.buffer(address), Blocks.offset(address), Items.bytes(buffer, item));
     add(address);
+  }
+
+  private void count(long address, int sign) {
+    items += sign;
+    itemBytes += (long) sign * Items.bytes(slabs.buffer(address), Blocks.offset(address));
   }
 
   private ItemTreap byTime(long address) {

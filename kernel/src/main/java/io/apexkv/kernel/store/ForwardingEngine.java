@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /** An engine that stands before another one: a subclass changes what it is there for. */
@@ -21,6 +22,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public long prefetch(ByteBuffer key, int keyOffset, int keyLength) {
     return engine.prefetch(key, keyOffset, keyLength);
+  }
+
+  @Override
+  public @Nullable ColdItems cold() {
+    return engine.cold();
   }
 
   @Override

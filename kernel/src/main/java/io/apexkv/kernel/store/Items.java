@@ -15,6 +15,9 @@ import java.nio.ByteBuffer;
  * last one that set its value. The expiry time stands last, so that key and value have the same
  * place with and without it. A key that belongs to a lease has the {@link LeaseEnd} of that lease
  * there.
+ *
+ * <p>Flag 4 comes only alone, in a group that has tables. Without a value the item is a
+ * <i>tombstone</i>: its key is deleted. With one it is a <i>row</i>, which is no key at all.
  */
 public final class Items {
 
@@ -42,6 +45,7 @@ public final class Items {
   private static final int KEY_LENGTH_MASK = 0x1FFF;
   private static final int EXPIRES = 0x2000;
   private static final int LEASED = 0x4000;
+  private static final int NO_KEY = 0x8000;
   private static final int VALUE_LENGTH = 2;
   private static final int CREATED = 6;
   private static final int CHANGED = 14;
@@ -72,7 +76,29 @@ public final class Items {
   /** Whether a later version wrote the item. Then not even its length is known. */
   public static boolean hasUnknownFlags(ByteBuffer buffer, int item) {
     int flags = buffer.getChar(item) & ~KEY_LENGTH_MASK;
-    return flags != 0 && flags != EXPIRES && flags != (EXPIRES | LEASED);
+    return flags != 0 && flags != EXPIRES && flags != (EXPIRES | LEASED) && flags != NO_KEY;
+  }
+
+  public static boolean isTombstone(ByteBuffer buffer, int item) {
+    return (buffer.getShort(item) & NO_KEY) != 0 && valueLength(buffer, item) == 0;
+  }
+
+  public static boolean isRow(ByteBuffer buffer, int item) {
+    return (buffer.getShort(item) & NO_KEY) != 0 && valueLength(buffer, item) != 0;
+  }
+
+  /** Writes the tombstone of a key, which may be that of the item in its place. */
+  public static void putTombstone(
+      ByteBuffer buffer, int item, ByteBuffer key, int keyOffset, int keyLength) {
+    begin(buffer, item, key, keyOffset, keyLength, 0);
+    setHistory(buffer, item, 0, 0);
+    buffer.putShort(item, (short) (keyLength | NO_KEY));
+  }
+
+  /** Writes the lengths of a row, and its key, which fills a buffer. */
+  public static void beginRow(ByteBuffer buffer, int item, ByteBuffer key, int valueLength) {
+    begin(buffer, item, key, 0, key.capacity(), valueLength);
+    buffer.putShort(item, (short) (key.capacity() | NO_KEY));
   }
 
   /** The length of the key of the item that begins at an offset. */

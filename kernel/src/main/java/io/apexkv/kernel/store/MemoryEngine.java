@@ -31,6 +31,9 @@ public final class MemoryEngine implements Engine {
   /** Of all items, with the lengths that each begins with. */
   private long storedBytes;
 
+  /** What tombstones leave unused of their slots, about. */
+  private long slackBytes;
+
   /** What {@link #touch} has read: so that the compiler does not leave the reads out. */
   @SuppressWarnings("UnusedVariable")
   private long touched;
@@ -406,6 +409,7 @@ public final class MemoryEngine implements Engine {
     if (isEmpty) {
       table.freeLastPage();
       keyPages.free();
+      forgetSlack();
     }
     return isEmpty;
   }
@@ -418,6 +422,60 @@ public final class MemoryEngine implements Engine {
   @Override
   public long bytes() {
     return storedBytes - size * Items.bytes(0, 0);
+  }
+
+  // As the memtable over tables.
+
+  /** Turns a key's item into a tombstone. Needs no room, and moves no item. */
+  public void bury(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
+    long location = locate(keyHash, key, keyOffset, keyLength);
+    sweep.beforeChange(location);
+    long address = addressAt(location);
+    int freedBytes = itemBytes(address) - Items.bytes(keyLength, 0);
+    expiring.remove(address);
+    Items.putTombstone(slabs.buffer(address), Blocks.offset(address), key, keyOffset, keyLength);
+    storedBytes -= freedBytes;
+    slackBytes += freedBytes;
+  }
+
+  /** Marks an item until its next change. {@link #step} can go on afterwards. */
+  public void mark(ValueRef item) {
+    long location = locate(item);
+    table.setAddressAt(location, table.addressAt(location) | Sweep.MARK);
+  }
+
+  /** Removes an item if it still has its mark. */
+  public void removeIfMarked(ValueRef item) {
+    long location = locate(item);
+    if ((table.addressAt(location) & Sweep.MARK) != 0) {
+      sweep.beforeChange(location);
+      remove(location);
+    }
+  }
+
+  /** How many items have no expiry time. */
+  public long lastingItems() {
+    return size - expiring.items();
+  }
+
+  /** Their bytes. */
+  public long lastingBytes() {
+    return storedBytes - expiring.itemBytes();
+  }
+
+  /** The memory that tombstones hold beyond their bytes, since {@link #forgetSlack}. */
+  public long slackBytes() {
+    return slackBytes;
+  }
+
+  /** The tombstones will leave, or have left. */
+  public void forgetSlack() {
+    slackBytes = 0;
+  }
+
+  private long locate(ValueRef item) {
+    long keyHash = hash(item.buffer(), item.keyOffset(), item.keyLength());
+    return locate(keyHash, item.buffer(), item.keyOffset(), item.keyLength());
   }
 
   private void checkLengths(int keyLength, int valueLength) {

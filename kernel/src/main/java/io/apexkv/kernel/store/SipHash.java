@@ -19,7 +19,7 @@ import java.nio.ByteOrder;
  *
  * <p>Words are read in little-endian order, as in the published test vectors.
  */
-final class SipHash implements KeyHash {
+public final class SipHash implements KeyHash {
 
   private static final VarHandle LITTLE_ENDIAN_LONG =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -43,7 +43,7 @@ final class SipHash implements KeyHash {
   }
 
   /** The hash with a key that is drawn from a secret. */
-  static SipHash of(long secret) {
+  public static SipHash of(long secret) {
     return new SipHash(Streams.draw(secret, 0, 0, 0, 0), Streams.draw(secret, 0, 1, 0, 0));
   }
 

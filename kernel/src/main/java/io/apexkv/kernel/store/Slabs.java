@@ -3,6 +3,7 @@ package io.apexkv.kernel.store;
 import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Check;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -33,6 +34,10 @@ public final class Slabs {
   private static final int NO_CLASS = -1;
 
   private long reservedBytes;
+  private final Memory memory;
+  private int mostChunks;
+  private int lentChunks;
+  private MemoryRelief relief = MemoryRelief.NONE;
   private final Blocks blocks;
   private final SizeClasses classes;
   private final int chunkBytes;
@@ -86,6 +91,8 @@ public final class Slabs {
    */
   public Slabs(Memory memory, int mostChunks, long reservedBytes) {
     this.reservedBytes = reservedBytes;
+    this.memory = memory;
+    this.mostChunks = mostChunks;
     blocks = new Blocks(memory, mostChunks);
     chunkBytes = memory.chunkBytes();
     classes = new SizeClasses(chunkBytes, blocks.topOrder());
@@ -98,8 +105,31 @@ public final class Slabs {
 
   /** Raises its share, and what {@link #promise} leaves free. */
   public void growTo(int mostChunks, long reservedBytes) {
-    blocks.growTo(mostChunks);
+    this.mostChunks = mostChunks;
+    blocks.growTo(mostChunks - lentChunks);
     reserve(reservedBytes);
+  }
+
+  /** Gives away a chunk of its share that it has not taken, until {@link #takeBack}; or null. */
+  public @Nullable ByteBuffer lendChunk() {
+    ByteBuffer chunk = blocks.untakenChunks() > 0 ? memory.take() : null;
+    lentChunks += chunk == null ? 0 : 1;
+    blocks.growTo(mostChunks - lentChunks);
+    return chunk;
+  }
+
+  public void takeBack(ByteBuffer chunk) {
+    memory.give(chunk);
+    blocks.growTo(mostChunks - --lentChunks);
+  }
+
+  /** Who frees memory that is lacking. */
+  public MemoryRelief relief() {
+    return relief;
+  }
+
+  public void getReliefFrom(MemoryRelief newRelief) {
+    relief = newRelief;
   }
 
   /** Sets what {@link #promise} leaves free, in bytes. */
@@ -202,7 +232,17 @@ public final class Slabs {
    * whoever does has not heard of all that is stored here.
    */
   public boolean isShort() {
-    return freeBlockBytes() - comingBytes < reservedBytes / 2;
+    return missingBytes() > 0;
+  }
+
+  /** What would have to be freed to end that. */
+  public long missingBytes() {
+    return reservedBytes / 2 - freeBlockBytes() + comingBytes;
+  }
+
+  /** What {@link #promise} leaves free for entries that nobody here has promised. */
+  public long expectedBytes() {
+    return expectedBytes;
   }
 
   /** Bytes of free blocks that are not promised, less the reserve; negative if that is in use. */

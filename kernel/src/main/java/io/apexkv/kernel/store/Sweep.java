@@ -19,6 +19,9 @@ import java.nio.ByteBuffer;
  */
 final class Sweep {
 
+  /** The next bit of an entry: a spill has copied its item, which has not changed since. */
+  static final long MARK = 2;
+
   private static final long EPOCH = 1;
   private static final long ADDRESS = -8;
   private static final ItemSink NOBODY = (buffer, offset, length) -> {};
@@ -66,12 +69,14 @@ final class Sweep {
     sink = NOBODY;
   }
 
-  /** Gives the item at a location if that is still to be done; to be called before it changes. */
+  /** To be called before an item changes: gives it if that is still to be done, and unmarks it. */
   void beforeChange(long location) {
     long entry = table.addressAt(location);
     if (isOld(entry)) {
-      table.setAddressAt(location, entry ^ EPOCH);
+      table.setAddressAt(location, (entry ^ EPOCH) & ~MARK);
       give(entry);
+    } else if ((entry & MARK) != 0) {
+      table.setAddressAt(location, entry & ~MARK);
     }
   }
 

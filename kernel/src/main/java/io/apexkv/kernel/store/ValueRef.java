@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 
 /**
@@ -72,8 +74,28 @@ public final class ValueRef {
   }
 
   /** Where in the buffer the item begins that the value is in. */
-  int item() {
+  public int item() {
     return item;
+  }
+
+  /** How many bytes long that item is. */
+  public int itemBytes() {
+    return Items.bytes(buffer, item);
+  }
+
+  /** Whether it only says that its key is deleted. Engines give no such item. */
+  public boolean isTombstone() {
+    return Items.isTombstone(buffer, item);
+  }
+
+  /** See {@link HiddenKeys}. */
+  public boolean isHidden() {
+    return HiddenKeys.isHidden(buffer, keyOffset(), keyLength());
+  }
+
+  /** Orders its key and another one, as {@link Bytes#compare} does. */
+  public int compareKey(ByteBuffer other, int offset, int length) {
+    return Bytes.compare(buffer, keyOffset(), keyLength(), other, offset, length);
   }
 
   /** Points where another one points. */

@@ -3,7 +3,6 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
-import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.peer.Outbox;
@@ -11,15 +10,15 @@ import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
-import io.apexkv.kernel.store.wal.Sectors;
-import io.apexkv.kernel.wire.Fetch;
-import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.store.table.Runs;
+import io.apexkv.kernel.store.table.TableRows;
 import io.apexkv.kernel.wire.Piece;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
- * Gets the snapshot of another server, piece by piece and in order, into this node's next file of
- * the group.
+ * Gets the snapshot of another server into this node's next file of the group, and then the tables
+ * that it names. Its header comes last.
  *
  * <p>Leaders repeat their offers, so a fetch may end at any time without a result. It goes on where
  * it was when its source is back, or was slow; whether that still leads does not matter. After a
@@ -27,48 +26,24 @@ import java.nio.ByteBuffer;
  * process: without a header a file counts for nothing.
  */
 final class SnapshotFetch {
-
-  /** Pieces that are asked for and have not come. */
-  private static final int PIECES = 2;
-
-  private static final int MOST_PIECE_BYTES = 256 << 10;
-
-  /** After so many election timeouts without a piece another source may take over. */
-  private static final int PATIENCE = 4;
-
-  private final int node;
-  private final long electionTimeoutNanos;
-  private final int pieceBytes;
+  private final Download.Link link;
   private final SnapshotFiles files;
   private final SnapshotWriter writer;
-  private final Outbox outbox;
   private final TransferOwner owner;
   private final Pace pace;
-  private final TraceQueue traces;
-  private final Crc crc = new Crc();
 
   /** The snapshot that is fetched; null if none is. */
   private @Nullable SnapshotHeader header;
 
-  private int source;
+  /** Of the last snapshot that was begun. */
+  private @Nullable Download download;
 
-  /** What it is stamped with there, and here. */
-  private long sourceSequence;
+  private TableRows rows = new TableRows(0, 0);
+  private @Nullable TableFetch tables;
 
+  /** What the snapshot is stamped with here. */
   private long sequence;
 
-  /** Payload that has come, and payload that was asked for. */
-  private long receivedBytes;
-
-  private long askedBytes;
-
-  /** When the last piece came; at first, when it began. */
-  private long heardNanos;
-
-  /** How long it waits for a piece. This grows, or repeated pieces would fill a slow link. */
-  private long waitNanos;
-
-  private long askAgainAtNanos = TimerQueue.NONE;
   private boolean isMakingFile;
   private boolean isEnding;
 
@@ -84,17 +59,10 @@ final class SnapshotFetch {
       Outbox outbox,
       TraceQueue traces,
       TransferOwner owner) {
-    node = config.node();
-    electionTimeoutNanos = config.timing().electionTimeoutNanos();
-    int appendBytes = Math.max(Sectors.BLOCK_BYTES, config.limits().appendBytes());
-    int sentBytes = Math.min(MOST_PIECE_BYTES, appendBytes);
-    int writtenBytes = writer.capacityBytes() / PIECES;
-    pieceBytes = Sectors.payloadCapacity(Math.min(sentBytes, writtenBytes));
+    link = new Download.Link(config, outbox, traces);
     this.files = files;
     this.writer = writer;
     this.pace = pace;
-    this.outbox = outbox;
-    this.traces = traces;
     this.owner = owner;
   }
 
@@ -104,8 +72,8 @@ final class SnapshotFetch {
     // The source's other groups wait for their turn, however slow it is.
     boolean isUnderWay =
         header != null
-            && peer == source
-            && (offeredSequence == sourceSequence || group != header.group());
+            && peer == source()
+            && (offeredSequence == download().origin().sequence() || group != header.group());
     if (isUnderWay || isBusy(nowNanos)) {
       return;
     }
@@ -115,14 +83,10 @@ final class SnapshotFetch {
       return;
     }
     header = offered.fetched();
-    source = peer;
-    sourceSequence = offeredSequence;
-    receivedBytes = 0;
-    askedBytes = 0;
-    waitNanos = electionTimeoutNanos / 2;
-    heardNanos = nowNanos;
-    askAgainAtNanos = nowNanos + waitNanos;
-    crc.begin();
+    Download.Origin origin =
+        new Download.Origin(peer, group, offeredSequence, offered.payloadBytes());
+    download = new Download(link, origin, writer, nowNanos);
+    rows = new TableRows(group, offered.sessionBytes());
     if (files.fits(group, offered.payloadBytes())) {
       writer.begin(files.next(group), sequence);
     } else {
@@ -131,14 +95,25 @@ final class SnapshotFetch {
     }
   }
 
+  private Download download() {
+    return Objects.requireNonNull(download);
+  }
+
+  private int source() {
+    return download().origin().server();
+  }
+
   boolean isWriting() {
-    return writer.isWriting();
+    return writer.isWriting() || (tables != null && tables.isWriting());
   }
 
   /** Whether it goes on with what it has, or can't begin yet. */
   boolean isBusy(long nowNanos) {
-    boolean isSilent = nowNanos - heardNanos >= PATIENCE * electionTimeoutNanos;
-    return writer.isWriting() || isMakingFile || isEnding || (header != null && !isSilent);
+    return isWriting() || isMakingFile || isEnding || (header != null && !isSilent(nowNanos));
+  }
+
+  private boolean isSilent(long nowNanos) {
+    return tables == null ? download().isSilent(nowNanos) : tables.isSilent(nowNanos);
   }
 
   private void made(boolean exists) {
@@ -159,33 +134,34 @@ final class SnapshotFetch {
 
   /** A write that is under way could land on the next snapshot in the same file. */
   private void releaseIfIdle() {
-    if (owesRelease && !writer.isWriting()) {
+    if (owesRelease && !isWriting()) {
       owesRelease = false;
+      if (tables != null) {
+        tables.leave();
+        tables = null;
+      }
       owner.release();
     }
   }
 
+  private void abandon(long group) {
+    link.traces().add(Trace.FETCH_ABANDONED, group, source(), download().receivedBytes());
+    drop();
+  }
+
   /** A piece came, or word that there are no more; the body is valid. */
   void onPiece(long nowNanos, int peer, ByteBuffer buffer, int body, int bodyBytes) {
-    boolean isOfThisSnapshot =
-        header != null
-            && !isMakingFile
-            && !isEnding
-            && peer == source
-            && Piece.group(buffer, body) == header.group()
-            && Piece.sequence(buffer, body) == sourceSequence;
     int bytes = bodyBytes - Piece.FIXED_BYTES;
-    if (isOfThisSnapshot && bytes == 0) {
-      traces.add(Trace.FETCH_ABANDONED, Piece.group(buffer, body), source, receivedBytes);
-      drop();
-    } else if (isOfThisSnapshot
-        && Piece.offset(buffer, body) == receivedBytes
-        && bytes <= askedBytes - receivedBytes) {
-      crc.add(buffer, body + Piece.FIXED_BYTES, bytes);
-      writer.add(buffer, body + Piece.FIXED_BYTES, bytes);
-      receivedBytes += bytes;
-      heardNanos = nowNanos;
-      askAgainAtNanos = nowNanos + waitNanos;
+    if (header == null || isMakingFile || isEnding) {
+      return;
+    }
+    if (tables != null) {
+      tables.onPiece(nowNanos, peer, buffer, body, bytes);
+    } else if (download().isOf(peer, buffer, body) && bytes == 0) {
+      abandon(header.group());
+    } else if (download().isOf(peer, buffer, body)
+        && download().take(nowNanos, buffer, body, bytes)) {
+      rows.add(buffer, body + Piece.FIXED_BYTES, bytes);
     }
   }
 
@@ -197,89 +173,67 @@ final class SnapshotFetch {
       return;
     }
     if (isMakingFile) {
-      remind(nowNanos, fetched);
+      download().remind(nowNanos);
       return;
     }
     if (!isEnding && !owner.lacks(fetched.group(), fetched.index(), fetched.term())) {
       drop(); // some leader had the entries after all
       return;
     }
-    if (!isBusy(nowNanos) && receivedBytes < fetched.payloadBytes() && owner.isLogFull()) {
+    boolean lacksPieces = download().leftBytes() > 0 || tables != null;
+    if (!isBusy(nowNanos) && lacksPieces && owner.isLogFull()) {
       // Without room in the log this node can't vote, so no other leader might ever come.
-      traces.add(Trace.FETCH_ABANDONED, fetched.group(), source, receivedBytes);
-      drop();
+      abandon(fetched.group());
       return;
     }
-    if (!isEnding && receivedBytes == fetched.payloadBytes()) {
-      if (crc.value() != fetched.crc()) {
-        drop();
-        return;
-      }
-      isEnding = true;
-      writer.end(fetched, this::arrived);
+    if (!isEnding && download().leftBytes() == 0 && !goOnBehindPayload(nowNanos, fetched)) {
+      return;
     }
-    if (writer.canWrite() && pace.allows(fetched.payloadBytes() - receivedBytes)) {
+    if (writer.canWrite() && pace.allows(download().leftBytes())) {
       pace.used(writer.write());
     }
     if (isEnding) {
-      remind(nowNanos, fetched);
-    } else {
-      ask(nowNanos, fetched);
+      download().remind(nowNanos);
+    } else if (tables == null) {
+      download().ask(nowNanos);
     }
   }
 
-  /**
-   * To make or to sync a large file takes seconds. The source keeps its snapshot, and the log
-   * behind it, only while it is asked: so this asks for the last block, which it does not use.
-   */
-  private void remind(long nowNanos, SnapshotHeader fetched) {
-    if (nowNanos >= askAgainAtNanos) {
-      askAgainAtNanos = nowNanos + electionTimeoutNanos;
-      if (fetched.payloadBytes() > 0) {
-        int blockBytes = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
-        send(fetched, (fetched.payloadBytes() - 1) / blockBytes * blockBytes, blockBytes);
+  /** Gets the tables, and then ends the snapshot; false if the fetch is dropped. */
+  private boolean goOnBehindPayload(long nowNanos, SnapshotHeader fetched) {
+    if (download().crc() != fetched.crc()) {
+      drop();
+      return false;
+    }
+    if (tables == null && rows.areWhole()) {
+      tables = new TableFetch(link, owner.tables(), pace, source(), fetched.group(), rows.runs());
+    }
+    switch (tables == null ? TableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
+      case FETCHING -> {}
+      case FAILED -> abandon(fetched.group());
+      case WHOLE -> {
+        isEnding = true;
+        writer.end(fetched, this::arrived);
       }
     }
-  }
-
-  private void ask(long nowNanos, SnapshotHeader fetched) {
-    if (nowNanos >= askAgainAtNanos) {
-      if (receivedBytes > 0) {
-        traces.add(Trace.FETCH_RESUMED, fetched.group(), source, receivedBytes);
-      }
-      askedBytes = receivedBytes;
-      waitNanos = Math.min(2 * waitNanos, PATIENCE * electionTimeoutNanos / 2);
-      askAgainAtNanos = nowNanos + waitNanos;
-    }
-    long untilBytes = Math.min(fetched.payloadBytes(), receivedBytes + PIECES * (long) pieceBytes);
-    while (askedBytes < untilBytes) {
-      int bytes = (int) Math.min(pieceBytes, fetched.payloadBytes() - askedBytes);
-      boolean hasRoom = askedBytes + bytes - receivedBytes <= writer.roomBytes();
-      if (!hasRoom || !send(fetched, askedBytes, bytes)) {
-        return;
-      }
-      askedBytes += bytes;
-    }
-  }
-
-  private boolean send(SnapshotHeader fetched, long offset, int bytes) {
-    int body = outbox.begin(source, PeerFrame.FETCH, 0, node, source, 0, Fetch.BYTES);
-    if (body >= 0) {
-      Fetch.put(outbox.buffer(), body, fetched.group(), sourceSequence, offset, bytes);
-      outbox.end(Fetch.BYTES);
-    }
-    return body >= 0;
+    return header != null;
   }
 
   private void arrived(SnapshotHeader whole) {
+    Runs runs = tables == null ? Runs.none() : tables.runs();
     isEnding = false;
     header = null;
-    traces.add(Trace.SNAPSHOT_FETCHED, whole.group(), whole.index(), source);
+    tables = null;
+    link.traces().add(Trace.SNAPSHOT_FETCHED, whole.group(), whole.index(), source());
+    owner.tablesArrived(whole.group(), runs);
     owner.arrived(whole, sequence);
   }
 
   /** When {@link #flush} has something to do though nothing happens until then. */
   long nextDeadlineNanos() {
-    return header == null ? TimerQueue.NONE : askAgainAtNanos;
+    if (header == null) {
+      return TimerQueue.NONE;
+    }
+    return tables == null || isEnding ? download().nextDeadlineNanos() : tables.nextDeadlineNanos();
   }
 }

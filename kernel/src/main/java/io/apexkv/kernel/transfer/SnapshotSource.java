@@ -9,6 +9,7 @@ import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.store.table.SortedTable;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.Fetch;
@@ -19,7 +20,8 @@ import java.util.ArrayDeque;
 
 /**
  * Gives pieces of this node's newest snapshots to other servers and to clients, one after the
- * other, whether it leads or not. A snapshot that is no longer the newest is gone.
+ * other, whether it leads or not. A snapshot that is no longer the newest is gone, but its tables
+ * stay while they are asked for.
  */
 final class SnapshotSource {
 
@@ -111,7 +113,9 @@ final class SnapshotSource {
               !outbox.isUp(peer) || send(peer, group, sequence, offset) || nowNanos >= untilNanos;
       Request request = new Request(group, sequence, offset, Fetch.bytes(frame, body), receiver);
       waiting.add(request);
-      if (leftBytes(request) > 0) {
+      if (SortedTable.isSequence(sequence)) {
+        owner.tables().servesPeer(peer, group, sequence, offset);
+      } else if (leftBytes(request) > 0) {
         owner.servesPeer(group, leftBytes(request) <= request.bytes());
       }
       if (leftBytes(request) > request.bytes()) {
@@ -123,7 +127,9 @@ final class SnapshotSource {
   /** A client asks for a piece; the body is valid. Returns false if too many wait. */
   boolean onClientFetch(ByteBuffer frame, int body, PieceReceiver receiver) {
     Request request = Request.of(frame, body, receiver);
-    if (leftBytes(request) > 0) {
+    if (SortedTable.isSequence(request.sequence())) {
+      owner.tables().servesClient(request.group(), request.sequence());
+    } else if (leftBytes(request) > 0) {
       owner.servesClient(request.group());
     }
     return waitingClients.size() < MOST_CLIENTS_WAITING && waitingClients.add(request);
@@ -149,8 +155,17 @@ final class SnapshotSource {
 
   /** Payload from the piece that is asked for to the end; 0 if the snapshot is gone. */
   private long leftBytes(Request request) {
+    SortedTable table = table(request);
     SnapshotHeader header = newest(request);
-    return header == null ? 0 : Math.max(0, header.payloadBytes() - request.offset());
+    long bytes = table != null ? table.payloadBytes() : header != null ? header.payloadBytes() : 0;
+    return Math.max(0, bytes - request.offset());
+  }
+
+  /** The table that is asked for; null if it is gone, or if a snapshot is asked for. */
+  private @Nullable SortedTable table(Request request) {
+    return SortedTable.isSequence(request.sequence())
+        ? owner.tables().serve(request.group(), request.sequence())
+        : null;
   }
 
   private void read(Request request) {
@@ -162,7 +177,8 @@ final class SnapshotSource {
     int readBytes = Math.min(MOST_READ_BYTES, buffer.capacity());
     int mostBytes = Math.min(request.bytes(), Sectors.payloadCapacity(readBytes));
     int bytes = (int) Math.min(leftBytes, mostBytes);
-    FileId file = files.newestFile(request.group());
+    SortedTable table = table(request);
+    FileId file = table == null ? files.newestFile(request.group()) : table.file();
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
 
@@ -179,7 +195,8 @@ final class SnapshotSource {
   private void wasRead(
       Request request, FileId file, long fileOffset, int bytes, DiskStatus status) {
     isReading = false;
-    if (newest(request) == null) {
+    SortedTable table = table(request);
+    if (table == null && newest(request) == null) {
       return; // a newer one counts, and this one may be written over
     }
     boolean isWhole = status == DiskStatus.OK;
@@ -190,6 +207,8 @@ final class SnapshotSource {
     }
     if (isWhole) {
       foundBytes = bytes;
+    } else if (table != null) {
+      owner.tables().suspect(table, request.offset(), bytes);
     } else {
       files.damaged(file, fileOffset);
     }

@@ -1,6 +1,8 @@
 package io.apexkv.kernel.transfer;
 
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.table.Runs;
+import io.apexkv.kernel.store.table.TableExchange;
 
 /** What the node around transfers knows and does. */
 public interface TransferOwner {
@@ -45,6 +47,14 @@ public interface TransferOwner {
 
   /** The fetch has ended without a result. */
   void release();
+
+  /** This node's tables; asked for only if a snapshot names any, or somebody fetches one. */
+  default TableExchange tables() {
+    throw new UnsupportedOperationException("this node has no tables");
+  }
+
+  /** The snapshot that arrives next names these tables, which are whole and durable. */
+  default void tablesArrived(long group, Runs runs) {}
 
   /** The snapshot is whole and durable. */
   void arrived(SnapshotHeader header, long sequence);

@@ -7,6 +7,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.kit.HeapMemory;
@@ -268,6 +269,15 @@ final class MiniCluster {
     for (MiniServer server : servers) {
       await(() -> server.kernel.map().level() == level, "the level rises");
     }
+  }
+
+  /** Restarts all servers at level 2, with a rule for when keys leave their memory. */
+  void spill(Spilling spilling) {
+    for (MiniServer server : servers) {
+      server.config = server.config.with(spilling);
+    }
+    raiseLevel(2);
+    electAll();
   }
 
   void carry(int sender, int receiver, ByteBuffer frame) {

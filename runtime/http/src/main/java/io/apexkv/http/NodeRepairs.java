@@ -45,6 +45,10 @@ final class NodeRepairs {
             .put("scrubReadBytes", scrubs.readBytes())
             .put("scrubTotalBytes", scrubs.totalBytes())
             .put("scrubAgeMillis", scrubs.ageMillis() == Scrubs.NEVER ? null : scrubs.ageMillis())
+            .put("tables", report.tables().tables())
+            .put("tableBytes", report.tables().bytes())
+            .put("tableRuns", report.tables().mostRuns())
+            .put("cacheBytes", report.tables().cacheBytes())
             .putPOJO("laggingPeers", report.laggingPeers());
     ArrayNode damages = json.putArray("damages");
     for (OpenDamage damage : report.damages()) {

@@ -67,7 +67,11 @@ final class NodeScrape {
         .ifPresent(state -> scrape.metrics.addAll(new KeyspaceScrape(state).metrics()));
     description
         .flatMap(told -> NodeRepairs.own(node).map(report -> new RepairScrape(report, told)))
-        .ifPresent(repairs -> scrape.metrics.addAll(repairs.metrics()));
+        .ifPresent(
+            repairs -> {
+              scrape.metrics.addAll(repairs.metrics());
+              scrape.metrics.addAll(new TableScrape(repairs.report().tables()).metrics());
+            });
     return new MetricSnapshots(scrape.metrics);
   }
 

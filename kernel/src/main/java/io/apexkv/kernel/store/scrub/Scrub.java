@@ -10,6 +10,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.store.scrub.ScrubbedFiles.Finding;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
+import io.apexkv.kernel.store.table.Tiers;
 import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.ParkedHeader;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -65,13 +66,15 @@ public final class Scrub {
   private long readBytes;
   private long totalBytes;
 
-  public Scrub(Config config, Disk disk, Wal wal, SnapshotFiles snapshots, Repairs repairs) {
+  public Scrub(
+      Config config, Disk disk, Wal wal, SnapshotFiles snapshots, Tiers tiers, Repairs repairs) {
     this.disk = disk;
     this.wal = wal;
     this.repairs = repairs;
     sectors = Sectors.ofLog(config.cluster(), config.node());
     pace = new ScrubPace(config.timing());
-    owners = List.of(new ScrubbedLog(wal), new ScrubbedSnapshots(snapshots));
+    owners =
+        List.of(new ScrubbedLog(wal), new ScrubbedSnapshots(snapshots), new ScrubbedTables(tiers));
   }
 
   public void recovered(long nowNanos, int node) {
@@ -180,9 +183,10 @@ public final class Scrub {
     return target.owner().bytes(target.file());
   }
 
-  /** A file that was cut short before the boot may end within a block. */
+  /** Skips what is not read. A file that was cut short before the boot may end within a block. */
   private long leftBytes(Target target) {
-    return (bytes(target) & -Sectors.BLOCK_BYTES) - offset;
+    offset = Math.max(offset, target.owner().from(target.file()));
+    return (target.owner().to(target.file()) & -Sectors.BLOCK_BYTES) - offset;
   }
 
   private void nextFile() {

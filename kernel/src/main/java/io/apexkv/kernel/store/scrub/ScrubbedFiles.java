@@ -17,6 +17,16 @@ interface ScrubbedFiles {
   /** The size that a file must have now; 0 if it is gone, or needs no scrub. */
   long bytes(FileId file);
 
+  /** Where the part of a file begins that is read. */
+  default long from(FileId file) {
+    return 0;
+  }
+
+  /** Where it ends. */
+  default long to(FileId file) {
+    return bytes(file);
+  }
+
   /** A read of a file begins. */
   default void asking(FileId file) {}
 

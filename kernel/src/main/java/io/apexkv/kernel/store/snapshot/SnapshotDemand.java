@@ -38,6 +38,12 @@ final class SnapshotDemand {
   /** By group: an applied entry that a repair wants to be in a snapshot. */
   private final LongLongMap wantedIndexes = new LongLongMap(0);
 
+  /** The groups that shall be saved even without a new entry, because their tables have changed. */
+  private final LongLongMap wantedAgain = new LongLongMap(0);
+
+  /** Those of them whose newest snapshot is not worth keeping for anybody. */
+  private final LongLongMap outdated = new LongLongMap(0);
+
   /** How long disk and budget let the log become; 0 if it takes no more writes as it is. */
   private long mostLogBytes;
 
@@ -79,8 +85,24 @@ final class SnapshotDemand {
     wantedIndexes.put(group, Math.max(wantedIndexes.get(group), index));
   }
 
+  void wantAgain(long group) {
+    wantedAgain.put(group, 1);
+  }
+
+  /** A peer without room for a large snapshot asks for it for ever, though a new one would fit. */
+  void outdate(long group) {
+    outdated.put(group, 1);
+  }
+
+  /** A snapshot of a group begins. */
+  void begins(long group) {
+    outdated.remove(group);
+    wantedAgain.remove(group);
+  }
+
   /** The snapshots of a group count no more. */
   void forget(long group) {
+    begins(group);
     wantedIndexes.remove(group);
     nextAtBytes = 0;
   }
@@ -105,7 +127,10 @@ final class SnapshotDemand {
       mostLogBytes = newMostBytes;
       nextAtBytes = 0;
     }
-    if (wal.writtenBytes() < nextAtBytes && !files.isAnySpoiled() && wantedIndexes.isEmpty()) {
+    if (wal.writtenBytes() < nextAtBytes
+        && !files.isAnySpoiled()
+        && wantedIndexes.isEmpty()
+        && wantedAgain.isEmpty()) {
       return null;
     }
     long mostKeptBytes = Math.min(wal.mostKeptBytes(), mostLogBytes);
@@ -132,9 +157,14 @@ final class SnapshotDemand {
         furthestOfNew = Math.max(furthestOfNew, neededBytes);
       }
       boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
-      boolean isFree = !isKept && group.group() != reservedGroup;
+      boolean isFree =
+          (!isKept || outdated.containsKey(group.group())) && group.group() != reservedGroup;
       boolean isDamaged = files.isDamaged(group.group()) && group.group() != reservedGroup;
-      if (isDamaged || (isFree && wantedIndexes.containsKey(group.group()))) {
+      boolean isWanted =
+          wantedIndexes.containsKey(group.group())
+              || (wantedAgain.containsKey(group.group())
+                  && group.appliedIndex() >= Math.max(1, savedIndex));
+      if (isDamaged || (isFree && isWanted)) {
         urgent = group;
       }
       if (isFree && neededBytes > furthest && group.appliedIndex() > savedIndex) {

@@ -75,6 +75,28 @@ public record SnapshotHeader(
     return with(newCrc, isFetched, configuration);
   }
 
+  /**
+   * The same state in other items.
+   *
+   * @param digestChange the sum of their {@link Items#digest}s, less that of the present ones
+   */
+  public SnapshotHeader withItems(long count, long bytes, long digestChange, int newCrc) {
+    return new SnapshotHeader(
+        group,
+        index,
+        term,
+        logTimeMillis,
+        digest + digest(digestChange, 0),
+        count,
+        bytes,
+        sessions,
+        sessionBytes,
+        newCrc,
+        isFetched,
+        configuration,
+        versionOffset);
+  }
+
   /** The same snapshot on a server that did not make it. */
   public SnapshotHeader fetched() {
     return with(crc, true, configuration);

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.session.SavedSession;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.PutStatus;
 
@@ -23,9 +24,14 @@ final class SnapshotLoad {
   private final GroupState state;
   private final SnapshotHeader header;
   private final SnapshotReader reader;
+  private final TableKeeper tables;
   private long sessionBytesLeft;
   private long itemBytesLeft;
   private long digest;
+  private long items;
+
+  /** Whether the next session or item waits for memory that is being freed. */
+  private boolean awaitsMemory;
 
   /** Whether nothing is left of the state before. */
   private boolean isEmpty;
@@ -36,13 +42,17 @@ final class SnapshotLoad {
   /** Whether all was read, and is not what the header says. */
   private boolean isWrong;
 
+  /** What is wrong with the tables that it names; empty if nothing is. */
+  private String problem = "";
+
   /**
    * Begins.
    *
    * @param state what it is now is removed
    * @param reader has begun with the snapshot of this header
    */
-  SnapshotLoad(GroupState state, SnapshotHeader header, SnapshotReader reader) {
+  SnapshotLoad(GroupState state, SnapshotHeader header, SnapshotReader reader, TableKeeper tables) {
+    this.tables = tables;
     this.state = state;
     this.header = header;
     this.reader = reader;
@@ -64,10 +74,15 @@ final class SnapshotLoad {
     if (!isEmpty) {
       return Progress.LOADING;
     }
-    isGivenUp |= reader.isDamaged();
-    for (int left = STEP_BYTES; left > 0 && !isGivenUp && hasNext(); ) {
+    ColdItems cold = state.engine().cold();
+    problem = cold == null || !problem.isEmpty() ? problem : cold.problem();
+    isWrong |= !problem.isEmpty();
+    isGivenUp |= reader.isDamaged() || isWrong;
+    awaitsMemory = false;
+    for (int left = STEP_BYTES; left > 0 && !isGivenUp && !awaitsMemory && hasNext(); ) {
       int bytes = sessionBytesLeft > 0 ? loadSession() : loadItem();
-      isGivenUp = bytes == 0;
+      awaitsMemory = bytes == 0 && tables.freesMemory();
+      isGivenUp = bytes == 0 && !awaitsMemory;
       reader.take(bytes);
       left -= bytes;
     }
@@ -92,6 +107,9 @@ final class SnapshotLoad {
 
   /** What is damaged, for a person. */
   String damage() {
+    if (!problem.isEmpty()) {
+      return problem;
+    }
     return reader.isDamaged()
         ? reader.damage()
         : "the snapshot of group "
@@ -108,7 +126,7 @@ final class SnapshotLoad {
 
   /** Whether {@link #load} goes on though nothing happens until then. */
   boolean hasMore() {
-    return !isEmpty || isGivenUp || hasNext();
+    return !isEmpty || isGivenUp || (hasNext() && !awaitsMemory);
   }
 
   private boolean hasNext() {
@@ -134,13 +152,17 @@ final class SnapshotLoad {
     }
     digest += Items.digest(reader.buffer(), item);
     itemBytesLeft -= bytes;
+    items++;
     return bytes;
   }
 
   private boolean isWhole() {
-    return reader.crc() == header.crc()
+    ColdItems cold = state.engine().cold();
+    problem = cold == null ? "" : cold.problem();
+    return problem.isEmpty()
+        && reader.crc() == header.crc()
         && SnapshotHeader.digest(digest, state.sessions().digest()) == header.digest()
-        && state.engine().size() == header.items()
+        && items == header.items()
         && state.sessions().size() == header.sessions();
   }
 }

@@ -2,6 +2,7 @@ package io.apexkv.kernel.store.snapshot;
 
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.session.SessionSweep;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.wire.Configuration;
@@ -60,7 +61,7 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
                 state.appliedTerm(),
                 state.sessions().logTimeMillis(),
                 state.sessions().digest(),
-                state.engine().size(),
+                items(state),
                 itemBytes(state),
                 state.sessions().size(),
                 0,
@@ -71,9 +72,17 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
             .with(state.appliedConfiguration());
   }
 
-  /** Bytes of a group's items. */
+  private static long items(GroupState state) {
+    ColdItems cold = state.engine().cold();
+    return cold == null ? state.engine().size() : cold.savedItems();
+  }
+
+  /** Bytes of the items that a group's snapshot would have. */
   static long itemBytes(GroupState state) {
-    return state.engine().bytes() + state.engine().size() * Items.HEADER_BYTES;
+    ColdItems cold = state.engine().cold();
+    return cold != null
+        ? cold.savedBytes()
+        : state.engine().bytes() + state.engine().size() * Items.HEADER_BYTES;
   }
 
   long group() {
@@ -106,7 +115,12 @@ final class SnapshotSave implements ItemSink, SessionSweep.Output {
 
   /** Whether an entry may be applied: there is room for the longest item, which it may change. */
   boolean mayChange() {
-    return isSwept || (hasSessions && writer.roomBytes() >= longestItemBytes);
+    return isSwept || (hasSessions && writer.roomBytes() >= longestItemBytes && !owesRows());
+  }
+
+  private boolean owesRows() {
+    ColdItems cold = state.engine().cold();
+    return cold != null && cold.owesRows();
   }
 
   /** Whether {@link #walk} goes on though nothing happens until then. */

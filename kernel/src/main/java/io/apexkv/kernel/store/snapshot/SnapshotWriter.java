@@ -10,6 +10,7 @@ import io.apexkv.kernel.store.wal.Disk;
 import io.apexkv.kernel.store.wal.Halt;
 import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 
 /**
  * Writes the payload of a snapshot into a file, and at the end the header that makes it count.
@@ -68,6 +69,11 @@ public final class SnapshotWriter {
 
   private @Nullable Ended whenDurable;
 
+  /** Takes the place of both for a table. */
+  private @Nullable IntConsumer whenSynced;
+
+  private boolean lacksRoom;
+
   /**
    * A writer that is idle.
    *
@@ -95,7 +101,7 @@ public final class SnapshotWriter {
   }
 
   /** Bytes of a file that holds so much payload. */
-  static long fileBytes(long payloadBytes) {
+  public static long fileBytes(long payloadBytes) {
     long sectorCount = Math.ceilDiv(payloadBytes, Sectors.PAYLOAD_BYTES);
     long blocks = Math.ceilDiv(sectorCount * Sectors.SECTOR_BYTES, (long) Sectors.BLOCK_BYTES);
     return PAYLOAD_AT + blocks * Sectors.BLOCK_BYTES;
@@ -116,6 +122,7 @@ public final class SnapshotWriter {
     writtenSlices = 0;
     restBytes = 0;
     crc.begin();
+    lacksRoom = false;
   }
 
   /** Bytes that wait for the disk. */
@@ -158,6 +165,25 @@ public final class SnapshotWriter {
   public void end(SnapshotHeader newHeader, Ended then) {
     header = newHeader;
     whenDurable = then;
+    endPayload();
+  }
+
+  /**
+   * Ends the payload of a table, whose first block stays unused.
+   *
+   * @param then gets the checksum when all is durable
+   */
+  public void endWithoutHeader(IntConsumer then) {
+    whenSynced = then;
+    endPayload();
+  }
+
+  /** Whether the disk was full for a table, so that it was given up. */
+  public boolean lacksRoom() {
+    return lacksRoom;
+  }
+
+  private void endPayload() {
     restBytes = filledBytes;
     if (restBytes > 0) {
       Sectors.pad(chunk(slice), offset(slice), Sectors.sectoredBytes(restBytes), restBytes);
@@ -169,6 +195,7 @@ public final class SnapshotWriter {
   /** Writes nothing more: nobody needs the snapshot. */
   public void giveUp() {
     header = null;
+    whenSynced = null;
     slice = writtenSlices;
   }
 
@@ -179,7 +206,7 @@ public final class SnapshotWriter {
 
   /** Whether {@link #write} has something to do: it does one thing at a time. */
   public boolean canWrite() {
-    return !isWriting && (writtenSlices < slice || header != null);
+    return !isWriting && (writtenSlices < slice || header != null || whenSynced != null);
   }
 
   /** Does the next thing on the disk; returns the bytes that it writes. */
@@ -211,7 +238,11 @@ public final class SnapshotWriter {
   }
 
   private void sliceWritten(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (succeeded(status, "writing")) {
+    if (status == DiskStatus.NO_SPACE && file.kind() == FileId.Kind.TABLE) {
+      isWriting = false;
+      lacksRoom = true;
+      giveUp();
+    } else if (succeeded(status, "writing")) {
       isWriting = false;
       writtenSlices++;
     }
@@ -222,7 +253,12 @@ public final class SnapshotWriter {
       return;
     }
     if (header == null) {
-      isWriting = false; // it was given up
+      isWriting = false;
+      IntConsumer then = whenSynced; // null if it was given up
+      whenSynced = null;
+      if (then != null) {
+        then.accept(crc.value());
+      }
     } else {
       ByteBuffer block = chunks[0];
       Sectors.pad(block, 0, Sectors.BLOCK_BYTES, 0);
@@ -251,7 +287,9 @@ public final class SnapshotWriter {
       halt.halt(
           HaltReason.DISK_FAILURE,
           what
-              + " snapshot file "
+              + " "
+              + file.kind().label()
+              + " file "
               + Long.toHexString(file.id())
               + " failed with "
               + status

@@ -66,6 +66,7 @@ public final class Snapshots {
   /** Those whose state is still to be loaded, in the order in which that is tried. */
   private final ArrayDeque<GroupState> unloaded = new ArrayDeque<>();
 
+  private TableKeeper tables = TableKeeper.NONE;
   private long nextSequence;
 
   private @Nullable SnapshotSave save;
@@ -155,6 +156,11 @@ public final class Snapshots {
     return files;
   }
 
+  /** From now on the tables that snapshots name are kept there. */
+  public void keepTablesIn(TableKeeper keeper) {
+    tables = keeper;
+  }
+
   /** What they need of the disk. */
   public SnapshotSpace space() {
     return space;
@@ -219,6 +225,7 @@ public final class Snapshots {
       files.deleteOne(group);
       return false;
     }
+    tables.discarded(group);
     return true;
   }
 
@@ -250,6 +257,8 @@ public final class Snapshots {
         } else {
           unloaded.add(group);
         }
+      } else if (!files.isLost(group.group())) {
+        tables.loaded(group.group());
       }
     }
     hasMore = !unloaded.isEmpty();
@@ -381,6 +390,7 @@ public final class Snapshots {
     }
     stopLoading(group);
     files.lose(group, firstIndex, reservedGroup == group || isSaving());
+    tables.lost(group);
     demand.forget(group);
     wal.uncovered(group, firstIndex - 1);
     for (GroupState state : groups) {
@@ -397,6 +407,22 @@ public final class Snapshots {
       demand.want(group, index);
       hasMore = true;
     }
+  }
+
+  /** A group is saved next, even without a new entry. */
+  public void wantAgain(long group) {
+    if (!files.isLost(group)) {
+      demand.wantAgain(group);
+      hasMore = true;
+    }
+  }
+
+  /** The same, though somebody fetches its newest snapshot: the next one is far smaller. */
+  public void wantSmaller(long group) {
+    if (!files.isLost(group)) {
+      demand.outdate(group);
+    }
+    wantAgain(group);
   }
 
   private boolean beginDeleting() {
@@ -437,7 +463,7 @@ public final class Snapshots {
           return;
         }
         reader.begin(files.newestFile(group), files.newestSequence(group), header.payloadBytes());
-        load = new SnapshotLoad(state, header, reader);
+        load = new SnapshotLoad(state, header, reader, tables);
         return;
       }
     }
@@ -475,6 +501,7 @@ public final class Snapshots {
   private void loaded(GroupState state, long index) {
     unloaded.remove(state);
     files.loaded(state.group());
+    tables.loaded(state.group());
     state.loaded(index);
     wal.covered(state.group(), index);
     hasMore = true;
@@ -556,6 +583,7 @@ public final class Snapshots {
       return;
     }
     savedOnRequest = due == null ? group : NONE;
+    demand.begins(group);
     long sequence = nextSequence++;
     FileId file = files.next(group);
     writer.begin(file, sequence);
@@ -576,6 +604,7 @@ public final class Snapshots {
 
   private void saved(SnapshotHeader header, long sequence) {
     files.written(header, sequence);
+    tables.saved(header.group());
     traces.add(Trace.SNAPSHOT_WRITTEN, header.group(), header.index(), header.payloadBytes());
     wal.covered(header.group(), header.index());
     save = null;

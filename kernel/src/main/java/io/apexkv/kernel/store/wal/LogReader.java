@@ -21,7 +21,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class LogReader implements ParkedReader.Owner {
 
-  /** A usual read; a longer batch is read whole. Holds two marks' worth of log. */
+  /** The least read; a longer batch is read whole. Holds two marks' worth of log. */
   private static final int WINDOW_BYTES = 4 * LogIndex.MARK_SPACING_BYTES;
 
   /** In place of a position: the entry is in a parked file. */
@@ -183,7 +183,9 @@ final class LogReader implements ParkedReader.Owner {
       return;
     }
     file = segments.file(LogIndex.segmentOf(markPosition));
-    readWindow(LogIndex.offsetOf(markPosition), WINDOW_BYTES);
+    readWindow(
+        LogIndex.offsetOf(markPosition),
+        Math.max(WINDOW_BYTES, request.maxBytes & -Sectors.BLOCK_BYTES));
   }
 
   /** The batch from which to look for an entry, {@link LogHoles#OPEN} or {@link #PARKED}. */

@@ -35,7 +35,7 @@ class SnapshotReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0x4000, 0x8000, 0xA000})
+  @ValueSource(ints = {0x4000, 0xA000, 0xC000, 0xE000})
   void unknownFlagsAreRefused(int flags) {
     assertFalse(read(flags, 100).hasItem());
     assertEquals(List.of(HaltReason.WRONG_IDENTITY), halts);

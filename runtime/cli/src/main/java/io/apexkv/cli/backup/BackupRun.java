@@ -6,6 +6,8 @@ import io.apexkv.cli.text.Amounts;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -19,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /**
  * Copies a snapshot of each group into a backup. First the leaders confirm with a majority how far
@@ -38,6 +41,10 @@ final class BackupRun {
   private int groups;
   private Instant began = Instant.EPOCH;
   private long copiedBytes;
+
+  // Of the group at hand.
+  private long fetchedBytes;
+  private LongSupplier totalBytes = () -> 0;
 
   BackupRun(BackupSources sources, BackupWriter writer, ProgressLine progress) {
     this.sources = sources;
@@ -86,8 +93,9 @@ final class BackupRun {
   private long copy(int group, long index) throws SourceFailed, IOException {
     for (int attempt = 0; attempt < 2; attempt++) {
       OfferedSnapshot offered = awaitSnapshot(group, index);
-      if (fetch(group, offered)) {
-        return offered.header().payloadBytes();
+      SnapshotHeader written = fetch(group, offered);
+      if (written != null) {
+        return written.payloadBytes();
       }
     }
     throw new SourceFailed(
@@ -97,8 +105,7 @@ final class BackupRun {
 
   private OfferedSnapshot awaitSnapshot(int group, long index) throws SourceFailed {
     for (long beganNanos = System.nanoTime(); !sources.isOverdue(beganNanos); ) {
-      ByteBuffer offer =
-          sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);
+      ByteBuffer offer = askToSave(group, index);
       if (offer != null) {
         SnapshotHeader header =
             offer.limit() < SnapshotOffer.SNAPSHOT_BYTES
@@ -115,30 +122,48 @@ final class BackupRun {
     throw new SourceFailed("it did not save the group in time; raise --timeout");
   }
 
-  /** Returns false if the node has the snapshot no more. */
-  private boolean fetch(int group, OfferedSnapshot offered) throws SourceFailed, IOException {
-    long bytes = offered.header().payloadBytes();
-    writer.beginGroup();
-    for (long done = 0; done < bytes; ) {
-      ByteBuffer piece =
-          sources.ask(
-              ClientCommand.FETCH_SNAPSHOT,
-              ClientAnswer.PIECE,
-              group,
-              offered.number(),
-              done,
-              PIECE_BYTES);
-      if (piece == null || !piece.hasRemaining()) {
-        return false;
+  /** The nodes of a release refuse the third field, so it goes only to those that want it. */
+  private @Nullable ByteBuffer askToSave(int group, long index) throws SourceFailed {
+    try {
+      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);
+    } catch (SourceFailed failed) {
+      if (!BackupRequests.NEEDS_TABLES.equals(failed.getMessage())) {
+        throw failed;
       }
-      done += piece.remaining();
-      writer.add(piece);
-      show(group, Amounts.percent(done, bytes), Amounts.bytes(copiedBytes + done));
+      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, 1);
     }
-    if (!writer.endGroup(offered.header(), Duration.between(began, offered.offered()))) {
-      throw new SourceFailed("its snapshot arrived with a wrong checksum");
+  }
+
+  /** Returns what the backup has of the group; null if the node has the snapshot no more. */
+  private @Nullable SnapshotHeader fetch(int group, OfferedSnapshot offered)
+      throws SourceFailed, IOException {
+    fetchedBytes = 0;
+    try (GroupCopy copy =
+        new GroupCopy(
+            offered.header(), writer, (sequence, offset) -> piece(group, sequence, offset))) {
+      totalBytes = copy::totalBytes;
+      SnapshotHeader written = copy.copy(offered.number());
+      if (written != null
+          && !writer.endGroup(written, Duration.between(began, offered.offered()))) {
+        throw new SourceFailed("its snapshot arrived with a wrong checksum");
+      }
+      return written;
     }
-    return true;
+  }
+
+  private @Nullable ByteBuffer piece(int group, long sequence, long offset) throws SourceFailed {
+    ByteBuffer piece =
+        sources.ask(
+            ClientCommand.FETCH_SNAPSHOT, ClientAnswer.PIECE, group, sequence, offset, PIECE_BYTES);
+    if (piece == null || !piece.hasRemaining()) {
+      return null;
+    }
+    fetchedBytes += piece.remaining();
+    show(
+        group,
+        Amounts.percent(fetchedBytes, totalBytes.getAsLong()),
+        Amounts.bytes(copiedBytes + fetchedBytes));
+    return piece;
   }
 
   private void show(int group, int percent, String text) {

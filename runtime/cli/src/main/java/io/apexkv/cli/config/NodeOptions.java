@@ -6,6 +6,7 @@ import io.apexkv.http.HttpSettings;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Memory;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.node.NodeSettings;
@@ -47,6 +48,27 @@ public final class NodeOptions {
           "Memory of a node for data and the newest log entries, like 512m. Default:"
               + " ${DEFAULT-VALUE}, or less if the machine or container is small.")
   private long memoryBytes;
+
+  @Option(
+      names = "--memory-only",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Refuses new values when --memory is full. Without it, keys go to the disk then. Default:"
+              + " false.")
+  private boolean isMemoryOnly;
+
+  @Option(
+      names = "--spill-at",
+      paramLabel = "SIZE",
+      defaultValue = "0",
+      converter = ByteSize.class,
+      description =
+          "For tests: moves keys to the disk as soon as they take so much memory. Default: 0, only"
+              + " when memory is short.")
+  private long spillAtBytes;
 
   @Option(
       names = "--log-budget",
@@ -240,6 +262,10 @@ public final class NodeOptions {
               .withScrubs(TimeUnit.DAYS.toNanos(1));
       return settings
           .withLimits(limits, timing, memoryBytes)
+          .withSpilling(
+              new Spilling(
+                  isMemoryOnly ? Spilling.Mode.MEMORY_ONLY : Spilling.Mode.ALWAYS,
+                  spillAtBytes == 0 ? Long.MAX_VALUE : spillAtBytes))
           .withDurability(durability())
           .withRedisAtomicity(redis.atomicity())
           .withCompatibility(compatibility.chosen());

@@ -21,8 +21,15 @@ public final class NodeVariables {
   private NodeVariables() {}
 
   /** Whether a variable is meant for a node. */
-  public static boolean isOne(String variable) {
+  private static boolean isOne(String variable) {
     return variable.startsWith(PREFIX);
+  }
+
+  /** Whether it also counts for the nodes of a local cluster. Else only their saved options do. */
+  public static boolean reachesLocalNodes(String variable) {
+    return !isOne(variable)
+        || variable.equals(PREFIX + "MEMORY_ONLY")
+        || variable.equals(PREFIX + "SPILL_AT");
   }
 
   /**

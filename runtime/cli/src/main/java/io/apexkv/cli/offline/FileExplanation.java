@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 record FileExplanation(boolean isIntact, Facts facts) {
 
   /** Of a file that is intact if it has none of these damages. It lists them. */
-  private static FileExplanation withDamages(List<DamagedRange> damages, Facts facts) {
+  static FileExplanation withDamages(List<DamagedRange> damages, Facts facts) {
     List<Facts> rows =
         damages.stream()
             .map(
@@ -77,6 +77,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
               "this file is ballast: it keeps room for the next snapshots, and holds nothing.",
               "Name a superblock, a log file or a snapshot.");
       case WAL -> LogFileExplanation.of(files, newest, file, rows);
+      case TABLE -> TableExplanation.of(files, newest, file, rows);
       case PARKED -> parked(ParkedCheck.of(newest, files, file));
       case SNAPSHOT -> {
         FileId other = new FileId(FileId.Kind.SNAPSHOT, file.id() ^ 1);
@@ -182,13 +183,19 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("index", header.index())
             .add("term", header.term())
             .add("logTime", Instant.ofEpochMilli(header.logTimeMillis()))
-            .add("keys", header.items())
+            .add("keys", scan.keys())
             .add("keyBytes", header.itemBytes())
             .add("sessions", header.sessions())
             .add("sessionBytes", header.sessionBytes())
             .add("digest", Long.toHexString(header.digest()))
             .add("fetched", header.isFetched())
             .add("whole", problem == null);
+    if (!scan.runs().isEmpty()) {
+      facts
+          .add("runs", scan.runs().list().size())
+          .add("tables", scan.runs().tables().size())
+          .add("tableBytes", scan.runs().fileBytes());
+    }
     if (isLocal) {
       facts.add("holds", "copies and hints of quorum keyspaces");
     }
@@ -243,9 +250,12 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("key", item.key());
   }
 
-  private static Facts item(ByteBuffer buffer, int item) {
+  static Facts item(ByteBuffer buffer, int item) {
     byte[] key = new byte[Items.keyLength(buffer, item)];
     buffer.get(item + Items.HEADER_BYTES, key);
+    if (Items.isTombstone(buffer, item)) {
+      return new Facts().add("tombstone", true).add("key", key);
+    }
     long expires = Items.expiresAtMillis(buffer, item);
     return new Facts()
         .add("version", Items.changed(buffer, item))

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inspect",
     description = {
-      "Explains a backup, or a file of a stopped node: superblock, log or snapshot.",
+      "Explains a backup, or a file of a stopped node: superblock, log, snapshot, table.",
       "It writes nothing. A node's file must be in its data directory, because the superblock there"
           + " tells whose file it is. docs/reference/disk-format.md describes all fields."
     },
@@ -49,7 +49,8 @@ public final class InspectCommand extends ApexCommand {
 
   @Option(
       names = "--all",
-      description = "Also lists every batch of a log file, or every key of a snapshot or backup.")
+      description =
+          "Also lists every batch of a log file, or every key of a snapshot, table or backup.")
   private boolean all;
 
   @Option(

@@ -150,10 +150,11 @@ public final class VerifyCommand extends ApexCommand {
     long keys =
         check.snapshots().stream()
             .filter(snapshot -> snapshot.group() != ClusterMap.GROUP)
-            .mapToLong(SnapshotHeader::items)
+            .mapToLong(snapshot -> check.keys(snapshot.group()))
             .sum();
     String snapshots =
         keys == 0 ? "" : String.format(Locale.ROOT, ", its snapshots %,d keys", keys);
+    snapshots += check.tables() == 0 ? "" : " with " + Amounts.count(check.tables(), "table");
     return screen.paint(Style.GOOD, "Intact: ")
         + node.toLowerCase(Locale.ROOT)
         + " would start. Its log has "
@@ -181,7 +182,8 @@ public final class VerifyCommand extends ApexCommand {
           .add("groups", superblock.groups())
           .add("batches", check.batches())
           .add("entries", check.entries())
-          .add("snapshots", check.snapshots().stream().map(VerifyCommand::facts).toList())
+          .add("snapshots", check.snapshots().stream().map(one -> facts(one, check)).toList())
+          .add("tables", check.tables())
           .add("lostGroups", check.lostGroups().groups());
     }
     List<Facts> damages = new ArrayList<>();
@@ -196,11 +198,11 @@ public final class VerifyCommand extends ApexCommand {
     return refusal == null ? facts : facts.add("refusal", refusal);
   }
 
-  private static Facts facts(SnapshotHeader snapshot) {
+  private static Facts facts(SnapshotHeader snapshot, DirectoryCheck check) {
     return new Facts()
         .add("group", snapshot.group())
         .add("index", snapshot.index())
-        .add("keys", snapshot.items());
+        .add("keys", check.keys(snapshot.group()));
   }
 
   private static Facts facts(DamagedRange damage) {

@@ -88,7 +88,7 @@ public final class NodeStarter {
     }
     LastWords.Mark began = LastWords.Mark.of(files, node);
     ProcessBuilder builder = new ProcessBuilder(command(node));
-    builder.environment().keySet().removeIf(NodeVariables::isOne); // only saved options count
+    builder.environment().keySet().removeIf(name -> !NodeVariables.reachesLocalNodes(name));
     builder
         .environment()
         .merge(

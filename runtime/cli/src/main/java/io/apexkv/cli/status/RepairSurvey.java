@@ -12,6 +12,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.RepairReport;
 import io.apexkv.kernel.RepairReport.OpenDamage;
 import io.apexkv.kernel.RepairReport.Scrubs;
+import io.apexkv.kernel.TableReport;
 import io.apexkv.server.disk.FileNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,11 +199,14 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         : Amounts.numbered("group", groups);
   }
 
-  /** What the nodes have repaired and scrubbed, without full stops; nothing if none has. */
+  /** What the nodes have in tables, have repaired, and have scrubbed; without full stops. */
   public List<String> history(String noun) {
     List<String> lines = new ArrayList<>();
     reports.forEach(
         (node, report) -> {
+          if (report.tables().tables() > 0) {
+            lines.add(noun + " " + node + " has " + inTables(report.tables()));
+          }
           if (report.repaired() > 0) {
             lines.add(
                 "%s %d has repaired %s since its start; if that goes on, replace its disk"
@@ -220,6 +224,15 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
               .collect(Collectors.joining("; ", "last scrub: ", "")));
     }
     return lines;
+  }
+
+  private static String inTables(TableReport tables) {
+    return "%s in %s, up to %s, and a cache of %s"
+        .formatted(
+            Amounts.bytes(tables.bytes()),
+            Amounts.count(tables.tables(), "table"),
+            Amounts.count(tables.mostRuns(), "run"),
+            Amounts.bytes(tables.cacheBytes()));
   }
 
   private static boolean hasScrub(Scrubs scrubs) {
@@ -244,6 +257,12 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
     }
     Scrubs scrubs = report.scrubs();
     facts
+        .add("tables", report.tables().tables())
+        .add("tableBytes", report.tables().bytes())
+        .add("tableRuns", report.tables().mostRuns())
+        .add("spilledBytes", report.tables().spilledBytes())
+        .add("mergedBytes", report.tables().mergedBytes())
+        .add("cacheBytes", report.tables().cacheBytes())
         .add("damagesFound", report.found())
         .add("damagesRepaired", report.repaired())
         .add("damages", report.damages().stream().map(RepairSurvey::facts).toList())

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.cli.process.Signal;
 import io.apexkv.client.ApexClient;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -142,13 +141,5 @@ class BackupEndToEndTest extends LocalClusterFixture {
 
   private static void refused(int exitCode, String words, ApexRun run) {
     assertTrue(run.ended(exitCode).err().replaceAll("\\s+", " ").contains(words), run::toString);
-  }
-
-  private LocalCluster cluster(String name) throws IOException {
-    return LocalCluster.read(files(name));
-  }
-
-  private ApexClient connect(String name) throws IOException {
-    return ApexClient.connect(String.join(",", cluster(name).addresses()));
   }
 }

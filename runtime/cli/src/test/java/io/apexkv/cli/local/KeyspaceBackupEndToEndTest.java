@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.cli.ApexRun;
-import io.apexkv.cli.process.LocalCluster;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.QuorumKeyspace;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -95,12 +93,5 @@ class KeyspaceBackupEndToEndTest extends LocalClusterFixture {
 
   private String file(String name) {
     return directory.resolve(name + ".backup").toString();
-  }
-
-  private ApexClient connect(String name) throws IOException {
-    LocalCluster cluster = LocalCluster.read(files(name));
-    return ApexClient.builder(String.join(",", cluster.addresses()))
-        .timeout(Duration.ofSeconds(60))
-        .build();
   }
 }

@@ -2,7 +2,11 @@ package io.apexkv.cli.local;
 
 import io.apexkv.cli.ApexRun;
 import io.apexkv.cli.process.ClusterFiles;
+import io.apexkv.cli.process.LocalCluster;
+import io.apexkv.client.ApexClient;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +42,16 @@ abstract class LocalClusterFixture {
   final ApexRun on(String name, String... arguments) {
     used.add(name);
     return ApexRun.on(files(name).root(), arguments);
+  }
+
+  final LocalCluster cluster(String name) throws IOException {
+    return LocalCluster.read(files(name));
+  }
+
+  final ApexClient connect(String name) throws IOException {
+    return ApexClient.builder(String.join(",", cluster(name).addresses()))
+        .timeout(Duration.ofSeconds(60))
+        .build();
   }
 
   /** Starts three nodes that take little memory and disk. */

@@ -1,5 +1,5 @@
 // Damage, repairs and scrubs on the card of a node. A node of an earlier release tells nothing of them.
-import { count, duration, element } from "./text.js";
+import { bytes, count, duration, element } from "./text.js";
 
 const MOST_GROUPS = 6;
 
@@ -29,7 +29,7 @@ export function troubles(state, node) {
   ].filter(Boolean);
 }
 
-/** The last scrub of a node, and how much it has repaired: one paragraph, or none. */
+/** The last scrub of a node, how much it has repaired, and its tables: a paragraph each, or none. */
 export function upkeep(state, node) {
   const repairs = repairsOf(state, node);
   if (!repairs) return [];
@@ -40,5 +40,7 @@ export function upkeep(state, node) {
     repairs.scrubbing && `scrub at ${percent}%`,
     repairs.repaired > 0 && `${count(repairs.repaired, "damage")} repaired`,
   ];
-  return [element("p", "", element("small", "", parts.filter(Boolean).join(" · ")))];
+  const tables = repairs.tables > 0 &&
+    `${bytes(repairs.tableBytes)} in ${count(repairs.tables, "table")} · ${count(repairs.tableRuns, "run")} · cache ${bytes(repairs.cacheBytes)}`;
+  return [tables, parts.filter(Boolean).join(" · ")].filter(Boolean).map((text) => element("p", "", element("small", "", text)));
 }

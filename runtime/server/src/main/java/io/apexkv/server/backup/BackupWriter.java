@@ -36,6 +36,11 @@ public final class BackupWriter implements Closeable {
     channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
   }
 
+  /** Where the backup will be. */
+  public Path directory() {
+    return directory;
+  }
+
   /** Writes the beginning of the file. */
   public void begin(BackupHeader header) throws IOException {
     writeHeader(header.encode(), 0);

@@ -17,7 +17,8 @@ import java.nio.file.StandardOpenOption;
  *
  * <p>The file is really filled, not only reserved. A later write to a block that was written before
  * needs no change of the file system's metadata. A write to a block that was only reserved does,
- * and costs as much as growing the file.
+ * and costs as much as growing the file. Only a file that is {@link FileContent#UNWRITTEN} gets
+ * nothing but its last block.
  */
 final class Creation implements SlicedWork {
 
@@ -66,6 +67,7 @@ final class Creation implements SlicedWork {
     this.content = content;
     this.opener = opener;
     this.counters = counters;
+    filledBytes = content.equals(FileContent.UNWRITTEN) ? sizeBytes - Memory.ALIGNMENT_BYTES : 0;
     this.channel =
         opener.open(path, mode.options(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
   }

@@ -42,6 +42,9 @@ final class DataFiles implements Closeable {
   /** The same if only one file is ever used: its two channels, and a directory. */
   static final int DESCRIPTORS_FOR_ONE = 3;
 
+  /** The same for tables, whose writes need one channel a file. */
+  static final int DESCRIPTORS_FOR_TABLES = MOST_OPEN + 2;
+
   private final Path directory;
   private final DiskMode mode;
   private final DiskMode.Opener opener;

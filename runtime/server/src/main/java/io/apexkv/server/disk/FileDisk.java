@@ -16,10 +16,11 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
- * The disk of a real node, its operations performed by three {@link DiskThread}s: one for
- * snapshots, one for the superblock's second file, and one for the log and all else. So the log
- * never waits for the sync or the deletion of a large file, a snapshot does not get just one slice
- * between two large batches, and a vote goes to both files of the superblock at once.
+ * The disk of a real node, its operations performed by four {@link DiskThread}s: one for snapshots,
+ * one for tables, one for the superblock's second file, and one for the log and all else. So the
+ * log never waits for the sync or the deletion of a large file, a snapshot does not get just one
+ * slice between two large batches, and a vote goes to both files of the superblock at once. {@link
+ * TableReads} has further threads.
  *
  * <p>Even a single small write goes to a thread. On two cores and a virtual disk, a durable write
  * of 4 KiB took 117 us with the thread (median; 151 us in the 99th percentile), and 108 us (139 us)
@@ -31,15 +32,18 @@ public final class FileDisk implements AsyncDisk {
   /** Operations under way at a time; more wait here, in order, for one to end. */
   private static final int OPERATIONS = 256;
 
-  /** The most files that it has open at a time. */
-  public static final int DESCRIPTORS = 2 * DataFiles.DESCRIPTORS + DataFiles.DESCRIPTORS_FOR_ONE;
+  /** The most files that it has open at a time, besides the tables that it reads. */
+  public static final int DESCRIPTORS =
+      2 * DataFiles.DESCRIPTORS + DataFiles.DESCRIPTORS_FOR_ONE + DataFiles.DESCRIPTORS_FOR_TABLES;
 
   /** How long a stop waits for everything that was asked. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final DiskThread log;
   private final DiskThread snapshots;
+  private final DiskThread tables;
   private final DiskThread secondSuperblock;
+  private final TableReads tableReads;
   private final Duration patience;
   private final ArrayDeque<DiskOperation> free = new ArrayDeque<>();
 
@@ -56,11 +60,12 @@ public final class FileDisk implements AsyncDisk {
    */
   public FileDisk(
       Path directory, DiskMode mode, DiskCounters counters, String threadName, Runnable wakeLoop) {
-    this(directory, mode, 0, counters, threadName, wakeLoop, () -> {});
+    this(directory, mode, 0, 1, counters, threadName, wakeLoop, () -> {});
   }
 
   /**
    * @param segmentBytes up to this size, writes may extend a file of the log that was cut short
+   * @param openTables how many tables stay open for reading
    * @param wakeLoop called, on the disk's thread, when there are completions
    * @param makeRoom called, on the disk's thread, when the process can open no more files: others
    *     have to close some, or the disk stands still
@@ -69,12 +74,15 @@ public final class FileDisk implements AsyncDisk {
       Path directory,
       DiskMode mode,
       long segmentBytes,
+      int openTables,
       DiskCounters counters,
       String threadName,
       Runnable wakeLoop,
       Runnable makeRoom) {
     this(
         performers(directory, mode, segmentBytes, counters, makeRoom),
+        new OpenTables(
+            directory, mode, new PatientOpener(DiskMode.Opener.SYSTEM, makeRoom), openTables),
         threadName,
         PATIENCE,
         wakeLoop);
@@ -94,11 +102,17 @@ public final class FileDisk implements AsyncDisk {
    * @param patience how long {@link #close} waits
    */
   FileDisk(
-      Supplier<Performer> performers, String threadName, Duration patience, Runnable wakeLoop) {
+      Supplier<Performer> performers,
+      OpenTables openTables,
+      String threadName,
+      Duration patience,
+      Runnable wakeLoop) {
 
     this.patience = patience;
     log = new DiskThread(threadName, OPERATIONS, performers.get(), wakeLoop);
     snapshots = new DiskThread(threadName + "-snapshots", OPERATIONS, performers.get(), wakeLoop);
+    tables = new DiskThread(threadName + "-tables", OPERATIONS, performers.get(), wakeLoop);
+    tableReads = new TableReads(openTables, threadName + "-read", OPERATIONS, wakeLoop);
     secondSuperblock =
         new DiskThread(threadName + "-superblock", OPERATIONS, performers.get(), wakeLoop);
   }
@@ -149,11 +163,31 @@ public final class FileDisk implements AsyncDisk {
   public void begin() {
     while (!asked.isEmpty() && atThread < OPERATIONS) {
       DiskOperation operation = asked.removeFirst();
-      DiskThread thread = threadOf(operation.file);
-      thread.ask(operation);
-      thread.wake();
       atThread++;
+      FileId file = operation.file;
+      if (file != null && file.kind() == FileId.Kind.TABLE) {
+        beginOnTable(operation, file);
+      } else {
+        begin(operation, threadOf(file));
+      }
     }
+  }
+
+  private void beginOnTable(DiskOperation operation, FileId file) {
+    if (operation.kind == DiskOperation.Kind.READ) {
+      tableReads.ask(operation);
+      return;
+    }
+    if (operation.kind == DiskOperation.Kind.DELETE
+        || operation.kind == DiskOperation.Kind.CREATE) {
+      tableReads.forget(file);
+    }
+    begin(operation, tables);
+  }
+
+  private static void begin(DiskOperation operation, DiskThread thread) {
+    thread.ask(operation);
+    thread.wake();
   }
 
   private DiskThread threadOf(@Nullable FileId file) {
@@ -166,7 +200,11 @@ public final class FileDisk implements AsyncDisk {
 
   @Override
   public boolean hasCompletions() {
-    return log.hasEnded() || snapshots.hasEnded() || secondSuperblock.hasEnded();
+    return log.hasEnded()
+        || snapshots.hasEnded()
+        || secondSuperblock.hasEnded()
+        || tables.hasEnded()
+        || tableReads.hasEnded();
   }
 
   @Override
@@ -174,6 +212,11 @@ public final class FileDisk implements AsyncDisk {
     complete(log, kernel, nowNanos);
     complete(snapshots, kernel, nowNanos);
     complete(secondSuperblock, kernel, nowNanos);
+    complete(tables, kernel, nowNanos);
+    for (DiskOperation read = tableReads.pollEnded(); read != null; read = tableReads.pollEnded()) {
+      atThread--;
+      tell(read, kernel, nowNanos);
+    }
   }
 
   private void complete(DiskThread thread, Inputs kernel, long nowNanos) {
@@ -190,6 +233,8 @@ public final class FileDisk implements AsyncDisk {
     long beganNanos = System.nanoTime();
     hangs = !log.close(patience);
     hangs |= !snapshots.close(patience.minusNanos(System.nanoTime() - beganNanos));
+    tableReads.close();
+    hangs |= !tables.close(patience.minusNanos(System.nanoTime() - beganNanos));
     hangs |= !secondSuperblock.close(patience.minusNanos(System.nanoTime() - beganNanos));
   }
 

@@ -85,11 +85,15 @@ final class OpenFile implements Closeable {
 
   /** Fills all that remains in {@code bytes}. */
   void read(ByteBuffer bytes, long fileOffset) throws IOException {
+    readFully(plain, bytes, fileOffset);
+  }
+
+  static void readFully(FileChannel channel, ByteBuffer bytes, long fileOffset) throws IOException {
     long at = fileOffset;
     while (bytes.hasRemaining()) {
-      int count = plain.read(bytes, at);
+      int count = channel.read(bytes, at);
       if (count <= 0) {
-        throw new IOException(path + " ends at byte " + at + ", before the range that was asked");
+        throw new IOException("the file ends at byte " + at + ", before the range that was asked");
       }
       at += count;
     }

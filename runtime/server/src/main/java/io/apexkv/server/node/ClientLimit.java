@@ -41,6 +41,11 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
     return new ClientLimit(Long.MAX_VALUE, 0, heapBytes);
   }
 
+  /** How many tables stay open for reading. */
+  int openTables() {
+    return Math.clamp(mostFiles / 16, 1, 4096);
+  }
+
   /** The same, if another part of the process will open so many files. */
   ClientLimit leaving(int files) {
     return new ClientLimit(mostFiles, openFiles + files, heapBytes);
@@ -60,7 +65,7 @@ record ClientLimit(long mostFiles, long openFiles, long heapBytes) {
    * @throws StartRefused if there is room for none
    */
   NetBounds applyTo(NetBounds bounds, int peers) throws StartRefused {
-    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + 2L * peers;
+    long needed = openFiles + SPARE_FILES + FileDisk.DESCRIPTORS + openTables() + 2L * peers;
     needed +=
         Math.clamp((mostFiles - needed) / LATER_PARTS, 0, ClusterMap.MAX_PEERS); // for later ones
     long left = mostFiles - needed;

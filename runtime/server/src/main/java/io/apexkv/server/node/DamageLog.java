@@ -24,6 +24,7 @@ final class DamageLog {
           case PARKED -> "parked entries are damaged";
           case LOCAL_GROUP -> "the copies of the quorum keyspaces are damaged";
           case STATE -> "the keys of a replica differ from those of the majority";
+          case TABLE -> "a table is damaged";
         };
     at(LOG.atWarn(), group, place, offset).log("DAMAGE_FOUND: " + what);
   }
@@ -37,6 +38,7 @@ final class DamageLog {
           case PARKED -> "the damaged parked entries are not needed any more";
           case LOCAL_GROUP -> "the copies of the quorum keyspaces are whole again";
           case STATE -> "the replica has taken the keys of another server";
+          case TABLE -> "the damaged table is replaced";
         };
     in(LOG.atInfo(), group, place).addKeyValue("millis", millis).log("DAMAGE_REPAIRED: " + what);
   }

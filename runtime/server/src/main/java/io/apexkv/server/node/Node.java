@@ -192,6 +192,7 @@ public final class Node {
                 directory.path(),
                 directory.mode(),
                 config.limits().walSegmentBytes(),
+                ClientLimit.ofProcess().openTables(),
                 counters,
                 threadName,
                 transport::wake,
@@ -295,7 +296,8 @@ public final class Node {
               settings.durability(),
               diskMode,
               joined,
-              settings.compatibility());
+              settings.compatibility(),
+              settings.spilling());
       return new Setup(config, memory);
     } catch (IllegalArgumentException | ArithmeticException wrong) {
       throw new StartRefused(

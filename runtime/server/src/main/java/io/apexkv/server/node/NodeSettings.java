@@ -5,6 +5,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.net.ClusterKeys;
@@ -32,6 +33,7 @@ import java.util.function.Consumer;
  * @param compatibility what it does for the programs of earlier releases
  * @param redisAtomicity what its Redis port does with keys of several partitions
  * @param tls whom it lets in, and how
+ * @param spilling when keys leave its memory
  */
 public record NodeSettings(
     int node,
@@ -51,7 +53,8 @@ public record NodeSettings(
     ClusterKeys keys,
     Compatibility compatibility,
     RedisAtomicity redisAtomicity,
-    ServerTls tls) {
+    ServerTls tls,
+    Spilling spilling) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -86,7 +89,8 @@ public record NodeSettings(
         ClusterKeys.NONE,
         Compatibility.DEFAULT,
         RedisAtomicity.WHOLE,
-        ServerTls.NONE);
+        ServerTls.NONE,
+        Spilling.ALWAYS);
   }
 
   /** The same, which must belong to a cluster. */
@@ -138,6 +142,11 @@ public record NodeSettings(
     return but(copy -> copy.tls = other);
   }
 
+  /** The same with another rule for full memory. */
+  public NodeSettings withSpilling(Spilling other) {
+    return but(copy -> copy.spilling = other);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -159,7 +168,8 @@ public record NodeSettings(
         copy.keys,
         copy.compatibility,
         copy.redisAtomicity,
-        copy.tls);
+        copy.tls,
+        copy.spilling);
   }
 
   /** The components that a {@code with} method can change. */
@@ -175,5 +185,6 @@ public record NodeSettings(
     Compatibility compatibility = compatibility();
     RedisAtomicity redisAtomicity = redisAtomicity();
     ServerTls tls = tls();
+    Spilling spilling = spilling();
   }
 }

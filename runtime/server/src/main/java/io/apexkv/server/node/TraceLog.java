@@ -103,6 +103,8 @@ public final class TraceLog implements RuntimeHost.Traces {
       case DAMAGE_FOUND -> DamageLog.found(group, DamagePlace.of(first), second);
       case DAMAGE_REPAIRED -> DamageLog.repaired(group, DamagePlace.of(first), second);
       case REPAIR_STUCK -> DamageLog.stuck(group, DamagePlace.of(first), second);
+      case SPILLED -> say(Level.INFO, event, group, "bytes", first, "runs", second);
+      case MERGED -> say(Level.INFO, event, group, "runs", first, "bytes", second);
       case SCRUBBED -> say(Level.INFO, event, group, "bytes", first, "millis", second);
       case WRITES_WAIT -> say(Level.TRACE, event, group, "connection", first, "bytes", second);
       case ENTRIES_RELOCATED, ENTRIES_PARKED ->

@@ -3,6 +3,7 @@ package io.apexkv.server.offline;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
+import io.apexkv.kernel.store.table.SortedTable;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Life;
@@ -36,6 +37,8 @@ public final class DirectoryCheck {
   /** By group: the highest {@link Life} on the disk. */
   private final Map<Long, Long> lives = new TreeMap<>();
 
+  private final Map<Long, Long> keys = new TreeMap<>();
+  private long tables;
   private final List<SmallFiles.Damaged> smallDamages;
   private final LostGroups lostGroups = new LostGroups();
 
@@ -91,6 +94,16 @@ public final class DirectoryCheck {
   /** The newest snapshot of each group that has one. */
   public List<SnapshotHeader> snapshots() {
     return snapshots;
+  }
+
+  /** The keys of a group as of that snapshot, also those in tables. */
+  public long keys(long group) {
+    return keys.getOrDefault(group, 0L);
+  }
+
+  /** How many tables these snapshots name. */
+  public long tables() {
+    return tables;
   }
 
   /** What it would have to get from other servers, if it starts. */
@@ -212,5 +225,17 @@ public final class DirectoryCheck {
       }
     }
     snapshots.add(Objects.requireNonNull(scan.header(), "only files with a header are read"));
+    keys.put(snapshots.getLast().group(), scan.keys());
+    scan.runs().tables().forEach(table -> checkTable(newest, table));
+  }
+
+  /** The node finds such damage only when it reads there, unless the file is missing or short. */
+  private void checkTable(Superblock newest, SortedTable table) {
+    List<DamagedRange> found = new TableScan(files, newest, table).read((_, _, _) -> {});
+    tables++;
+    damages.addAll(found);
+    if (!found.isEmpty()) {
+      lostGroups.lacksTable(SortedTable.group(table.file()));
+    }
   }
 }

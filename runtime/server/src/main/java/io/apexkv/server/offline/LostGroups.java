@@ -40,6 +40,10 @@ public final class LostGroups {
     unloadable.put(group, new Unloadable(problem, isWhole ? older.header() : null));
   }
 
+  void lacksTable(long group) {
+    lost.add(group);
+  }
+
   /** Judges by a kernel that has just read its log. */
   void judge(Kernel kernel, Superblock superblock) {
     isAlone = superblock.voters().size() == 1;

@@ -7,6 +7,8 @@ import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotReader;
+import io.apexkv.kernel.store.table.Runs;
+import io.apexkv.kernel.store.table.TableRows;
 import io.apexkv.kernel.store.wal.Damage;
 import io.apexkv.kernel.store.wal.DamagedRange;
 import io.apexkv.kernel.store.wal.Disk;
@@ -28,6 +30,7 @@ public final class SnapshotScan {
   private final @Nullable SnapshotHeader header;
   private final long sequence;
   private boolean isOfLaterProgram;
+  private TableRows rows = new TableRows(0, 0);
 
   /**
    * Reads the header.
@@ -70,6 +73,16 @@ public final class SnapshotScan {
     return isOfLaterProgram;
   }
 
+  /** The runs that it names, once it is {@linkplain #read read}. */
+  public Runs runs() {
+    return rows.runs();
+  }
+
+  /** The keys of its group then, also those in tables. */
+  public long keys() {
+    return rows.areWhole() ? rows.keys() : header == null ? 0 : header.items();
+  }
+
   /** Checks each sector of the file, also beyond its snapshot. No crash leaves such damage. */
   public List<DamagedRange> damagedSectors() {
     List<DamagedRange> damages = new ArrayList<>();
@@ -95,7 +108,7 @@ public final class SnapshotScan {
   /**
    * Reads all of it.
    *
-   * @param items gets each key with its value
+   * @param items gets each key with its value, and each tombstone
    * @return what is wrong, or null if the snapshot is whole
    */
   public @Nullable String read(ItemSink items) {
@@ -112,6 +125,8 @@ public final class SnapshotScan {
     long sessionBytes = header.sessionBytes();
     long itemBytes = header.itemBytes();
     long count = 0;
+    rows = new TableRows(header.group(), 0);
+    ItemSink ofRows = rows::add;
     boolean goesOn = true;
     while (goesOn && host.halted() == null) {
       disk.emit(host);
@@ -123,7 +138,8 @@ public final class SnapshotScan {
       }
       while (sessionBytes == 0 && itemBytes > 0 && reader.hasItem()) {
         int bytes = Items.bytes(reader.buffer(), reader.offset());
-        items.item(reader.buffer(), reader.offset(), bytes);
+        (Items.isRow(reader.buffer(), reader.offset()) ? ofRows : items)
+            .item(reader.buffer(), reader.offset(), bytes);
         reader.take(bytes);
         itemBytes -= bytes;
         count++;

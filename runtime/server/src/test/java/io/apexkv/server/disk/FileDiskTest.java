@@ -114,7 +114,7 @@ class FileDiskTest {
   void aLaterProcessExtendsAShortFileOfTheLogUpToTheSizeOfASegment() throws Exception {
     Files.write(directory.resolve("wal-000000000000002a"), new byte[BLOCK + 100]);
     disk.close();
-    disk = new FileDisk(directory, mode(), 8 * BLOCK, counters, "disk", bench::wake, () -> {});
+    disk = new FileDisk(directory, mode(), 8 * BLOCK, 1, counters, "disk", bench::wake, () -> {});
     long syncs = counters.syncs();
     disk.list(1, buffer, 0, BLOCK);
     assertEquals(DiskStatus.OK, bench.await(disk).status());

@@ -165,7 +165,7 @@ class HangingDiskTest {
   @Test
   void theLogDoesNotWaitForTheSyncOfASnapshot() throws Exception {
     Device device = new Device(DiskOperation.Kind.SYNC);
-    try (AsyncDisk disk = new FileDisk(() -> device, "disk", LONG, bench::wake)) {
+    try (AsyncDisk disk = new FileDisk(() -> device, noTables(), "disk", LONG, bench::wake)) {
       disk.sync(1, new FileId(FileId.Kind.SNAPSHOT, 256));
       disk.begin();
       device.awaitHanging();
@@ -179,6 +179,10 @@ class HangingDiskTest {
   private AsyncDisk disk(Device device, Duration patience) {
     Iterator<Device> devices =
         Stream.iterate(device, _ -> new Device(DiskOperation.Kind.LIST)).iterator();
-    return new FileDisk(devices::next, "disk", patience, bench::wake);
+    return new FileDisk(devices::next, noTables(), "disk", patience, bench::wake);
+  }
+
+  private static OpenTables noTables() {
+    return new OpenTables(Path.of("none"), DiskMode.BUFFERED, DiskMode.Opener.SYSTEM, 1);
   }
 }

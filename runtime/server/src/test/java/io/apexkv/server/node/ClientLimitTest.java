@@ -27,7 +27,7 @@ class ClientLimitTest {
 
   @Test
   void roomForServersThatMayJoinDoesNotRefuseAStart() throws StartRefused {
-    assertTrue(new ClientLimit(100, 35, HEAP).applyTo(NetBounds.DEFAULT, 0).connections() > 0);
+    assertTrue(new ClientLimit(117, 35, HEAP).applyTo(NetBounds.DEFAULT, 0).connections() > 0);
   }
 
   @Test

@@ -41,6 +41,7 @@ public enum Checker {
   STATE_DIGEST("state-digest", false, Set.of("canonical-history"), Set.of()),
   HEALED("healed", false, Set.of(), Set.of()),
   ROOM("room", false, Set.of(), Set.of()),
+  TABLES("tables", false, Set.of(), Set.of()),
   LOG_MOVES("log-moves", false, Set.of(), Set.of()),
   NEW_NUMBERS("new-numbers", true, Set.of(), Set.of()),
   /** No kernel halts without a cause. This check is never off. */

@@ -28,6 +28,7 @@ public final class Mutants {
               HoleMutants.ALL,
               ScrubMutants.ALL,
               RoomMutants.ALL,
+              TableMutants.ALL,
               MembershipMutants.ALL,
               GossipMutants.ALL,
               PrototypeMutants.ALL,

@@ -27,7 +27,10 @@ final class RoomMutants {
               "The log and new values may take the room that the next snapshots need.",
               "Snapshots get their room first (healing.md, Room on the disk).",
               List.of(
-                  new Edit(PLAN, "roomBytes - snapshots.usualBytes();", "roomBytes;"),
+                  new Edit(
+                      PLAN,
+                      "roomBytes - snapshots.usualBytes() - dueBytes;",
+                      "roomBytes - dueBytes;"),
                   new Edit(PLAN, "logBytes - snapshots.roundBytes();", "logBytes;")),
               Set.of(FaultFamily.DISK),
               Checker.ROOM)

@@ -46,7 +46,7 @@ final class TransferMutants {
                   SOURCE,
                   "              && Sectors.sequence(buffer, at) == request.sequence();",
                   "              && Sectors.sequence(buffer, at) > 0;"),
-              new Edit(FETCH, "      if (crc.value() != fetched.crc()) {", "      if (false) {")),
+              new Edit(FETCH, "    if (download().crc() != fetched.crc()) {", "    if (false) {")),
           Set.of(),
           Checker.SNAPSHOT_IMAGE);
 

@@ -335,8 +335,9 @@ final class PlantedBugs {
   static final List<Edit> REMEMBERS_BEFORE_IT_WAITS =
       edit(
           "state.StateMachine",
-          "return !operation.stores() || engine.hasRoom(operation.keyLength(),"
-              + " operation.valueLength());",
+          "return operation.stores()\n        ? engine.hasRoom(operation.keyLength(),"
+              + " operation.valueLength())\n        : !needsTombstone ||"
+              + " engine.hasRoom(operation.keyLength(), 0);",
           """
               boolean room =
                   !operation.stores()

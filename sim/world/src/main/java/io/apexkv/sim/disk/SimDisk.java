@@ -453,6 +453,9 @@ public final class SimDisk implements DurableImage {
     if (!file.takes(operation.argument, operation.length)) {
       return DiskStatus.IO_ERROR;
     }
+    if (full && operation.file.kind() == FileId.Kind.TABLE) {
+      return DiskStatus.NO_SPACE; // its creation has not taken the room
+    }
     if (errors.strikes(operation.kind)) {
       return failed(operation);
     }

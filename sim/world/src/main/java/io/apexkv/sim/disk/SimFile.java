@@ -218,7 +218,8 @@ final class SimFile {
 
   /** Gives a new file its content. */
   void fill(FileContent content) {
-    for (int number = 0; !content.equals(FileContent.ZEROS) && number < live.length; number++) {
+    boolean isZeros = content.equals(FileContent.ZEROS) || content.equals(FileContent.UNWRITTEN);
+    for (int number = 0; !isZeros && number < live.length; number++) {
       ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
       content.put((long) number * PAGE_BYTES, page, PAGE_BYTES);
       durable[number] = page.array();

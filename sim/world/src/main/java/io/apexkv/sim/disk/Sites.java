@@ -112,6 +112,7 @@ public final class Sites {
       case OLDER_SECOND_SUPERBLOCK -> copy(1, 1);
       case SNAPSHOT_HEADER, SNAPSHOT_BODY, OLDER_SNAPSHOT -> snapshots(site, group);
       case PARKED_HEADER, PARKED_BODY -> parked(site, group);
+      case TABLE -> tables(group);
     };
   }
 
@@ -240,6 +241,25 @@ public final class Sites {
       }
     }
     spots.removeIf(spot -> spot.bytes() == 0);
+    return spots;
+  }
+
+  private List<Spot> tables(int group) {
+    List<Spot> spots = new ArrayList<>();
+    for (Spot body : snapshots(Site.SNAPSHOT_BODY, group)) {
+      sectors.readSnapshotHeader(image, body.file());
+      int itemBytes = (int) sectors.payload().getLong(56);
+      int sessionBytes = (int) sectors.payload().getLong(72);
+      if (sectors.readSnapshot(
+          image, body.file(), sectors.snapshotSequence(), sessionBytes + itemBytes)) {
+        ByteBuffer items = sectors.payload().slice(sessionBytes, itemBytes);
+        for (TableImage.Named table : new TableImage(body.file().id() >>> 8, items).tables()) {
+          long bytes = (long) Math.ceilDiv(table.payloadBytes(), PAYLOAD_BYTES) * SECTOR_BYTES;
+          spots.add(new Spot(table.file(), PAGE_BYTES, bytes));
+        }
+      }
+    }
+    spots.removeIf(spot -> image.sizeBytes(spot.file()) <= 0);
     return spots;
   }
 

@@ -32,7 +32,7 @@ final class SparedImage implements DurableImage {
     boolean isGone =
         switch (file.kind()) {
           case SNAPSHOT, PARKED -> bytes > 0 && damage.touches(new Spot(file, 0, bytes));
-          case WAL, SUPERBLOCK, BALLAST -> false;
+          case WAL, SUPERBLOCK, BALLAST, TABLE -> false;
         };
     return isGone ? -1 : bytes;
   }

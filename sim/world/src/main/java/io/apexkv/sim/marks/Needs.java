@@ -1,5 +1,6 @@
 package io.apexkv.sim.marks;
 
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.sim.plan.BatchShape;
 import io.apexkv.sim.plan.ExtraWork;
@@ -31,6 +32,10 @@ public final class Needs {
 
   /** A cluster that rises to level 2. */
   public static final Predicate<Plan> LEVEL_2 = plan -> plan.level() >= ClusterLevel.TWO;
+
+  /** Keys that leave memory. */
+  public static final Predicate<Plan> TABLES =
+      LEVEL_2.and(plan -> plan.cluster().spilling().mode() != Spilling.Mode.NEVER);
 
   /** Somebody who takes all the sessions that there may be. */
   public static final Predicate<Plan> HOARDERS = any(FaultKind.HOARD_SESSIONS);

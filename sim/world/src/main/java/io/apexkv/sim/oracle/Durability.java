@@ -101,7 +101,7 @@ public final class Durability extends Oracle {
         }
       }
       case SNAPSHOT -> disks[node - 1].covered((int) (file.id() >>> 8));
-      case SUPERBLOCK, PARKED, BALLAST -> {}
+      case SUPERBLOCK, PARKED, BALLAST, TABLE -> {}
     }
   }
 

@@ -8,6 +8,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.sim.disk.DiskSectors;
 import io.apexkv.sim.disk.DurableImage;
+import io.apexkv.sim.disk.TableImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -84,6 +85,8 @@ final class SnapshotImage extends Oracle {
     for (FileId file : files) {
       if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 <= groups) {
         areDamaged[place(node, (int) (file.id() >>> 8))] = true;
+      } else if (file.kind() == FileId.Kind.TABLE) {
+        areDamaged[place(node, (int) (file.id() >>> 37))] = true;
       }
     }
   }
@@ -191,11 +194,27 @@ final class SnapshotImage extends Oracle {
     if (digest != header.getLong(40)) {
       throw violation(snapshot + " has another digest than its header says");
     }
+    ByteBuffer items = payload.slice(sessionBytes, itemBytes);
+    if (TableImage.hasRows(items)) {
+      ByteBuffer all = withTables(node, new TableImage(group, items), snapshot);
+      digest = 31 * items(all, 0, all.limit()) + sessions(payload, sessionBytes);
+    }
     long mapVersion = itemBytes == 0 ? 0 : payload.getLong(sessionBytes + ITEM_CHANGED_AT);
     long state = group == ClusterMap.GROUP ? StateDigests.ofMap(mapVersion) : digest;
     if (known != StateDigests.UNKNOWN && !digests.isSame(node, group, state, known)) {
       throw violation(snapshot + " is not the state that replicas had there");
     }
+  }
+
+  private ByteBuffer withTables(int node, TableImage image, String snapshot) {
+    DiskSectors disk = sectors[node - 1];
+    for (TableImage.Named table : image.tables()) {
+      if (!disk.readSnapshot(images[node - 1], table.file(), table.sequence(), table.payloadBytes())
+          || !image.add(table, disk.payload())) {
+        throw violation(snapshot + " names a table that is missing, or not whole: " + table.file());
+      }
+    }
+    return image.items();
   }
 
   private static long items(ByteBuffer payload, int from, int to) {

@@ -4,6 +4,7 @@ import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.wire.Placement;
 
@@ -20,6 +21,7 @@ import io.apexkv.kernel.wire.Placement;
  * @param spares how many of the nodes, the last ones, are no founders; they run once they have
  *     joined
  * @param level the servers hold the cluster at this level; see {@link Plan#level}
+ * @param spilling when keys leave the memory of a node
  */
 public record Cluster(
     int nodes,
@@ -30,7 +32,32 @@ public record Cluster(
     int memoryChunks,
     DurabilityMode durability,
     int spares,
-    int level) {
+    int level,
+    Spilling spilling) {
+
+  /** A cluster whose keys all stay in memory. */
+  public Cluster(
+      int nodes,
+      int groups,
+      Timing timing,
+      Limits limits,
+      int chunkBytes,
+      int memoryChunks,
+      DurabilityMode durability,
+      int spares,
+      int level) {
+    this(
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        Spilling.NEVER);
+  }
 
   /** A cluster of founders with the usual durability, which stays at level 0. */
   public Cluster(
@@ -41,26 +68,50 @@ public record Cluster(
   /** The same cluster with another durability. */
   public Cluster with(DurabilityMode other) {
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares, level);
+        nodes, groups, timing, limits, chunkBytes, memoryChunks, other, spares, level, spilling);
+  }
+
+  /** The same cluster with another rule for when keys leave memory. */
+  public Cluster with(Spilling other) {
+    return new Cluster(
+        nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, level, other);
   }
 
   /** The same cluster with other servers. */
   public Cluster withServers(int newNodes, int newSpares) {
     return new Cluster(
-        newNodes, groups, timing, limits, chunkBytes, memoryChunks, durability, newSpares, level);
+        newNodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        newSpares,
+        level,
+        spilling);
   }
 
   /** The same cluster with other limits. */
   public Cluster with(Limits other) {
     return new Cluster(
-        nodes, groups, timing, other, chunkBytes, memoryChunks, durability, spares, level);
+        nodes,
+        groups,
+        timing,
+        other,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        spilling);
   }
 
   /** The same cluster with a memory that no run fills. */
   public Cluster withLargeMemory() {
     int chunks = Math.max(memoryChunks, Planner.MEMORY_CHUNKS);
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, chunks, durability, spares, level);
+        nodes, groups, timing, limits, chunkBytes, chunks, durability, spares, level, spilling);
   }
 
   /** The same cluster with other clocks of gossip. */
@@ -71,13 +122,31 @@ public record Cluster(
   /** The same cluster with other timeouts and periods. */
   public Cluster with(Timing other) {
     return new Cluster(
-        nodes, groups, other, limits, chunkBytes, memoryChunks, durability, spares, level);
+        nodes,
+        groups,
+        other,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        level,
+        spilling);
   }
 
   /** The same cluster, which rises to another level. */
   public Cluster withLevel(int other) {
     return new Cluster(
-        nodes, groups, timing, limits, chunkBytes, memoryChunks, durability, spares, other);
+        nodes,
+        groups,
+        timing,
+        limits,
+        chunkBytes,
+        memoryChunks,
+        durability,
+        spares,
+        other,
+        spilling);
   }
 
   /** How many servers the cluster begins with. They have the lowest ids. */

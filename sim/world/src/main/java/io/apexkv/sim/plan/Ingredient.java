@@ -37,7 +37,9 @@ public enum Ingredient {
   /** Sectors and files go bad. */
   DAMAGE(46),
   /** Disks have a fixed size, and run full. */
-  SMALL_DISKS(10);
+  SMALL_DISKS(10),
+  /** Keys leave memory for tables. */
+  TABLES(35);
 
   private final int percent;
 

@@ -1,5 +1,6 @@
 package io.apexkv.sim.plan;
 
+import io.apexkv.kernel.Spilling;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -244,6 +245,14 @@ public record Plan(
         text,
         "memory",
         cluster.memoryChunks() + " chunks of " + PlanText.bytes(cluster.chunkBytes()));
+    if (cluster.spilling().mode() != Spilling.Mode.NEVER) {
+      long bytes = cluster.spilling().memtableBytes();
+      line(
+          text,
+          "spills",
+          FaultKind.labelOf(cluster.spilling().mode().name())
+              + (bytes == Long.MAX_VALUE ? "" : ", beyond " + PlanText.bytes(bytes)));
+    }
     line(text, "durability", cluster.durability().label());
     if (level() > 0) {
       line(text, "level", level());

@@ -33,7 +33,9 @@ public enum Site {
   /** The first sector of a parked file. */
   PARKED_HEADER,
   /** Its entries. */
-  PARKED_BODY;
+  PARKED_BODY,
+  /** The payload of a table that the newest snapshot of a group names. */
+  TABLE;
 
   /** Whether a group can be named with it. */
   public boolean hasGroups() {

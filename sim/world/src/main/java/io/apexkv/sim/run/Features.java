@@ -16,6 +16,7 @@ import io.apexkv.sim.feature.raft.RaftFeature;
 import io.apexkv.sim.feature.restores.RestoreFeature;
 import io.apexkv.sim.feature.room.RoomFeature;
 import io.apexkv.sim.feature.scans.ScanFeature;
+import io.apexkv.sim.feature.tables.TableFeature;
 import io.apexkv.sim.feature.transactions.TransactionFeature;
 import io.apexkv.sim.feature.watches.WatchFeature;
 import io.apexkv.sim.marks.Mark;
@@ -45,6 +46,7 @@ public final class Features {
           ScanFeature.KIND,
           DowntimeFeature.KIND,
           KeyspaceFeature.KIND,
+          TableFeature.KIND,
           InspectionFeature.KIND,
           ParkingFeature.KIND,
           HealingFeature.KIND,

@@ -1,6 +1,7 @@
 package io.apexkv.sim.run;
 
 import io.apexkv.kernel.Config;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Host;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
@@ -171,6 +172,11 @@ public final class KernelSubject implements Subject {
   @Override
   public long mapVersion() {
     return kernel.mapVersion();
+  }
+
+  @Override
+  public List<FileId> neededTables() {
+    return kernel.neededTables();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.apexkv.sim.world.Lateness;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** The engines of a simulated server: in memory, but {@linkplain LateEngine late} by luck. */
 final class LateEngines implements EngineFactory {
@@ -21,7 +22,21 @@ final class LateEngines implements EngineFactory {
 
   @Override
   public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
-    LateEngine engine = new LateEngine(inMemory(slabs, maxValueBytes, hashSeed), lateness);
+    return late(inMemory(slabs, maxValueBytes, hashSeed));
+  }
+
+  @Override
+  public Engine create(
+      long group,
+      Slabs slabs,
+      int maxValueBytes,
+      long hashSeed,
+      Function<MemoryEngine, Engine> tiers) {
+    return late(tiers.apply(inMemory(slabs, maxValueBytes, hashSeed)));
+  }
+
+  private Engine late(Engine contents) {
+    LateEngine engine = new LateEngine(contents, lateness);
     engines.add(engine);
     return engine;
   }
@@ -43,7 +58,7 @@ final class LateEngines implements EngineFactory {
   }
 
   /** One table of four has a bad hash, so that keys collide as if somebody knew its secret. */
-  private static Engine inMemory(Slabs slabs, int maxValueBytes, long hashSeed) {
+  private static MemoryEngine inMemory(Slabs slabs, int maxValueBytes, long hashSeed) {
     return (hashSeed & 3) == 0
         ? new MemoryEngine(slabs, maxValueBytes, LateEngines::badHash)
         : new MemoryEngine(slabs, maxValueBytes, hashSeed);

@@ -8,6 +8,7 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
@@ -17,6 +18,7 @@ import io.apexkv.sim.world.StoredWrite;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -54,6 +56,16 @@ final class ObservedEngines implements EngineFactory {
   @Override
   public Engine create(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
     return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed));
+  }
+
+  @Override
+  public Engine create(
+      long group,
+      Slabs slabs,
+      int maxValueBytes,
+      long hashSeed,
+      Function<MemoryEngine, Engine> tiers) {
+    return new Observed(group, factory.create(group, slabs, maxValueBytes, hashSeed, tiers));
   }
 
   @Override

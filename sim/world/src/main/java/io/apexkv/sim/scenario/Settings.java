@@ -4,6 +4,7 @@ import io.apexkv.kernel.Compatibility;
 import io.apexkv.kernel.DurabilityMode;
 import io.apexkv.kernel.GossipTiming;
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.sim.client.Values;
 import io.apexkv.sim.event.Latency;
@@ -73,6 +74,15 @@ final class Settings {
           ValueFormats.number(0, Compatibility.PROGRAM_LEVEL),
           0,
           p -> p.cluster().level());
+
+  private static final Setting<Spilling.Mode> SPILLS =
+      named("spills", Spilling.Mode.values(), plan -> plan.cluster().spilling().mode());
+  private static final Setting<Long> MEMTABLE =
+      add(
+          "memtable",
+          ValueFormats.wideBytes(),
+          Long.MAX_VALUE,
+          plan -> plan.cluster().spilling().memtableBytes());
 
   // Its limits.
 
@@ -413,7 +423,8 @@ final class Settings {
             get(CHUNKS),
             get(DURABILITY),
             get(SPARES),
-            get(LEVEL));
+            get(LEVEL),
+            new Spilling(get(SPILLS), get(MEMTABLE)));
     Shapes shapes =
         new Shapes(
             get(PEER_LINK),

@@ -162,6 +162,8 @@ final class Tracer implements WorldObserver {
       case HINTS_DELIVERED -> "has delivered " + second + " hints";
       case COPIES_REPAIRED -> "has taken " + second + " writes from another copy";
       case TOMBSTONES_FORGOTTEN -> "forgets " + second + " tombstones";
+      case SPILLED -> "has spilled " + first + " bytes, and has " + second + " runs";
+      case MERGED -> "has merged, and has " + first + " runs";
       case SNAPSHOT_DAMAGED -> "finds its snapshot damaged";
       case SNAPSHOT_WITHOUT_ROOM -> "has no room for a snapshot";
       case FETCH_ABANDONED -> "finds the snapshot of node " + first + " replaced";

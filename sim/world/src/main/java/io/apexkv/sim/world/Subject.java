@@ -1,5 +1,6 @@
 package io.apexkv.sim.world;
 
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
@@ -68,6 +69,11 @@ public interface Subject {
   /** The index of the entry that wrote that map; 0 if none did. */
   default long mapVersion() {
     return 0;
+  }
+
+  /** The tables that its state or its newest snapshots name. */
+  default List<FileId> neededTables() {
+    return List.of();
   }
 
   /** Bytes of the log that count against its budget. */

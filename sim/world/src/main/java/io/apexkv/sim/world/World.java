@@ -351,7 +351,8 @@ public final class World {
         cluster.durability(),
         "simulated",
         node.id() > cluster.founders(),
-        new Compatibility(node.holdsLevel ? plan.leastLevel() : plan.level(), false));
+        new Compatibility(node.holdsLevel ? plan.leastLevel() : plan.level(), false),
+        cluster.spilling());
   }
 
   void traced(SimNode node, Trace event, long group, long first, long second) {

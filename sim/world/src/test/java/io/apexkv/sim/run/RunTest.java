@@ -88,6 +88,14 @@ class RunTest {
 
   @Tag("full")
   @ParameterizedTest
+  @ValueSource(
+      strings = {"snapshot-of-deleted-tables", "table-half-fetched-again", "cold-reads-of-one-key"})
+  void tablesKeepEveryPromise(String name) {
+    assertNull(run(SavedPlans.read(name)).failure());
+  }
+
+  @Tag("full")
+  @ParameterizedTest
   @ValueSource(strings = {"clocks-are-set-in-a-downtime", "clocks-of-spares-are-set"})
   void clocksThatAreSetOnStoppedNodesRaiseNoFalseAlarm(String name) {
     assertNull(run(SavedPlans.read(name)).failure());

@@ -134,7 +134,7 @@ class ScenarioErrorsTest {
             + " hints-delivered, copies-repaired, tombstones-forgotten, entries-relocated,"
             + " entries-parked,"
             + " writes-wait, long-outage, damage-found, damage-repaired, repair-stuck, scrubbed,"
-            + " peer-lags, peer-too-slow",
+            + " peer-lags, peer-too-slow, spilled, merged",
         "expect event leader 1|found '1', expected 'on'",
       })
   void aWrongLineIsAnsweredWithWhatWasFoundAndExpected(String line, String answer) {

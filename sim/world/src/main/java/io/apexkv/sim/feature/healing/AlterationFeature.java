@@ -73,11 +73,12 @@ public final class AlterationFeature implements Feature, WorldObserver {
     world.observe(this);
   }
 
-  /** A small memory may have no room for a peer's snapshot. */
+  /** A small memory may have no room for a peer's snapshot, and a table hides the altered item. */
   private static Plan draw(Plan plan) {
     Prng prng = Planner.section(plan, PLAN_SECTION);
     if (!Needs.LEVEL_2.and(Needs.PEERS).test(plan)
         || plan.cluster().hasFewChunks()
+        || Needs.TABLES.test(plan)
         || prng.chance(1, 2)) {
       return plan;
     }

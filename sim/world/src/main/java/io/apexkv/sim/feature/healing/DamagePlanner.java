@@ -60,7 +60,7 @@ final class DamagePlanner {
   private static final List<Site> LOG_IN_USE =
       List.of(Site.LAST_BATCH, Site.INNER_BATCH, Site.SEGMENT_HEAD, Site.UNUSED);
   private static final List<Site> NEWEST_SNAPSHOT =
-      List.of(Site.SNAPSHOT_HEADER, Site.SNAPSHOT_BODY);
+      List.of(Site.SNAPSHOT_HEADER, Site.SNAPSHOT_BODY, Site.TABLE);
 
   private static final List<Cue> AT_WORK =
       List.of(Cue.NONE, Cue.REPLICATING, Cue.COMMITTING, Cue.COMMITTING, Cue.SNAPSHOTTING);
@@ -155,6 +155,8 @@ final class DamagePlanner {
    */
   private List<Site> allowedSites() {
     List<Site> allowed = new ArrayList<>(SITES);
+    allowed.addAll(
+        Needs.TABLES.test(plan) ? List.of(Site.TABLE, Site.TABLE, Site.TABLE) : List.of());
     if (!isReckless) {
       allowed.removeAll(aims.chance(1, 2) ? FIRST_SUPERBLOCK : SECOND_SUPERBLOCK);
       allowed.removeAll(canLoseLog() ? List.of() : LOG_IN_USE);

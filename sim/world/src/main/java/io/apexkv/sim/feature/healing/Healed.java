@@ -29,7 +29,7 @@ final class Healed extends Oracle {
   static final String NAME = "healed";
 
   private static final List<Site> IN_USE =
-      List.of(Site.SUPERBLOCK, Site.SECOND_SUPERBLOCK, Site.SNAPSHOT_BODY);
+      List.of(Site.SUPERBLOCK, Site.SECOND_SUPERBLOCK, Site.SNAPSHOT_BODY, Site.TABLE);
 
   Healed() {
     super(NAME);

@@ -29,6 +29,7 @@ final class Injuries {
     switch (file.kind()) {
       case WAL -> hit.get(node.id()).add(LOG);
       case SNAPSHOT -> hit.get(node.id()).add(file.id() >>> 8);
+      case TABLE -> hit.get(node.id()).add(file.id() >>> 37);
       case PARKED -> hit.get(node.id()).add(file.id() >>> 32);
       case SUPERBLOCK, BALLAST -> {}
     }

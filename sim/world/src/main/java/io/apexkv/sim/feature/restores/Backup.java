@@ -11,6 +11,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.SnapshotOffer;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.AdministratorLink;
 import io.apexkv.sim.world.SimNode;
 import io.apexkv.sim.world.Violation;
@@ -31,6 +32,24 @@ final class Backup {
 
   /** A group's snapshot: its header, and its sessions and items. */
   record Saved(SnapshotHeader header, ByteBuffer payload) {
+
+    /** The same with other items. */
+    Saved with(ByteBuffer items) {
+      int sessionBytes = (int) header.sessionBytes();
+      ByteBuffer all = ByteBuffer.allocate(sessionBytes + items.limit());
+      all.put(0, payload, 0, sessionBytes).put(sessionBytes, items, 0, items.limit());
+      long digest = 0;
+      for (int at = sessionBytes; at < payload.limit(); at += Items.bytes(payload, at)) {
+        digest -= Items.digest(payload, at);
+      }
+      long count = 0;
+      for (int at = 0; at < items.limit(); at += Items.bytes(items, at)) {
+        digest += Items.digest(items, at);
+        count++;
+      }
+      return new Saved(
+          header.withItems(count, items.limit(), digest, new Crc().of(all, 0, all.limit())), all);
+    }
 
     /** Where the first item begins that never expires; -1 if there is none. */
     int lastingItem() {
@@ -76,47 +95,86 @@ final class Backup {
   private void save(long group, long version) {
     link.askUntil(
         ClientCommand.SAVE_SNAPSHOT,
-        ByteBuffer.allocate(16).putLong(0, group).putLong(8, version),
+        ByteBuffer.allocate(24).putLong(0, group).putLong(8, version).putLong(16, 1),
         answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT,
         offer -> {
           SnapshotHeader header =
               Objects.requireNonNull(
                   SnapshotHeader.decode(offer, PAYLOAD + SnapshotOffer.HEADER_AT));
-          ByteBuffer payload = ByteBuffer.allocate((int) header.payloadBytes());
-          fetch(offer, new Saved(header, payload), () -> save(group, version));
+          Saved saved = new Saved(header, ByteBuffer.allocate((int) header.payloadBytes()));
+          Source source =
+              new Source(ClientFrame.sender(offer, 0), group, () -> save(group, version));
+          fetch(
+              source,
+              SnapshotOffer.sequence(offer, PAYLOAD),
+              saved.payload,
+              () -> addTables(source, saved));
         });
   }
 
-  /** Fetches what the payload still lacks from the node that has made the offer. */
-  private void fetch(ByteBuffer offer, Saved saved, Runnable beginAgain) {
-    ByteBuffer payload = saved.payload;
+  /** The node that has made an offer, and what follows if it gives no more. */
+  private record Source(int node, long group, Runnable beginAgain) {}
+
+  /** Fetches what a payload still lacks. */
+  private void fetch(Source source, long sequence, ByteBuffer payload, Runnable then) {
     if (!payload.hasRemaining()) {
-      keep(saved);
+      payload.clear();
+      then.run();
       return;
     }
     ByteBuffer wish = ByteBuffer.allocate(Fetch.BYTES);
-    long sequence = SnapshotOffer.sequence(offer, PAYLOAD);
-    Fetch.put(wish, 0, saved.header.group(), sequence, payload.position(), PIECE_BYTES);
+    Fetch.put(wish, 0, source.group, sequence, payload.position(), PIECE_BYTES);
     link.askOnce(
-        ClientFrame.sender(offer, 0),
+        source.node,
         ClientCommand.FETCH_SNAPSHOT,
         wish,
         answer -> {
           if (answer == null || ClientFrame.command(answer, 0) != ClientAnswer.PIECE) {
-            beginAgain.run();
+            source.beginAgain.run();
           } else {
             payload.put(answer.position(PAYLOAD));
-            fetch(offer, saved, beginAgain);
+            fetch(source, sequence, payload, then);
           }
         });
   }
 
-  private void keep(Saved saved) {
-    if (new Crc().of(saved.payload.clear(), 0, saved.payload.capacity()) != saved.header.crc()) {
+  private void addTables(Source source, Saved saved) {
+    require(new Crc().of(saved.payload, 0, saved.payload.capacity()) == saved.header.crc(), source);
+    ByteBuffer items =
+        saved.payload.slice((int) saved.header.sessionBytes(), (int) saved.header.itemBytes());
+    if (TableImage.hasRows(items)) {
+      addTable(source, saved, new TableImage(source.group, items), 0);
+    } else {
+      keep(saved);
+    }
+  }
+
+  private void addTable(Source source, Saved saved, TableImage image, int place) {
+    if (place == image.tables().size()) {
+      keep(saved.with(image.items()));
+      return;
+    }
+    TableImage.Named table = image.tables().get(place);
+    ByteBuffer payload = ByteBuffer.allocate(table.payloadBytes());
+    fetch(
+        source,
+        table.sequence(),
+        payload,
+        () -> {
+          require(image.add(table, payload), source);
+          addTable(source, saved, image, place + 1);
+        });
+  }
+
+  private static void require(boolean hasChecksum, Source source) {
+    if (!hasChecksum) {
       throw new Violation(
           "client-protocol",
-          "the pieces of a snapshot of group " + saved.header.group() + " have a wrong checksum");
+          "the pieces of a snapshot of group " + source.group + " have a wrong checksum");
     }
+  }
+
+  private void keep(Saved saved) {
     groups.add(saved);
     saveNext();
   }

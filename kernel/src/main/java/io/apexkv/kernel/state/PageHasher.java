@@ -1,0 +1,80 @@
+package io.apexkv.kernel.state;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.base.Mix;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.EntryCodec;
+import java.nio.ByteBuffer;
+
+/** Makes the {@link PageDigest} of a CHECK entry. If keys are on disk, that takes some flushes. */
+final class PageHasher {
+  private final long index;
+  private final long term;
+  private final boolean isDemanded;
+  private final ByteBuffer firstKey;
+  private final Crc crc = new Crc();
+  private @Nullable PageWalk walk;
+  private long digest;
+  private int keys;
+  private int bytes;
+  private ByteBuffer nextKey = PageDigest.NO_KEY;
+
+  PageHasher(long index, ByteBuffer buffer, int entry) {
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
+    this.index = index;
+    term = EntryCodec.term(buffer, entry);
+    isDemanded = buffer.get(payload) != 0;
+    firstKey = KeySpan.copyOf(buffer, payload + 1, keyBytes);
+  }
+
+  /** Goes on; {@link PageWalk.Next#END} if the page is hashed. */
+  PageWalk.Next hash(Engine engine) {
+    ColdItems cold = engine.cold();
+    walk = walk == null && cold != null ? new PageWalk(cold, firstKey) : walk;
+    if (walk == null) {
+      ValueRef item = new ValueRef();
+      boolean hasItem = engine.firstFrom(firstKey, 0, firstKey.capacity(), item);
+      while (hasItem && add(item)) {
+        hasItem = engine.step(false, item);
+      }
+      return PageWalk.Next.END;
+    }
+    while (walk.peek() == PageWalk.Next.ITEM) {
+      if (!add(walk.item())) {
+        return PageWalk.Next.END;
+      }
+      walk.take();
+    }
+    return walk.peek();
+  }
+
+  /**
+   * False if the item begins the next page. Not {@link Bytes#hash64}: some bytes make it forget its
+   * seed, and so all earlier items.
+   */
+  private boolean add(ValueRef item) {
+    if (keys >= PageDigest.MOST_KEYS || bytes >= PageDigest.MOST_BYTES) {
+      nextKey = KeySpan.keyOf(item);
+      return false;
+    }
+    long next = Mix.mix64(digest + crc.of(item.buffer(), item.keyOffset(), item.keyLength()));
+    next = Mix.mix64(next + crc.of(item.buffer(), item.offset(), item.length()));
+    next = Mix.mix64(Mix.mix64(next + item.created()) + item.changed());
+    digest = Mix.mix64(Mix.mix64(next + item.expiresAtMillis()) + item.lease());
+    keys++;
+    bytes += item.keyLength() + item.length();
+    return true;
+  }
+
+  PageDigest page() {
+    int workBytes = bytes + keys * PageDigest.KEY_WORK_BYTES;
+    boolean isFirst = firstKey.capacity() == 0;
+    return new PageDigest(index, term, digest, isFirst, isDemanded, nextKey, workBytes);
+  }
+}

@@ -1,0 +1,61 @@
+package io.apexkv.kernel.store;
+
+import io.apexkv.kernel.base.Bytes;
+import java.nio.ByteBuffer;
+
+/**
+ * The keys from {@code lower} on and below {@code upper}, in the order of a walk. Each bound fills
+ * its buffer, and an empty one sets no limit.
+ */
+public record KeySpan(ByteBuffer lower, ByteBuffer upper, boolean isBackwards) {
+  /** No bound. */
+  public static final ByteBuffer OPEN = ByteBuffer.allocate(0);
+
+  /** A copy of a key that fills its buffer. */
+  public static ByteBuffer copyOf(ByteBuffer buffer, int offset, int length) {
+    return ByteBuffer.allocate(length).put(0, buffer, offset, length);
+  }
+
+  /** The same for the key of an item. */
+  public static ByteBuffer keyOf(ValueRef item) {
+    return copyOf(item.buffer(), item.keyOffset(), item.keyLength());
+  }
+
+  /** Orders two keys that fill their buffers. */
+  public static int compare(ByteBuffer one, ByteBuffer other) {
+    return Bytes.compare(one, 0, one.capacity(), other, 0, other.capacity());
+  }
+
+  /** Whether the walk would meet an item before the span begins. */
+  public boolean beginsAfter(ValueRef item) {
+    return isBackwards ? isAbove(item) : isBelow(item);
+  }
+
+  /** Whether it would meet it only after the span has ended. */
+  public boolean endsBefore(ValueRef item) {
+    return isBackwards ? isBelow(item) : isAbove(item);
+  }
+
+  private boolean isBelow(ValueRef item) {
+    return item.compareKey(lower, 0, lower.capacity()) < 0;
+  }
+
+  private boolean isAbove(ValueRef item) {
+    return upper.capacity() > 0 && item.compareKey(upper, 0, upper.capacity()) >= 0;
+  }
+
+  /** The bound at which the walk ends. */
+  public ByteBuffer end() {
+    return isBackwards ? lower : upper;
+  }
+
+  /** The part before a bound. */
+  public KeySpan until(ByteBuffer bound) {
+    return isBackwards ? new KeySpan(bound, upper, true) : new KeySpan(lower, bound, false);
+  }
+
+  /** The part behind it. */
+  public KeySpan from(ByteBuffer bound) {
+    return isBackwards ? new KeySpan(lower, bound, true) : new KeySpan(bound, upper, false);
+  }
+}

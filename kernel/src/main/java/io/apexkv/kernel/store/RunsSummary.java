@@ -1,0 +1,55 @@
+package io.apexkv.kernel.store;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The first item of a snapshot whose group has tables. It is a {@linkplain Items#isRow row} without
+ * a key, and tells of the whole group.
+ *
+ * <pre>
+ *   created: its keys · changed: their bytes · value: bytes of all rows u32 · digest u64
+ * </pre>
+ *
+ * The digest is 0, unless a {@link DigestingEngine} has saved its own there.
+ */
+public final class RunsSummary {
+  public static final int BYTES = Items.HEADER_BYTES + Integer.BYTES + Long.BYTES;
+
+  private static final int DIGEST_AT = BYTES - Long.BYTES;
+
+  private RunsSummary() {}
+
+  /** Whether an item is one. */
+  public static boolean is(ByteBuffer buffer, int item) {
+    return Items.isRow(buffer, item) && Items.keyLength(buffer, item) == 0;
+  }
+
+  /** Writes one at the beginning of a buffer that all rows will fill. */
+  public static void put(ByteBuffer rows, long keys, long bytes) {
+    Items.beginRow(rows, 0, KeySpan.OPEN, BYTES - Items.HEADER_BYTES);
+    Items.setHistory(rows, 0, keys, bytes);
+    rows.putInt(Items.HEADER_BYTES, rows.capacity());
+  }
+
+  public static long keys(ByteBuffer buffer, int item) {
+    return Items.created(buffer, item);
+  }
+
+  /** See {@link Engine#bytes}. */
+  public static long bytes(ByteBuffer buffer, int item) {
+    return Items.changed(buffer, item);
+  }
+
+  /** Bytes of all rows, this one included. */
+  public static int rowsBytes(ByteBuffer buffer, int item) {
+    return buffer.getInt(item + Items.HEADER_BYTES);
+  }
+
+  static long digest(ByteBuffer buffer, int item) {
+    return buffer.getLong(item + DIGEST_AT);
+  }
+
+  static void setDigest(ByteBuffer buffer, int item, long digest) {
+    buffer.putLong(item + DIGEST_AT, digest);
+  }
+}

@@ -1,0 +1,24 @@
+package io.apexkv.kernel.store.snapshot;
+
+/** Keeps the tables that the snapshots of a node name, and hears what becomes of these. */
+public interface TableKeeper {
+  /** For a node without tables. */
+  TableKeeper NONE = new TableKeeper() {};
+
+  /** The snapshot whose sweep began last is the group's newest now. */
+  default void saved(long group) {}
+
+  /** The group has its state: that of its newest snapshot, or an empty one. */
+  default void loaded(long group) {}
+
+  /** The state in memory is void, and only a peer's snapshot can replace it. */
+  default void lost(long group) {}
+
+  /** The group has no replica here, and no snapshot is left of it. */
+  default void discarded(long group) {}
+
+  /** See {@link MemoryRelief#comes}. */
+  default boolean freesMemory() {
+    return false;
+  }
+}

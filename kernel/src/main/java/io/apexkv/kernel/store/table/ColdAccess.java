@@ -1,0 +1,179 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.kernel.wire.HiddenKeys;
+import java.nio.ByteBuffer;
+
+/** The way from a {@link TieredEngine} to its tables. */
+final class ColdAccess implements ColdItems, ColdItems.Reader {
+  private final TieredEngine engine;
+  private final MemoryEngine memtable;
+  private final GroupTables tables;
+  private final Readers readers;
+  private final Tickets tickets;
+  private final Runnable blocked;
+  private final Pins pins;
+  private final Tombstone tombstone = new Tombstone();
+  private final ValueRef item = new ValueRef();
+
+  /** Counts the looks without waiting, so that only the present one's answer is taken. */
+  private int looks;
+
+  private Presence presence = Presence.UNKNOWN;
+
+  ColdAccess(
+      TieredEngine engine, GroupTables tables, Readers readers, Tickets tickets, Runnable blocked) {
+    this.engine = engine;
+    this.tables = tables;
+    this.readers = readers;
+    this.tickets = tickets;
+    this.blocked = blocked;
+    memtable = engine.memtable();
+    pins = new Pins(tables, readers, tickets, blocked);
+  }
+
+  Pins pins() {
+    return pins;
+  }
+
+  @Override
+  public boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    return !memtable.get(hash, key, keyOffset, keyLength, item)
+        && mayHave(key, keyOffset, keyLength);
+  }
+
+  /** Whether a table may have a key, by its form. */
+  boolean mayHave(ByteBuffer key, int keyOffset, int keyLength) {
+    return !tables.runs().isEmpty() && !HiddenKeys.isHidden(key, keyOffset, keyLength);
+  }
+
+  @Override
+  public void read(ByteBuffer key, int keyOffset, int keyLength, Reader reader, int cookie) {
+    readers
+        .lookup(key, keyOffset, keyLength)
+        .begin(tables.runs(), Lookup.Effort.DISK, reader, cookie);
+  }
+
+  @Override
+  public Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
+    if (!isCold(hash, key, keyOffset, keyLength)) {
+      return engine.get(hash, key, keyOffset, keyLength, value)
+          ? Presence.PRESENT
+          : Presence.ABSENT;
+    }
+    presence = Presence.UNKNOWN;
+    readers
+        .lookup(key, keyOffset, keyLength)
+        .begin(tables.runs(), Lookup.Effort.AHEAD, this, looks);
+    looks++;
+    if (presence == Presence.PRESENT) {
+      value.set(item);
+    }
+    return presence;
+  }
+
+  @Override
+  public void found(int cookie, @Nullable ValueRef result) {
+    if (cookie == looks) {
+      presence = result == null ? Presence.ABSENT : Presence.PRESENT;
+      item.set(result == null ? item : result);
+    }
+  }
+
+  @Override
+  public void failed(int cookie) {
+    // The key stays unknown.
+  }
+
+  @Override
+  public int mostValueBytes(ByteBuffer key, int keyOffset, int keyLength) {
+    int bytes = 0;
+    for (SortedRun run : tables.runs().list()) {
+      int place = run.floor(key, keyOffset, keyLength, false);
+      bytes = place < 0 ? bytes : Math.max(bytes, run.tables().get(place).mostValueBytes());
+    }
+    return bytes;
+  }
+
+  @Override
+  public long pin(ByteBuffer key, int keyOffset, int keyLength) {
+    return isCold(memtable.hash(key, keyOffset, keyLength), key, keyOffset, keyLength)
+        ? pins.pin(key, keyOffset, keyLength)
+        : Engine.READY;
+  }
+
+  @Override
+  public void unpin() {
+    pins.clear();
+  }
+
+  @Override
+  public void lendSlot(long slot) {
+    engine.lendSlot(slot);
+  }
+
+  @Override
+  public boolean takesPage() {
+    return readers.takesPage();
+  }
+
+  @Override
+  public long prefetchPage() {
+    return takesPage() ? Engine.READY : tickets.after(readers::await);
+  }
+
+  @Override
+  public void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader) {
+    PageList newest = new PageList(span, mostKeys, mostBytes);
+    boolean hasItem =
+        span.isBackwards()
+            ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)
+            : memtable.firstFrom(span.lower(), 0, span.lower().capacity(), item);
+    while (hasItem
+        && (item.isHidden() ? !span.endsBefore(item) : newest.offer(unlessDue(dueMillis)))) {
+      hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
+    }
+    readers.read(tables.runs(), span, newest, mostKeys, mostBytes, reader);
+  }
+
+  /** A key that is due must still hide its older values. */
+  private ValueRef unlessDue(long dueMillis) {
+    return item.expiresAtMillis() > dueMillis ? item : tombstone.of(item);
+  }
+
+  private boolean passHidden(KeySpan span) {
+    return span.isBackwards()
+        ? memtable.lastBefore(HiddenKeys.prefix(), 0, HiddenKeys.PREFIX_BYTES, item)
+        : memtable.firstFrom(HiddenKeys.behind(), 0, HiddenKeys.PREFIX_BYTES, item);
+  }
+
+  @Override
+  public void block() {
+    blocked.run();
+  }
+
+  @Override
+  public long savedItems() {
+    return 1 + tables.runs().tables().size() + memtable.size();
+  }
+
+  @Override
+  public long savedBytes() {
+    return tables.runs().rowsBytes() + engine.memtableBytes();
+  }
+
+  @Override
+  public boolean owesRows() {
+    return engine.owesRows();
+  }
+
+  @Override
+  public String problem() {
+    return engine.problem();
+  }
+}

@@ -1,0 +1,262 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.wal.Sectors;
+import java.util.List;
+
+/**
+ * Chooses which runs are merged, and runs one table of that at a time. The smallest merge goes
+ * first, so a long one never lets runs pile up.
+ *
+ * <ul>
+ *   <li>A run is merged with all newer ones when these are three times its size. So an item is
+ *       written again once for each fourfold growth of the data.
+ *   <li>All runs are merged when a third of their bytes is garbage, or a sixteenth on a full disk.
+ * </ul>
+ */
+final class Merges {
+  /** With so many runs that may be merged, a group does not spill. */
+  private static final int MOST_RUNS = 32;
+
+  /**
+   * From so many on the newest half is merged whatever their sizes, and with more of each flush.
+   */
+  private static final int MANY_RUNS = 14;
+
+  private static final int GROWTH = 3;
+  private static final int FLUSH_BYTES = 512 << 10;
+  private static final long RETRY_NANOS = 100_000_000;
+
+  private final List<Partition> partitions;
+  private final TableJob.Tools tools;
+  private final BlockReads reads;
+  private final Limits limits;
+  private final Snapshots snapshots;
+  private final TraceQueue traces;
+
+  private @Nullable Spill spill;
+  private @Nullable Partition partition;
+  private @Nullable Merge merge;
+  private @Nullable TableJob job;
+  private long retryAtNanos = Long.MIN_VALUE;
+  private long writtenBytes;
+  private long workBytes;
+
+  Merges(
+      List<Partition> partitions,
+      TableJob.Tools tools,
+      BlockReads reads,
+      Limits limits,
+      Snapshots snapshots,
+      TraceQueue traces) {
+    this.partitions = partitions;
+    this.tools = tools;
+    this.reads = reads;
+    this.limits = limits;
+    this.snapshots = snapshots;
+    this.traces = traces;
+  }
+
+  /** The run of this spill still grows; null if there is none. */
+  void setSpill(@Nullable Spill present) {
+    spill = present;
+  }
+
+  /** Whether a group has to merge before it spills again. */
+  boolean holdsSpill(Partition of) {
+    return mergeableRuns(of) >= MOST_RUNS
+        && firstFree(of) + 1 < endOfFree(of) + of.merges.size() * 2;
+  }
+
+  /**
+   * How many bytes have to be merged for each that a group spills now. It grows with the runs, so
+   * writers slow down to what merges can follow, and are not stopped at a limit.
+   */
+  int mergedPerSpilled(Partition of) {
+    return job == null ? 0 : Math.max(0, mergeableRuns(of) - MANY_RUNS / 2) / 2;
+  }
+
+  private int mergeableRuns(Partition of) {
+    int runs = 0;
+    for (SortedRun run : of.tables.runs().list()) {
+      runs += isFrozen(of, run) ? 0 : 1;
+    }
+    return runs;
+  }
+
+  /** Of all items that merges have taken. */
+  long workBytes() {
+    return workBytes;
+  }
+
+  /** Whether the disk had no room for the last table. */
+  boolean lacksRoom(long nowNanos) {
+    return nowNanos < retryAtNanos;
+  }
+
+  /** Goes on with the present table; returns whether that has ended. */
+  boolean flush(long nowNanos) {
+    if (job == null || partition == null || merge == null) {
+      return false;
+    }
+    boolean isUrgent = partition.tables.runs().list().size() >= MANY_RUNS;
+    TableJob.End end = job.flush(isUrgent ? 4 * FLUSH_BYTES : FLUSH_BYTES);
+    workBytes += job.workBytes();
+    if (end == null) {
+      return false;
+    }
+    writtenBytes += job.writtenBytes();
+    job = null;
+    if (end == TableJob.End.LAST || merge.isVoid()) {
+      partition.merges.remove(merge);
+    } else if (end != TableJob.End.MORE) {
+      merge.pause();
+    }
+    if (end == TableJob.End.LAST) {
+      Runs runs = partition.tables.runs();
+      traces.add(Trace.MERGED, partition.tables.group(), runs.list().size(), runs.fileBytes());
+    }
+    retryAtNanos = end == TableJob.End.NO_ROOM ? nowNanos + RETRY_NANOS : retryAtNanos;
+    saveIfWorthIt(partition, end);
+    return true;
+  }
+
+  /** The old tables go only when a new snapshot names them no more. That writes the memtable. */
+  private void saveIfWorthIt(Partition of, TableJob.End end) {
+    long outlived = of.tables.outlivedBytes();
+    long cost = of.engine.memtableBytes();
+    long enough = of.merges.isEmpty() ? 4 * cost : 4 * Math.max(cost, of.tableBytes(limits));
+    boolean isNeeded = end == TableJob.End.NO_ROOM || tools.files().room().isScarce();
+    if (of.merges.isEmpty() && outlived > of.tables.runs().fileBytes() + cost) {
+      snapshots.wantSmaller(of.tables.group());
+    } else if (outlived > 0 && (isNeeded || outlived >= enough)) {
+      snapshots.wantAgain(of.tables.group());
+    }
+  }
+
+  /** Begins the next table, if none is written and any merge is due. */
+  void choose(long nowNanos) {
+    if (job != null || lacksRoom(nowNanos)) {
+      return;
+    }
+    Partition best = null;
+    long leastBytes = Long.MAX_VALUE;
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      Merge next = each.tables.runs().isEmpty() && each.merges.isEmpty() ? null : next(each);
+      if (next != null && next.leftBytes() < leastBytes) {
+        best = each;
+        leastBytes = next.leftBytes();
+      }
+    }
+    Merge chosen = best == null ? null : best.merges.getFirst();
+    if (merge != null && !merge.equals(chosen)) {
+      merge.pause();
+    }
+    partition = best;
+    merge = chosen;
+    if (best != null && chosen != null) {
+      job = new TableJob(tools, chosen, best.tableBytes(limits), 0);
+    }
+  }
+
+  /** The merge with which a group would go on; null if there is none. */
+  private @Nullable Merge next(Partition of) {
+    of.merges.removeIf(Merge::isVoid);
+    if (of.tables.isVoid()) {
+      return null;
+    }
+    int from = firstFree(of);
+    int to = endOfFree(of);
+    List<SortedRun> runs = of.tables.runs().list();
+    boolean mayClean = from < to && to == runs.size();
+    if (mayClean && of.cleaning == Partition.Cleaning.NONE && hasGarbage(of)) {
+      of.cleaning = Partition.Cleaning.SPILL;
+    }
+    boolean cleans = mayClean && of.cleaning == Partition.Cleaning.MERGE;
+    int end = cleans ? to : endOfDue(runs, from, to);
+    if (end > from) {
+      of.merges.addFirst(new Merge(of.tables, from, end, reads, readBytes(end - from)));
+      of.cleaning = cleans ? Partition.Cleaning.NONE : of.cleaning;
+    }
+    Merge first = of.merges.peekFirst();
+    for (SortedRun run : first == null ? List.<SortedRun>of() : first.inputs()) {
+      if (isFrozen(of, run)) {
+        return null;
+      }
+    }
+    return first;
+  }
+
+  /** The runs of a merge share half of the memory for reads. */
+  private int readBytes(int runs) {
+    int bytes = tools.chunkBytes() / Math.clamp(2L * runs, 8, 32) & -Sectors.BLOCK_BYTES;
+    return Sectors.payloadCapacity(Math.clamp(bytes, Sectors.BLOCK_BYTES, 512 << 10));
+  }
+
+  private boolean hasGarbage(Partition of) {
+    long bytes = of.tables.runs().itemBytes() + of.engine.memtable().lastingBytes();
+    return tools.files().room().isScarce()
+        ? of.garbageBytes() > Math.max(bytes / 16, SortedTable.PAGE_BYTES)
+        : of.garbageBytes() > Math.max(bytes / 3, Partition.leastBytes(limits));
+  }
+
+  /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
+  private static int endOfDue(List<SortedRun> runs, int from, int to) {
+    int end = to - from >= MANY_RUNS ? from + MANY_RUNS / 2 : from;
+    long newerBytes = 0;
+    for (int place = from; place < to; place++) {
+      long bytes = runs.get(place).itemBytes();
+      // Spills are of about one size, and four of them shall be merged.
+      end = newerBytes >= GROWTH * bytes - bytes / 2 ? Math.max(end, place + 1) : end;
+      newerBytes += bytes;
+    }
+    return end;
+  }
+
+  private int firstFree(Partition of) {
+    boolean grows =
+        spill != null
+            && spill.tables().equals(of.tables)
+            && of.tables.runs().placeOf(spill.run()) == 0;
+    return grows ? 1 : 0;
+  }
+
+  /** The place of the newest run that is frozen or being merged, or behind the oldest. */
+  private int endOfFree(Partition of) {
+    List<SortedRun> runs = of.tables.runs().list();
+    int place = firstFree(of);
+    while (place < runs.size()
+        && !isFrozen(of, runs.get(place))
+        && !isMerged(of, runs.get(place))) {
+      place++;
+    }
+    return place;
+  }
+
+  private static boolean isMerged(Partition of, SortedRun run) {
+    for (Merge begun : of.merges) {
+      if (begun.has(run)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isFrozen(Partition of, SortedRun run) {
+    return of.tables.isDamaged(run)
+        || (of.tables.isFetched(run) && !tools.files().room().isScarce());
+  }
+
+  boolean hasMore() {
+    return job != null && job.hasMore();
+  }
+
+  long writtenBytes() {
+    return writtenBytes;
+  }
+}

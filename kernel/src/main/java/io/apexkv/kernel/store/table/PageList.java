@@ -1,0 +1,104 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.store.ColdPage;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+
+/** Collects the first items of a span, and shortens the span when it has enough. */
+final class PageList {
+  /** Only so many tombstones can end a list before it has met a key that it has no room for. */
+  private static final int MOST_TOMBSTONE_BYTES = 256 << 10;
+
+  private final GrowingBuffer items = new GrowingBuffer();
+  private final int mostKeys;
+  private final int mostBytes;
+  private KeySpan span;
+  private int keys;
+  private int keyBytes;
+  private int tombstoneBytes;
+  private int lastAt;
+
+  PageList(KeySpan span, int mostKeys, int mostBytes) {
+    this.span = span;
+    this.mostKeys = mostKeys;
+    this.mostBytes = mostBytes;
+  }
+
+  /** The part of the span of which it has all items. */
+  KeySpan span() {
+    return span;
+  }
+
+  boolean isEmpty() {
+    return items.length() == 0;
+  }
+
+  /** Takes the next item of a walk, which may be a tombstone; false if it wants no more. */
+  boolean offer(ValueRef item) {
+    if (span.beginsAfter(item)) {
+      return true;
+    }
+    if (span.endsBefore(item)) {
+      return false;
+    }
+    if (item.isTombstone()
+        ? tombstoneBytes >= MOST_TOMBSTONE_BYTES
+        : keys >= mostKeys || keyBytes >= mostBytes) {
+      ValueRef last = new ValueRef();
+      last.set(items.buffer(), lastAt);
+      span = span.until(KeySpan.keyOf(span.isBackwards() ? last : item));
+      return false;
+    }
+    lastAt = items.length();
+    items.add(item);
+    if (item.isTombstone()) {
+      tombstoneBytes += item.itemBytes();
+    } else {
+      keys++;
+      keyBytes += item.itemBytes();
+    }
+    return true;
+  }
+
+  /** Takes what two lists leave of each key. The older one has no tombstones, nor has this one. */
+  PageList merge(PageList older, PageList newer) {
+    ColdPage olds = older.page(KeySpan.OPEN);
+    ColdPage news = newer.page(KeySpan.OPEN);
+    ValueRef old = new ValueRef();
+    ValueRef next = new ValueRef();
+    boolean hasOld = olds.first(old);
+    boolean hasNext = news.first(next);
+    for (boolean wantsMore = true; wantsMore && (hasOld || hasNext); ) {
+      int order = !hasOld ? 1 : !hasNext ? -1 : inWalk(old, next);
+      if (order < 0) {
+        wantsMore = offer(old);
+      } else {
+        wantsMore = next.isTombstone() || offer(next);
+        hasNext = news.step(next);
+      }
+      hasOld = order > 0 ? hasOld : olds.step(old);
+    }
+    return this;
+  }
+
+  /** Takes the items of a later part of the span; false if it has no room for all. */
+  boolean takeAll(PageList later) {
+    ColdPage page = later.page(KeySpan.OPEN);
+    ValueRef item = new ValueRef();
+    boolean hasItem = page.first(item);
+    while (hasItem && offer(item)) {
+      hasItem = page.step(item);
+    }
+    return !hasItem;
+  }
+
+  private int inWalk(ValueRef one, ValueRef other) {
+    int order = one.compareKey(other.buffer(), other.keyOffset(), other.keyLength());
+    return span.isBackwards() ? -order : order;
+  }
+
+  ColdPage page(ByteBuffer rest) {
+    return new ColdPage(items.buffer(), rest);
+  }
+}

@@ -1,0 +1,138 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.KeySpan;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/** The lookups, pages and pins of all groups of a node. Their bounds keep the heap small. */
+final class Readers {
+  private static final int MOST_PAGES = 8;
+  private static final int KEPT_LOOKUPS = 1024;
+
+  /** Of the items that lookups which are due find in one flush. */
+  private static final int FLUSH_BYTES = 1 << 20;
+
+  private final BlockReads reads;
+  private final ArrayDeque<Lookup> unused = new ArrayDeque<>();
+
+  /**
+   * By the hash of their key: the last of the lookups that wait, for the disk or for each other.
+   */
+  private final LongMap<Lookup> lastOfKey = new LongMap<>();
+
+  /** Lookups whose turn has come. */
+  private final ArrayDeque<Lookup> due = new ArrayDeque<>();
+
+  private final ArrayDeque<PageRead> unfinished = new ArrayDeque<>();
+
+  /** Those who wait for a page, or for their turn to pin much. */
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+  private int pages;
+  private boolean hasRoomAgain;
+
+  /** The one group whose entry may pin any number of bytes. */
+  private @Nullable Pins heavy;
+
+  Readers(BlockReads reads) {
+    this.reads = reads;
+  }
+
+  Lookup lookup(ByteBuffer key, int keyOffset, int keyLength) {
+    Lookup lookup = unused.isEmpty() ? new Lookup(reads, this) : unused.removeLast();
+    return lookup.of(key, keyOffset, keyLength);
+  }
+
+  /** Lookups of one key end in their order, because the answers to a client have to. */
+  boolean mayBegin(Lookup lookup) {
+    Lookup last = lastOfKey.get(lookup.hash());
+    if (last != null) {
+      last.comesBefore(lookup);
+      lastOfKey.put(lookup.hash(), lookup);
+    }
+    return last == null;
+  }
+
+  /** A lookup that has begun waits for the disk. */
+  void waits(Lookup lookup) {
+    if (lastOfKey.get(lookup.hash()) == null) {
+      lastOfKey.put(lookup.hash(), lookup);
+    }
+  }
+
+  void ended(Lookup lookup, @Nullable Lookup later) {
+    if (later != null) {
+      due.addLast(later);
+    } else if (lookup.equals(lastOfKey.get(lookup.hash()))) {
+      lastOfKey.remove(lookup.hash());
+    }
+    if (unused.size() < KEPT_LOOKUPS) {
+      unused.addLast(lookup);
+    }
+  }
+
+  boolean takesPage() {
+    return pages < MOST_PAGES;
+  }
+
+  void read(
+      Runs runs,
+      KeySpan span,
+      PageList newest,
+      int mostKeys,
+      int mostBytes,
+      ColdItems.PageReader reader) {
+    pages++;
+    ColdItems.PageReader counted =
+        page -> {
+          pages--;
+          hasRoomAgain = true;
+          reader.read(page);
+        };
+    new PageRead(reads, runs, span, newest, mostKeys, mostBytes, counted, unfinished::addLast)
+        .pass();
+  }
+
+  /** False if another group has that turn. */
+  boolean beginHeavy(Pins pins) {
+    heavy = heavy == null ? pins : heavy;
+    return pins.equals(heavy);
+  }
+
+  void endHeavy(Pins pins) {
+    if (pins.equals(heavy)) {
+      heavy = null;
+      hasRoomAgain = true;
+    }
+  }
+
+  /** Runs something in the first flush after a page or such a turn has ended. */
+  void await(Runnable then) {
+    waiting.addLast(then);
+  }
+
+  void flush() {
+    for (int left = unfinished.size(); left > 0; left--) {
+      unfinished.removeFirst().pass();
+    }
+    reads.flush();
+    for (int left = FLUSH_BYTES; left > 0 && !due.isEmpty(); ) {
+      left -= ColdItems.WORK_BYTES + due.removeFirst().look();
+    }
+    for (int left = hasRoomAgain ? waiting.size() : 0; left > 0; left--) {
+      waiting.removeFirst().run();
+    }
+    hasRoomAgain = false;
+  }
+
+  /** Whether {@link #flush} has something to do. */
+  boolean hasMore() {
+    return reads.hasMore()
+        || !due.isEmpty()
+        || !unfinished.isEmpty()
+        || (hasRoomAgain && !waiting.isEmpty());
+  }
+}

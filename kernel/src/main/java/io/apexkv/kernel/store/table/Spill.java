@@ -1,0 +1,160 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Copies the keys of a memtable that are not resident into a new run, and frees their memory table
+ * by table.
+ *
+ * <p>It freezes nothing. It marks each item that it copies, and a change clears that mark. When a
+ * table is durable, the items that still have their marks leave the memtable. So any older value in
+ * the table stays hidden behind a newer one in memory.
+ */
+final class Spill implements TableSource {
+  private static final int EVICTIONS_IN_FLUSH = 2048;
+
+  private final TieredEngine engine;
+  private final MemoryEngine memtable;
+  private final GroupTables tables;
+  private final long generation;
+  private final long run;
+  private final boolean buriesResidents;
+  private final ValueRef next = new ValueRef();
+  private final Tombstone tombstone = new Tombstone();
+
+  /** The last key that was passed or copied, and the last one that was looked at to free it. */
+  private final GrowingBuffer copied = new GrowingBuffer();
+
+  private final GrowingBuffer freed = new GrowingBuffer();
+
+  /** Whether the memtable's cursor is still at {@link #next}, and whether there is such an item. */
+  private boolean isPlaced;
+
+  private boolean hasNext;
+
+  /** The highest key at its beginning. New keys in ascending order would keep it going for ever. */
+  private final ByteBuffer lastKey;
+
+  private boolean isInstalled;
+  private long leftBytes;
+
+  /**
+   * @param buriesResidents whether resident keys get tombstones. Their older values in tables are
+   *     hidden anyway, but only so can a merge drop them
+   */
+  Spill(TieredEngine engine, boolean buriesResidents) {
+    this.engine = engine;
+    this.buriesResidents = buriesResidents;
+    memtable = engine.memtable();
+    tables = engine.tables();
+    generation = tables.generation();
+    run = tables.newRun();
+    leftBytes = buriesResidents ? engine.memtableBytes() : memtable.lastingBytes();
+    lastKey = memtable.lastBefore(KeySpan.OPEN, 0, 0, next) ? KeySpan.keyOf(next) : KeySpan.OPEN;
+    engine.beginSpill();
+  }
+
+  TieredEngine engine() {
+    return engine;
+  }
+
+  long run() {
+    return run;
+  }
+
+  @Override
+  public GroupTables tables() {
+    return tables;
+  }
+
+  @Override
+  public boolean isVoid() {
+    return generation != tables.generation();
+  }
+
+  /** A merge gains back what replaces or deletes other items. */
+  @Override
+  public boolean addsData() {
+    return engine.itemBytes() - engine.memtableBytes() + memtable.lastingBytes()
+        > tables.runs().itemBytes();
+  }
+
+  /** Keys come while it runs. */
+  @Override
+  public long leftBytes() {
+    return Math.max(leftBytes, memtable.lastingBytes() / 4);
+  }
+
+  @Override
+  public void resume() {
+    isPlaced = false;
+  }
+
+  @Override
+  public Next peek(ValueRef item) {
+    if (!isPlaced) {
+      hasNext = firstBehind(copied);
+      isPlaced = true;
+    }
+    if (!hasNext || next.compareKey(lastKey, 0, lastKey.capacity()) > 0) {
+      return Next.END;
+    }
+    if (next.isHidden() || (isResident() && !buriesResidents)) {
+      advance();
+      return Next.PASSED;
+    }
+    item.set(isResident() ? tombstone.of(next) : next);
+    return Next.ITEM;
+  }
+
+  @Override
+  public void take(ValueRef item) {
+    leftBytes -= item.itemBytes();
+    if (!isResident()) {
+      memtable.mark(next);
+    }
+    advance();
+  }
+
+  private boolean isResident() {
+    return next.expiresAtMillis() != Items.NEVER;
+  }
+
+  private void advance() {
+    note(copied);
+    hasNext = memtable.step(false, next);
+  }
+
+  private void note(GrowingBuffer key) {
+    key.clear();
+    key.add(next.buffer(), next.keyOffset(), next.keyLength());
+  }
+
+  private boolean firstBehind(GrowingBuffer key) {
+    return memtable.firstFrom(key.buffer(), 0, key.length(), next)
+        && (next.compareKey(key.buffer(), 0, key.length()) > 0 || memtable.step(false, next));
+  }
+
+  @Override
+  public boolean install(@Nullable SortedTable table, BooleanSupplier mayChange) {
+    if (table != null && !isInstalled) {
+      tables.change(tables.runs().plus(run, 0, table));
+    }
+    isInstalled = true;
+    for (int left = EVICTIONS_IN_FLUSH; left > 0 && mayChange.getAsBoolean(); left--) {
+      if (!firstBehind(freed) || next.compareKey(copied.buffer(), 0, copied.length()) > 0) {
+        isInstalled = false;
+        return true;
+      }
+      note(freed);
+      memtable.removeIfMarked(next);
+    }
+    return false;
+  }
+}

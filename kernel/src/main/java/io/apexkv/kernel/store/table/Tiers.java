@@ -1,0 +1,305 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Repairs;
+import io.apexkv.kernel.TableReport;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Prng;
+import io.apexkv.kernel.base.Streams;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.snapshot.TableKeeper;
+import io.apexkv.kernel.store.wal.Disk;
+import io.apexkv.kernel.store.wal.Halt;
+import io.apexkv.kernel.store.wal.Sectors;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The tables of all partitions of a node, as the rest of the kernel sees them. */
+public final class Tiers implements TableKeeper {
+  /** Hears of damaged tables. */
+  public interface Damages {
+    /** The state of a group needs a table that is damaged. Its other keys can still be read. */
+    void tableDamaged(long group);
+
+    /** Its next entry needs the damaged part. */
+    void stateBlocked(long group);
+  }
+
+  /** All partitions are looked at so often, and after each table. */
+  private static final long LOOK_NANOS = 2_000_000;
+
+  /** With tables, that is done so often even if nothing else happens. */
+  private static final long IDLE_NANOS = 100_000_000;
+
+  private static final int PURPOSE_NAMES = 0x7AB1F;
+
+  private final Config config;
+  private final KernelClock clock;
+  private final Disk disk;
+  private final Slabs slabs;
+  private final Snapshots snapshots;
+  private final Repairs repairs;
+  private final Halt halt;
+  private final Damages damages;
+  private final Sectors sectors;
+
+  /** By group, from 1. */
+  private final List<Partition> partitions = new ArrayList<>();
+
+  private final TableFiles files;
+  private final MemoryShares shares;
+  private final BlockReads reads;
+  private final Readers readers;
+  private final Merges merges;
+  private final Spills spills;
+  private final TableExchange exchange;
+
+  /** For spills, for merges and for fetches; made when the first one is needed. */
+  private final List<SnapshotWriter> writers = new ArrayList<>();
+
+  private long lookedNanos = Long.MIN_VALUE;
+  private boolean hasNews;
+
+  public Tiers(
+      Config config,
+      long seed,
+      KernelClock clock,
+      Disk disk,
+      Slabs slabs,
+      Snapshots snapshots,
+      TableRoom room,
+      TraceQueue traces,
+      Repairs repairs,
+      Damages damages,
+      Halt halt) {
+    this.config = config;
+    this.clock = clock;
+    this.disk = disk;
+    this.slabs = slabs;
+    this.snapshots = snapshots;
+    this.repairs = repairs;
+    this.halt = halt;
+    this.damages = damages;
+    sectors = Sectors.ofLog(config.cluster(), config.node());
+    files = new TableFiles(disk, room, repairs, halt);
+    boolean borrows = config.spilling().memtableBytes() == Long.MAX_VALUE;
+    shares = new MemoryShares(config.memory(), slabs, borrows);
+    reads = new BlockReads(disk, sectors, shares.cache(), shares::extraChunk, this::damaged);
+    readers = new Readers(reads);
+    Prng names = new Prng(Streams.draw(seed, PURPOSE_NAMES, config.node(), 0, 0));
+    merges = new Merges(partitions, tools(1, names), reads, config.limits(), snapshots, traces);
+    spills =
+        new Spills(
+            config, clock, partitions, tools(0, names), slabs, shares, merges, snapshots, traces);
+    exchange = new TableExchange(config.timing(), clock, files, reads, () -> writer(2));
+    slabs.getReliefFrom(spills);
+  }
+
+  private TableJob.Tools tools(int writer, Prng names) {
+    return new TableJob.Tools(
+        files, () -> writer(writer), snapshots::mayChange, names, config.memory().chunkBytes());
+  }
+
+  private SnapshotWriter writer(int number) {
+    if (writers.isEmpty()) {
+      ByteBuffer chunk = shares.extraChunk();
+      int quarter = chunk.capacity() / 4;
+      for (int i = 0; i < 3; i++) {
+        ByteBuffer[] part = {chunk.slice(i * quarter, i < 2 ? quarter : 2 * quarter)};
+        writers.add(new SnapshotWriter(disk, sectors, part, halt));
+      }
+    }
+    return writers.get(number);
+  }
+
+  /** The engine of a partition, over an empty memtable. Partitions begin in their order. */
+  public Engine engine(long group, MemoryEngine memtable) {
+    TieredEngine engine =
+        new TieredEngine(
+            memtable, slabs, files.of(group), readers, () -> damages.stateBlocked(group));
+    if (group > partitions.size()) {
+      partitions.add(new Partition(engine));
+    } else {
+      partitions.set((int) group - 1, new Partition(engine)).engine.drop();
+    }
+    return engine;
+  }
+
+  public TableExchange exchange() {
+    return exchange;
+  }
+
+  /** The log is read. */
+  public void recovered() {
+    files.recovered();
+  }
+
+  /** Answers reads, and frees memory. It comes before entries are applied. */
+  public void flush(long nowNanos, boolean isAtLevel2) {
+    readers.flush();
+    spills.setLevel2(isAtLevel2);
+    hasNews |= spills.flush(nowNanos);
+    hasNews |= merges.flush(nowNanos);
+    if (!hasNews && !spills.isBusy() && nowNanos < lookedNanos + LOOK_NANOS) {
+      return;
+    }
+    spills.measure();
+    shares.takeBack(false);
+    if (hasNews || nowNanos >= lookedNanos + LOOK_NANOS) {
+      hasNews = false;
+      lookedNanos = nowNanos;
+      collect(nowNanos);
+      merges.choose(nowNanos);
+    }
+    spills.choose(nowNanos);
+  }
+
+  private void collect(long nowNanos) {
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      if (each.tables.mayHaveGarbage(nowNanos)) {
+        files.collect(each.tables);
+        each.engine.leaveTablesIf(snapshots.mayChange(each.tables.group()));
+      }
+    }
+  }
+
+  public long nextDeadlineNanos() {
+    if (hasNews || readers.hasMore() || spills.hasMore() || merges.hasMore()) {
+      return clock.nowNanos();
+    }
+    boolean hasFiles = disk.space().bytes(FileId.Kind.TABLE) > 0;
+    return hasFiles ? Math.max(clock.nowNanos(), lookedNanos + IDLE_NANOS) : Long.MAX_VALUE;
+  }
+
+  /**
+   * Whether leaders should hear that this node's memory is short, which it is if nothing spills.
+   */
+  public boolean isShort() {
+    return spills.refusesValues()
+        || (slabs.isShort()
+            && !spills.canFree(slabs.missingBytes() + config.memory().chunkBytes()));
+  }
+
+  // Snapshots.
+
+  @Override
+  public void saved(long group) {
+    files.of(group).sweepIsSaved();
+  }
+
+  @Override
+  public void loaded(long group) {
+    files.of(group).loaded();
+  }
+
+  @Override
+  public void lost(long group) {
+    files.of(group).lose();
+  }
+
+  @Override
+  public void discarded(long group) {
+    files.of(group).setSaved(Runs.none());
+  }
+
+  @Override
+  public boolean freesMemory() {
+    return spills.comes();
+  }
+
+  // Damage.
+
+  /** The tables that a group's state or its newest snapshot names. One may come twice. */
+  public List<SortedTable> tables() {
+    List<SortedTable> tables = new ArrayList<>();
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      tables.addAll(each.tables.runs().tables());
+      Runs saved = each.tables.saved();
+      tables.addAll(saved == null ? List.of() : saved.tables());
+    }
+    return tables;
+  }
+
+  /** The size that the file of such a table must have; 0 if it is gone, or known to be damaged. */
+  public long unspoiledBytes(FileId file) {
+    return files.of(SortedTable.group(file)).isDamaged(file) ? 0 : disk.space().bytes(file);
+  }
+
+  /** Begins the repair of a table. If the state needs it no more, a new snapshot is enough. */
+  public void damaged(SortedTable table, long fileOffset) {
+    long group = SortedTable.group(table.file());
+    GroupTables tables = files.of(group);
+    if (!tables.spoil(table.file())) {
+      return;
+    }
+    repairs.found(DamagedPart.TABLE, group, table.file(), fileOffset);
+    if (tables.runs().find(table.sequence()) != null) {
+      damages.tableDamaged(group);
+    } else {
+      snapshots.wantAgain(group);
+    }
+  }
+
+  // The disk.
+
+  /** Bytes of the tables that the states of all groups have. */
+  public long liveBytes() {
+    long bytes = 0;
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      bytes += each.tables.runs().fileBytes();
+    }
+    return bytes;
+  }
+
+  /** The same of the group with the most. A peer's state may have to fit beside it. */
+  public long largestBytes() {
+    long bytes = 0;
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      bytes = Math.max(bytes, each.tables.runs().fileBytes());
+    }
+    return bytes;
+  }
+
+  /** The room in which any group can spill deletions, and merge until its first tables go. */
+  public long workBytes() {
+    long bytes = 0;
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      long mergeBytes = each.mergeBytes(config.limits());
+      bytes =
+          Math.max(bytes, mergeBytes == 0 ? 0 : mergeBytes + 2 * each.tableBytes(config.limits()));
+    }
+    return bytes;
+  }
+
+  public TableReport report() {
+    long tables = 0;
+    long mostRuns = 0;
+    for (int i = 0; i < partitions.size(); i++) {
+      Partition each = partitions.get(i);
+      tables += each.tables.runs().tables().size();
+      mostRuns = Math.max(mostRuns, each.tables.runs().list().size());
+    }
+    return new TableReport(
+        tables,
+        disk.space().bytes(FileId.Kind.TABLE),
+        mostRuns,
+        spills.writtenBytes(),
+        merges.writtenBytes(),
+        shares.cacheBytes(),
+        shares.cache().hits(),
+        reads.blockReads());
+  }
+}

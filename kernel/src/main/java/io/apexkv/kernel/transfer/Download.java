@@ -1,0 +1,154 @@
+package io.apexkv.kernel.transfer;
+
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.Trace;
+import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Crc;
+import io.apexkv.kernel.peer.Outbox;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.Fetch;
+import io.apexkv.kernel.wire.PeerFrame;
+import io.apexkv.kernel.wire.Piece;
+import java.nio.ByteBuffer;
+
+/** Gets the payload of one file of another server, piece by piece and in order, for a writer. */
+final class Download {
+  /** After so many election timeouts without a piece another source may take over. */
+  static final int PATIENCE = 4;
+
+  /** Pieces that are asked for and have not come. */
+  private static final int PIECES = 2;
+
+  private static final int MOST_PIECE_BYTES = 256 << 10;
+
+  /** What all downloads of a node share. */
+  record Link(Config config, Outbox outbox, TraceQueue traces) {}
+
+  /** A snapshot or a table, and the server that has it. */
+  record Origin(int server, long group, long sequence, long payloadBytes) {}
+
+  private final Link link;
+  private final Origin origin;
+  private final SnapshotWriter writer;
+  private final long electionTimeoutNanos;
+  private final int pieceBytes;
+  private final Crc crc = new Crc().begin();
+
+  /** Payload that has come, and payload that was asked for. */
+  private long receivedBytes;
+
+  private long askedBytes;
+
+  /** When the last piece came; at first, when it began. */
+  private long heardNanos;
+
+  /** How long it waits for a piece. This grows, or repeated pieces would fill a slow link. */
+  private long waitNanos;
+
+  private long askAgainAtNanos;
+
+  Download(Link link, Origin origin, SnapshotWriter writer, long nowNanos) {
+    this.link = link;
+    this.origin = origin;
+    this.writer = writer;
+    electionTimeoutNanos = link.config().timing().electionTimeoutNanos();
+    int appendBytes = Math.max(Sectors.BLOCK_BYTES, link.config().limits().appendBytes());
+    int sentBytes = Math.min(MOST_PIECE_BYTES, appendBytes);
+    pieceBytes = Sectors.payloadCapacity(Math.min(sentBytes, writer.capacityBytes() / PIECES));
+    waitNanos = electionTimeoutNanos / 2;
+    heardNanos = nowNanos;
+    askAgainAtNanos = nowNanos + waitNanos;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  long receivedBytes() {
+    return receivedBytes;
+  }
+
+  long leftBytes() {
+    return origin.payloadBytes() - receivedBytes;
+  }
+
+  int crc() {
+    return crc.value();
+  }
+
+  boolean isSilent(long nowNanos) {
+    return nowNanos - heardNanos >= PATIENCE * electionTimeoutNanos;
+  }
+
+  /** Whether a valid PIECE is of this file. */
+  boolean isOf(int peer, ByteBuffer buffer, int body) {
+    return peer == origin.server()
+        && Piece.group(buffer, body) == origin.group()
+        && Piece.sequence(buffer, body) == origin.sequence();
+  }
+
+  /** Gives such a piece to the writer; false unless it is the next one. */
+  boolean take(long nowNanos, ByteBuffer buffer, int body, int bytes) {
+    if (Piece.offset(buffer, body) != receivedBytes || bytes > askedBytes - receivedBytes) {
+      return false;
+    }
+    crc.add(buffer, body + Piece.FIXED_BYTES, bytes);
+    writer.add(buffer, body + Piece.FIXED_BYTES, bytes);
+    receivedBytes += bytes;
+    heardNanos = nowNanos;
+    askAgainAtNanos = nowNanos + waitNanos;
+    return true;
+  }
+
+  /**
+   * To make or to sync a large file takes seconds. The source keeps its snapshot, and the log
+   * behind it, only while it is asked: so this asks for the last block, which it does not use.
+   */
+  void remind(long nowNanos) {
+    if (nowNanos >= askAgainAtNanos) {
+      askAgainAtNanos = nowNanos + electionTimeoutNanos;
+      if (origin.payloadBytes() > 0) {
+        int blockBytes = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
+        send((origin.payloadBytes() - 1) / blockBytes * blockBytes, blockBytes);
+      }
+    }
+  }
+
+  /** Asks for as much as the writer has room for, and again for what has not come. */
+  void ask(long nowNanos) {
+    if (nowNanos >= askAgainAtNanos) {
+      if (receivedBytes > 0) {
+        link.traces().add(Trace.FETCH_RESUMED, origin.group(), origin.server(), receivedBytes);
+      }
+      askedBytes = receivedBytes;
+      waitNanos = Math.min(2 * waitNanos, PATIENCE * electionTimeoutNanos / 2);
+      askAgainAtNanos = nowNanos + waitNanos;
+    }
+    long untilBytes = Math.min(origin.payloadBytes(), receivedBytes + PIECES * (long) pieceBytes);
+    while (askedBytes < untilBytes) {
+      int bytes = (int) Math.min(pieceBytes, origin.payloadBytes() - askedBytes);
+      boolean hasRoom = askedBytes + bytes - receivedBytes <= writer.roomBytes();
+      if (!hasRoom || !send(askedBytes, bytes)) {
+        return;
+      }
+      askedBytes += bytes;
+    }
+  }
+
+  private boolean send(long offset, int bytes) {
+    Outbox outbox = link.outbox();
+    int source = origin.server();
+    int body =
+        outbox.begin(source, PeerFrame.FETCH, 0, link.config().node(), source, 0, Fetch.BYTES);
+    if (body >= 0) {
+      Fetch.put(outbox.buffer(), body, origin.group(), origin.sequence(), offset, bytes);
+      outbox.end(Fetch.BYTES);
+    }
+    return body >= 0;
+  }
+
+  long nextDeadlineNanos() {
+    return askAgainAtNanos;
+  }
+}

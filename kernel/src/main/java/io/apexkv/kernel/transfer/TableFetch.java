@@ -1,0 +1,151 @@
+package io.apexkv.kernel.transfer;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.base.TimerQueue;
+import io.apexkv.kernel.store.snapshot.Pace;
+import io.apexkv.kernel.store.snapshot.SnapshotWriter;
+import io.apexkv.kernel.store.table.Runs;
+import io.apexkv.kernel.store.table.SortedTable;
+import io.apexkv.kernel.store.table.TableExchange;
+import java.nio.ByteBuffer;
+
+/**
+ * Gets the tables that a fetched snapshot names, one after the other, unless this node has them.
+ *
+ * <p>That may take so long that the replica needs a newer snapshot afterwards. The source does not
+ * merge these tables meanwhile, so each such <em>round</em> brings only what is new.
+ */
+final class TableFetch {
+  /** How far it is. */
+  enum Progress {
+    FETCHING,
+    WHOLE,
+    /** The source has a table no more, or there is no room for it. */
+    FAILED
+  }
+
+  private final Download.Link link;
+  private final TableExchange tables;
+  private final Pace pace;
+  private final int source;
+  private final long group;
+  private final Runs runs;
+
+  /** The table at hand, and its download while there is one. */
+  private int place;
+
+  private @Nullable Download download;
+  private long leftBytes;
+  private boolean isMakingFile;
+  private boolean isEnding;
+  private boolean hasFailed;
+
+  TableFetch(
+      Download.Link link, TableExchange tables, Pace pace, int source, long group, Runs runs) {
+    this.link = link;
+    this.tables = tables;
+    this.pace = pace;
+    this.source = source;
+    this.group = group;
+    this.runs = runs;
+    leftBytes = runs.fileBytes();
+  }
+
+  Runs runs() {
+    return runs;
+  }
+
+  Progress flush(long nowNanos) {
+    tables.expect(group, runs);
+    while (download == null && !hasFailed && place < runs.tables().size()) {
+      if (tables.has(table())) {
+        next();
+      } else {
+        begin(nowNanos);
+      }
+    }
+    if (download != null && !hasFailed) {
+      goOn(download, nowNanos);
+    }
+    return hasFailed ? Progress.FAILED : download == null ? Progress.WHOLE : Progress.FETCHING;
+  }
+
+  private SortedTable table() {
+    return runs.tables().get(place);
+  }
+
+  private void next() {
+    leftBytes -= table().fileBytes();
+    place++;
+  }
+
+  private void begin(long nowNanos) {
+    Download.Origin origin =
+        new Download.Origin(source, group, table().sequence(), table().payloadBytes());
+    download = new Download(link, origin, tables.writer(), nowNanos);
+    isMakingFile = true;
+    tables.begin(
+        table(),
+        exists -> {
+          isMakingFile = false;
+          hasFailed |= !exists;
+        });
+  }
+
+  private void goOn(Download present, long nowNanos) {
+    SnapshotWriter writer = tables.writer();
+    if (!isMakingFile && !isEnding && present.leftBytes() == 0) {
+      isEnding = true;
+      hasFailed = present.crc() != table().crc();
+      writer.endWithoutHeader(crc -> arrived());
+    }
+    hasFailed |= !isMakingFile && writer.lacksRoom();
+    if (!isMakingFile && !hasFailed && writer.canWrite() && pace.allows(leftBytes)) {
+      pace.used(writer.write());
+    }
+    if (!isMakingFile && !isEnding) {
+      present.ask(nowNanos);
+    }
+  }
+
+  private void arrived() {
+    tables.end(table(), true);
+    download = null;
+    isEnding = false;
+    next();
+  }
+
+  /** A piece came, or word that there are no more; the body is valid. */
+  void onPiece(long nowNanos, int peer, ByteBuffer buffer, int body, int bytes) {
+    if (download != null && !isMakingFile && !isEnding && download.isOf(peer, buffer, body)) {
+      hasFailed |= bytes == 0;
+      if (!hasFailed) {
+        download.take(nowNanos, buffer, body, bytes);
+      }
+    }
+  }
+
+  /** Whether the disk works for it, so that it can't be left yet. */
+  boolean isWriting() {
+    return isMakingFile || (download != null && tables.writer().isWriting());
+  }
+
+  boolean isSilent(long nowNanos) {
+    return download != null && !isEnding && download.isSilent(nowNanos);
+  }
+
+  /** Gives up the table at hand. Those that are whole stay for the next fetch. */
+  void leave() {
+    if (download != null) {
+      tables.writer().giveUp();
+      tables.end(table(), false);
+      download = null;
+    }
+  }
+
+  long nextDeadlineNanos() {
+    return download == null || isMakingFile || isEnding
+        ? TimerQueue.NONE
+        : download.nextDeadlineNanos();
+  }
+}

@@ -1,0 +1,203 @@
+package io.apexkv.kernel.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.Spilling;
+import io.apexkv.kernel.commands.BackupRequests;
+import io.apexkv.kernel.kit.Configs;
+import io.apexkv.kernel.node.MiniClient.Payload;
+import io.apexkv.kernel.store.wal.Sectors;
+import io.apexkv.kernel.wire.ClientAnswer;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.ScanRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Keys that have left memory behave as all others do. */
+final class ColdKeysTest {
+  private static final Spilling EARLY = new Spilling(Spilling.Mode.ALWAYS, 16 << 10);
+
+  private final Map<String, String> model = new TreeMap<>();
+  private MiniCluster cluster = new MiniCluster(1, 1);
+  private MiniClient client = MiniClient.ordered(cluster, cluster.server(1), 1);
+  private int connections = 1;
+
+  private void start(int servers, Limits limits, Spilling spilling) {
+    cluster = new MiniCluster(servers, 1, limits);
+    cluster.spill(spilling);
+    connect();
+  }
+
+  private void connect() {
+    client = MiniClient.ordered(cluster, cluster.elect(1), ++connections);
+  }
+
+  private void write(String key, String value) {
+    client.write(key, value);
+    model.put(key, value);
+  }
+
+  /** Writes so much that all earlier keys leave memory. */
+  private void cool() {
+    MiniServer leader = cluster.elect(1);
+    long spills = leader.traced("SPILLED");
+    for (int i = 0; leader.traced("SPILLED") < spills + 2; i++) {
+      assertTrue(i < 1000, "keys leave memory");
+      write("z" + i % 50, "filler".repeat(200) + i);
+    }
+    cluster.run(50);
+  }
+
+  private void assertModel() {
+    model.forEach((key, value) -> assertEquals(value, client.read(key), key));
+    assertEquals(List.copyOf(model.keySet()), scan(0));
+    assertEquals(List.copyOf(model.keySet()).reversed(), scan(ScanRange.BACKWARDS));
+  }
+
+  private List<String> scan(int options) {
+    List<String> keys = new ArrayList<>();
+    String rest = "";
+    do {
+      Payload scan = new Payload().u64(1).u8(options).u32(300).string("");
+      client.send(
+          ClientCommand.SCAN,
+          scan.string(options == 0 ? rest : "").string(options == 0 ? "" : rest));
+      ByteBuffer page = client.frame();
+      assertEquals(ClientAnswer.PAGE, ClientFrame.command(page, 0), MiniClient.text(page));
+      for (int left = page.position(ClientFrame.HEADER_BYTES + 9).getInt(); left > 0; left--) {
+        keys.add(MiniClient.string(page));
+      }
+      rest = MiniClient.string(page);
+    } while (!rest.isEmpty());
+    return keys;
+  }
+
+  /** Tiny values fill sections, long ones span pages, and long keys fill indexes. */
+  @ParameterizedTest
+  @CsvSource({"6000, 1, 3", "300, 1, 8000", "600, 900, 600"})
+  void anyMixOfWritesAndRestartsLeavesWhatAMapWouldHave(int keys, int keyBytes, int valueBytes) {
+    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 64 << 10));
+    Random random = new Random(keys);
+    for (int step = 1; step <= 3 * keys; step++) {
+      String key = "k".repeat(keyBytes) + random.nextInt(keys);
+      if (random.nextInt(4) == 0) {
+        client.delete(key);
+        assertEquals(model.remove(key) == null ? "NOT_FOUND" : "OK", client.text());
+      } else {
+        write(key, step + "v".repeat(random.nextInt(valueBytes)));
+      }
+      if (step % keys == 0) {
+        assertModel();
+        cluster.restartAll();
+        connect();
+      }
+    }
+    assertModel();
+    assertTrue(cluster.server(1).traced("MERGED") > 0);
+    cluster.assertNobodyHalted();
+  }
+
+  @Test
+  void aTransactionComparesReadsAndChangesColdKeysInOneStep() {
+    start(3, Configs.SMALL, EARLY);
+    write("a", "1");
+    write("b", "2");
+    write("c", "3");
+    cool();
+    assertEquals(
+        "THEN 2 #8 done absent",
+        MiniTransaction.run(client, "VALUE a 1; GET b; INCR c #5; DEL a; GET a"));
+    model.remove("a");
+    model.put("c", "8");
+    cool();
+    assertModel();
+    cluster.assertEqualReplicas(1);
+  }
+
+  @Test
+  void aReadThatWaitsForTheDiskDelaysNoOther() {
+    start(1, Configs.SMALL, EARLY);
+    write("cold", "1");
+    cool();
+    write("hot", "2");
+    MiniServer server = cluster.server(1);
+    MiniClient unordered = new MiniClient(cluster, server, ++connections);
+    server.diskHeld = true;
+    int cold = unordered.get("cold");
+    int hot = unordered.get("hot");
+    assertEquals(hot, unordered.answer().sequence());
+    server.diskHeld = false;
+    assertEquals(cold, unordered.answer().sequence());
+  }
+
+  @Test
+  void aFollowerFetchesAnotherStateIfATableIsDamaged() {
+    start(3, Configs.SMALL, EARLY);
+    write("a", "1");
+    cool();
+    MiniServer follower = cluster.follower(1);
+    follower.files.forEach(
+        (file, bytes) -> {
+          if (file.kind() == FileId.Kind.TABLE) {
+            bytes[Sectors.BLOCK_BYTES + 30] ^= 1;
+          }
+        });
+    MiniClient operator = MiniClient.ordered(cluster, follower, ++connections);
+    operator.send(ClientCommand.SCRUB);
+    cluster.await(() -> follower.traced("DAMAGE_REPAIRED") > 0, "the table is replaced");
+    cluster.assertEqualReplicas(1);
+    cluster.assertNobodyHalted();
+    assertModel();
+  }
+
+  @Test
+  void theTablesOfDeletedKeysGo() {
+    start(1, Configs.SMALL, EARLY);
+    for (int i = 0; i < 500; i++) {
+      write("k" + i, "v".repeat(4000));
+    }
+    MiniServer server = cluster.server(1);
+    assertTrue(server.bytesOf(FileId.Kind.TABLE) > 1_900_000);
+    model
+        .keySet()
+        .forEach(
+            key -> assertEquals("OK", client.ask(ClientCommand.DEL, new Payload().string(key))));
+    cluster.await(() -> server.bytesOf(FileId.Kind.TABLE) < 100_000, "the tables go");
+  }
+
+  @Test
+  void aClientThatKnowsNoTablesIsToldSoAndGetsNoPartOfTheKeys() {
+    start(1, Configs.SMALL, EARLY);
+    cool();
+    assertEquals(
+        BackupRequests.NEEDS_TABLES,
+        client.ask(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1)));
+  }
+
+  @Test
+  void nothingSpillsWhileAnyServerCouldNotReadTables() {
+    cluster = new MiniCluster(3, 1);
+    for (MiniServer server : cluster.servers) {
+      server.config = server.config.with(EARLY);
+    }
+    cluster.raiseLevel(1);
+    connect();
+    for (int i = 0; i < 50; i++) {
+      write("k" + i, "v".repeat(4000));
+    }
+    assertEquals(0, cluster.elect(1).bytesOf(FileId.Kind.TABLE));
+    cluster.raiseLevel(2);
+    cluster.await(() -> cluster.server(1).bytesOf(FileId.Kind.TABLE) > 0, "keys leave memory");
+  }
+}

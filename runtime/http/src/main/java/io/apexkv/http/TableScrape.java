@@ -1,0 +1,26 @@
+package io.apexkv.http;
+
+import io.apexkv.kernel.TableReport;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.List;
+
+/** The metrics of a node's tables and of their cache. */
+record TableScrape(TableReport report) {
+
+  List<MetricSnapshot> metrics() {
+    return List.of(
+        gauge("tables", "Tables with keys that have left memory.", report.tables()),
+        gauge("table_bytes", "Size of the files of all tables.", report.bytes()),
+        gauge("table_runs", "Runs of the partition that has the most.", report.mostRuns()),
+        NodeScrape.counterOf("spilled_bytes", "What spills have written.", report.spilledBytes()),
+        NodeScrape.counterOf("merged_bytes", "What merges have written.", report.mergedBytes()),
+        gauge("cache_bytes", "Memory of the cache for tables.", report.cacheBytes()),
+        NodeScrape.counterOf("cache_hits", "Blocks that the cache had.", report.cacheHits()),
+        NodeScrape.counterOf(
+            "cache_misses", "Blocks that were read from the disk instead.", report.blockReads()));
+  }
+
+  private static MetricSnapshot gauge(String name, String help, long value) {
+    return NodeScrape.gaugeOf(name, help, (double) value);
+  }
+}

@@ -1,0 +1,135 @@
+package io.apexkv.sim.mutants;
+
+import java.util.List;
+import java.util.Set;
+
+/** Bugs of keys that have left memory. */
+final class TableMutants {
+
+  private static final String STORE = "io.apexkv.kernel.store.";
+  private static final String TABLE = STORE + "table.";
+
+  private static final Mutant CHANGE_KEEPS_MARK =
+      new Mutant(
+          240,
+          "change-keeps-its-mark",
+          "A key that changes after a spill has copied it leaves memory all the same.",
+          "A change clears the mark of a spill (tables.md, Spills).",
+          List.of(
+              new Edit(STORE + "Sweep", "(entry ^ EPOCH) & ~MARK", "entry ^ EPOCH"),
+              new Edit(STORE + "Sweep", "(location, entry & ~MARK)", "(location, entry)")),
+          Set.of(),
+          Checker.LINEARIZABLE);
+
+  private static final Mutant DELETED_EARLY =
+      new Mutant(
+          241,
+          "table-deleted-early",
+          "A merge deletes tables that the newest snapshot still names.",
+          "A table stays while anything names it (tables.md, Which tables count).",
+          List.of(
+              new Edit(
+                  TABLE + "GroupTables", "List.of(runs, saved, swept,", "List.of(runs, swept,")),
+          Set.of(FaultFamily.CRASH, FaultFamily.POWER_LOSS),
+          Checker.SNAPSHOT_IMAGE);
+
+  private static final Mutant TOMBSTONE_DROPPED_EARLY =
+      new Mutant(
+          242,
+          "tombstone-dropped-early",
+          "Every merge drops tombstones, so older runs bring deleted keys back.",
+          "Only a merge with the oldest run drops tombstones (tables.md, Merges).",
+          List.of(new Edit(TABLE + "Merge", "to == tables.runs().list().size();", "true;")),
+          Set.of(),
+          Checker.SNAPSHOT_IMAGE);
+
+  private static final Mutant LOWEST_KEY_IGNORED =
+      new Mutant(
+          243,
+          "lowest-key-ignored",
+          "A snapshot forgets how far a merge has come in a table.",
+          "Items below the first key of a row do not count (disk-format.md, Tables).",
+          List.of(
+              new Edit(TABLE + "TableRows", "rows.putInt(table.fromOffset())", "rows.putInt(0)")),
+          Set.of(),
+          Checker.SNAPSHOT_IMAGE);
+
+  private static final Mutant HEADER_BEFORE_TABLES =
+      new Mutant(
+          244,
+          "header-before-tables",
+          "A fetched snapshot counts before its tables have come.",
+          "The header of a snapshot is written last (tables.md, Catching up).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.transfer.SnapshotFetch",
+                  "tables == null ? TableFetch.Progress.WHOLE : tables.flush(nowNanos)",
+                  "TableFetch.Progress.WHOLE")),
+          Set.of(FaultFamily.values()),
+          Checker.SNAPSHOT_IMAGE);
+
+  private static final Mutant TABLE_NOT_SYNCED =
+      new Mutant(
+          245,
+          "table-not-synced",
+          "A table is used, and named by a snapshot, without a sync.",
+          "A table is durable before it counts (tables.md, Spills).",
+          List.of(
+              new Edit(
+                  STORE + "snapshot.SnapshotWriter",
+                  "disk.sync(file, synced);",
+                  "if (file.kind() == FileId.Kind.TABLE) {"
+                      + " disk.write(file, 0, chunk(0), 0, Sectors.BLOCK_BYTES, false, synced); }"
+                      + " else { disk.sync(file, synced); }")),
+          Set.of(FaultFamily.values()),
+          Checker.SNAPSHOT_IMAGE);
+
+  private static final Mutant ITEM_NOT_PINNED =
+      new Mutant(
+          246,
+          "item-not-pinned",
+          "An entry does not wait for its cold key, and takes it for absent.",
+          "An entry is applied only when its keys are pinned (tables.md, Reads and writes).",
+          List.of(
+              new Edit(TABLE + "Pins", "    return ticket;", "    return Engine.READY;"),
+              new Edit(
+                  TABLE + "Pins",
+                  "Check.that(place >= 0, \"a cold key is pinned before it is used\");",
+                  "if (place < 0) { return false; }")),
+          Set.of(),
+          Checker.STATE_DIGEST);
+
+  private static final Mutant NO_TOMBSTONE =
+      new Mutant(
+          247,
+          "deletion-leaves-no-tombstone",
+          "Deleting a key that is in memory uncovers its older value in a table.",
+          "A deletion leaves a tombstone (tables.md, Reads and writes).",
+          List.of(new Edit(TABLE + "TieredEngine", "memtable.bury(hash,", "memtable.delete(hash,")),
+          Set.of(),
+          Checker.LINEARIZABLE);
+
+  private static final Mutant TABLES_LEAK =
+      new Mutant(
+          248,
+          "tables-leak",
+          "Tables that a boot has found are never deleted.",
+          "A boot deletes the tables that no snapshot names (tables.md, Which tables count).",
+          List.of(new Edit(TABLE + "GroupTables", "    found.clear();", "")),
+          Set.of(FaultFamily.values()),
+          Checker.TABLES);
+
+  static final List<Mutant> ALL =
+      List.of(
+          CHANGE_KEEPS_MARK,
+          DELETED_EARLY,
+          TOMBSTONE_DROPPED_EARLY,
+          LOWEST_KEY_IGNORED,
+          HEADER_BEFORE_TABLES,
+          TABLE_NOT_SYNCED,
+          ITEM_NOT_PINNED,
+          NO_TOMBSTONE,
+          TABLES_LEAK);
+
+  private TableMutants() {}
+}
