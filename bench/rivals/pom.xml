@@ -15,7 +15,7 @@
 
   <artifactId>apexkv-rivals</artifactId>
   <name>ApexKV rivals</name>
-  <description>Raft libraries of other people behind ApexKV's client protocol, for ./apex bench compare</description>
+  <description>Libraries of other people behind ApexKV's client protocol, for ./apex bench compare</description>
 
   <properties>
     <ratis.version>3.3.0</ratis.version>
@@ -26,6 +26,11 @@
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <version>1.3.15</version>
+    </dependency>
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>9.8.4</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>

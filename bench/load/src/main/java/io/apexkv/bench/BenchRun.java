@@ -84,18 +84,25 @@ final class BenchRun implements AutoCloseable {
       LoadProtocol protocol,
       Consumer<String> progress)
       throws IOException {
+    return onNewCluster(directory, nodes, memory(loads), protocol, progress);
+  }
+
+  /** The same with so much memory for each node. */
+  static BenchRun onNewCluster(
+      Path directory, int nodes, long memoryBytes, LoadProtocol protocol, Consumer<String> progress)
+      throws IOException {
     Files.createDirectories(directory);
     long share = Files.getFileStore(directory).getUsableSpace() / (2L * nodes);
     long budget = Math.clamp(share, LEAST_LOG_BUDGET, MOST_LOG_BUDGET);
     progress.accept("starting " + Amounts.count(nodes, "node"));
     Map<String, String> options =
-        Map.of("log-budget", Long.toString(budget), "memory", Long.toString(memory(loads)));
+        Map.of("log-budget", Long.toString(budget), "memory", Long.toString(memoryBytes));
     ScratchCluster cluster = ScratchCluster.start(directory, nodes, options);
     return new BenchRun(cluster, cluster.addresses(), cluster.directory(), protocol, progress);
   }
 
   /** Twice what the keys and values of the largest load take. */
-  private static long memory(Collection<Load> loads) {
+  static long memory(Collection<Load> loads) {
     long most = LEAST_MEMORY;
     for (Load load : loads) {
       long bytesOfKey = (long) Load.KEY_BYTES + load.valueBytes() + BYTES_BESIDE_VALUE;

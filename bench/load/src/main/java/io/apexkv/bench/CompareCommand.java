@@ -3,8 +3,11 @@ package io.apexkv.bench;
 import io.apexkv.bench.load.Load;
 import io.apexkv.bench.load.LoadRun;
 import io.apexkv.bench.rivals.Rival;
+import io.apexkv.bench.rivals.Rocks;
 import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ByteSize;
 import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.UserMistake;
 import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.cli.text.Screen;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code apex bench compare}: the same load on other systems, in one run. */
@@ -37,17 +41,33 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  ./apex bench compare",
       "  ./apex bench compare put-32 get-32 --systems etcd --png compare.png",
-      "  ./apex bench compare put-1 --rounds 5 --json"
+      "  ./apex bench compare put-1 --rounds 5 --json",
+      "  ./apex bench compare get-32 --systems rocksdb --nodes 1 \\",
+      "      --memory 256m --keys 8000000"
     })
 final class CompareCommand extends ApexCommand {
-
-  private static final int NODES = 3;
 
   @Parameters(
       paramLabel = "LOAD",
       arity = "0..*",
       description = "Named loads. Default: all but put-many and get-many.")
   private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      converter = ByteSize.class,
+      description =
+          "Memory of each node of ApexKV, and of rocksdb, which takes part only then. With enough"
+              + " --keys, most are read from the disk. Default: room for all keys.")
+  private long memoryBytes;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Nodes of ApexKV, 1 or 3. Default: ${DEFAULT-VALUE}.")
+  private int nodes;
 
   @Mixin private Opponents others;
   @Mixin private LoadOptions options;
@@ -58,7 +78,16 @@ final class CompareCommand extends ApexCommand {
     Screen screen = Screen.of(spec);
     Map<String, Load> loads = options.loads(names, Preset.usual(), false);
     report.check(spec);
-    others.choose(screen, Rival.all(), loads.values());
+    if (nodes != 1 && nodes != 3) {
+      throw new UserMistake(
+          "--nodes is " + nodes + ", expected 1 or 3.",
+          "Other systems run on one node or on three.");
+    }
+    List<Rival.Kind> known = new ArrayList<>(Rival.all());
+    if (memoryBytes > 0) {
+      known.add(new Rocks.Kind(memoryBytes));
+    }
+    others.choose(screen, known, loads.values());
     Path directory = options.directory();
     Machine machine = Machine.now();
     List<BenchResult> results;
@@ -72,8 +101,9 @@ final class CompareCommand extends ApexCommand {
   private List<BenchResult> measure(ProgressLine progress, Path directory, Map<String, Load> loads)
       throws IOException {
     Consumer<String> said = new BenchCommand.Said(progress);
+    long memory = memoryBytes > 0 ? memoryBytes : BenchRun.memory(loads.values());
     try (BenchRun apex =
-        BenchRun.onNewCluster(directory, NODES, loads.values(), LoadProtocol.BINARY, said)) {
+        BenchRun.onNewCluster(directory, nodes, memory, LoadProtocol.BINARY, said)) {
       return others.run(
           progress,
           directory,

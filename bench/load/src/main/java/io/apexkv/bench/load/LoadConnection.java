@@ -206,7 +206,7 @@ final class LoadConnection implements Wire.Answers, AutoCloseable {
 
   @Override
   public void failed(int slot, String why) {
-    asked(slot);
+    tally.refusedKeys.set(Operations.key(asked(slot)));
     tally.failed(why);
     release(slot);
   }

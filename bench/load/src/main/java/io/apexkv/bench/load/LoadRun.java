@@ -9,12 +9,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 
 /** Runs a load against a target: connects, warms up, measures, drains. */
 public final class LoadRun {
+
+  /** A node whose disk lags refuses writes for a while. */
+  private static final int MOST_VAIN_ROUNDS = 10;
+
+  private static final long ROUND_PAUSE_NANOS = 400_000_000;
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -64,33 +70,45 @@ public final class LoadRun {
   }
 
   /**
-   * Writes every key of a load once.
+   * Writes every key of a load. Those that are refused are written again while that helps.
    *
    * @return null, or what went wrong
    */
   public static @Nullable String fill(Target target, Load load, Consumer<String> progress)
       throws IOException {
-    return new LoadRun(target, "fill", load, progress).everyKeyOnce(false).firstError;
+    Operations writes = Operations.everyKeyOnce(load.keys(), false);
+    int vainRounds = 0;
+    for (int keys = load.keys(); true; ) {
+      Tally tally = new LoadRun(target, "fill", load, progress).once(writes, keys, "writing ");
+      int refused = tally.refusedKeys.cardinality();
+      vainRounds = refused == keys ? vainRounds + 1 : 0;
+      if (refused == 0 || vainRounds == MOST_VAIN_ROUNDS || tally.total() < keys) {
+        return tally.firstError;
+      }
+      writes = writes.only(tally.refusedKeys::get);
+      keys = refused;
+      LockSupport.parkNanos(ROUND_PAUSE_NANOS);
+    }
   }
 
   /** Reads every key of a load, on a target that has noted its acknowledged writes. */
   public static ReadBack readBack(Target target, Load load, Consumer<String> progress)
       throws IOException {
-    Tally read = new LoadRun(target, "read", load.filling(0), progress).everyKeyOnce(true);
+    Tally read =
+        new LoadRun(target, "read", load.filling(0), progress)
+            .once(Operations.everyKeyOnce(load.keys(), true), load.keys(), "reading ");
     return new ReadBack(
         load.keys(), read.lost, read.firstLoss != null ? read.firstLoss : read.firstError);
   }
 
-  private Tally everyKeyOnce(boolean isRead) throws IOException {
+  private Tally once(Operations operations, int keys, String verb) throws IOException {
     Tally tally = new Tally(0);
     tallies.add(tally);
     try {
-      List<LoadConnection> own =
-          connect(load.connections(), Operations.everyKeyOnce(load.keys(), isRead), tally);
+      List<LoadConnection> own = connect(load.connections(), operations, tally);
       long end = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
-      start(new Worker(own, tally, null, load.keys(), end));
-      String verb = isRead ? "reading " : "writing ";
-      await(end, text -> verb + load.keys() + " keys" + text);
+      start(new Worker(own, tally, null, keys, end));
+      await(end, text -> verb + keys + " keys" + text);
       return tally;
     } finally {
       close();

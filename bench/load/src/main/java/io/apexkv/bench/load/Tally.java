@@ -1,6 +1,7 @@
 package io.apexkv.bench.load;
 
 import io.apexkv.kernel.base.Nullable;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +23,9 @@ final class Tally {
   long operations;
   long errors;
   @Nullable String firstError;
+
+  /** The keys whose requests were answered with an error. */
+  final BitSet refusedKeys = new BitSet();
 
   /** Keys that lost an acknowledged write; each is an error, too. */
   long lost;

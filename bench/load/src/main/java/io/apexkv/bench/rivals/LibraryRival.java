@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -29,21 +30,38 @@ final class LibraryRival extends ReplicatedRival {
 
   @Override
   List<String> command(int node) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:+UseSerialGC",
-        "-Xms512m",
-        "-Xmx512m",
-        "--enable-native-access=ALL-UNNAMED",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow",
-        "-cp",
-        modules().resolve("classes") + ":" + modules().resolve("lib") + "/*",
+    return java(
         kind.main,
         Integer.toString(node + 1),
         clientPorts.get(node).toString(),
         programs.directory().resolve("node-" + (node + 1)).toString(),
         peerPorts.stream().map(String::valueOf).collect(Collectors.joining(",")));
+  }
+
+  /** The command that runs a class of that module. */
+  static List<String> java(String main, String... arguments) {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-Xms512m",
+                "-Xmx512m",
+                "--enable-native-access=ALL-UNNAMED",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp",
+                modules().resolve("classes") + ":" + modules().resolve("lib") + "/*",
+                main));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** What to build; null if it is built. */
+  static @Nullable String missingBuild() {
+    return Files.isDirectory(modules().resolve("lib"))
+        ? null
+        : "bench/rivals/target (./mvnw -f bench/rivals/pom.xml -Dfast package)";
   }
 
   private static Path modules() {
@@ -83,9 +101,7 @@ final class LibraryRival extends ReplicatedRival {
 
     @Override
     public @Nullable String missing() {
-      return Files.isDirectory(modules().resolve("lib"))
-          ? null
-          : "bench/rivals/target (./mvnw -f bench/rivals/pom.xml -Dfast package)";
+      return missingBuild();
     }
 
     @Override
