@@ -5,6 +5,8 @@ import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.DiskSpace;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -49,7 +51,8 @@ final class GroupTables {
   private final List<Runs> read = new ArrayList<>();
   private final List<Hold> holds = new ArrayList<>();
 
-  private Runs runs = Runs.none();
+  private final Runs none = Runs.none();
+  private Runs runs = none;
   private Runs saved = runs;
   private Runs swept = runs;
   private boolean isSavedKnown;
@@ -109,7 +112,7 @@ final class GroupTables {
 
   /** The state is empty. */
   void clear() {
-    change(Runs.none());
+    change(none);
     swept = runs;
     isVoid = false;
     generation++;
@@ -132,7 +135,7 @@ final class GroupTables {
   // Snapshots.
 
   void sweeps(boolean hasRows) {
-    swept = !runs.isEmpty() ? runs : hasRows ? new Runs(List.of()) : Runs.none();
+    swept = !runs.isEmpty() ? runs : hasRows ? new Runs(List.of()) : none;
   }
 
   void sweepIsSaved() {
@@ -142,13 +145,13 @@ final class GroupTables {
   /** The group has its state. If that has not told its tables, it has none. */
   void loaded() {
     if (!isSavedKnown) {
-      setSaved(Runs.none());
+      setSaved(none);
     }
   }
 
   void setSaved(Runs named) {
     saved = named;
-    swept = Runs.none();
+    swept = none;
     isSavedKnown = true;
     found.clear();
     mayHaveGarbage = true;
@@ -344,14 +347,17 @@ final class GroupTables {
       }
     }
     if (nowNanos >= incoming.untilNanos && !incoming.runs.isEmpty()) {
-      expect(Runs.none(), 0);
+      expect(none, 0);
     }
     return mayHaveGarbage;
   }
 
   /** The files that nobody needs. */
-  TreeSet<FileId> garbage() {
+  Collection<FileId> garbage() {
     mayHaveGarbage = false;
+    if (files.isEmpty()) {
+      return Collections.emptyList();
+    }
     TreeSet<FileId> needed = new TreeSet<>(found);
     needed.addAll(written);
     for (Runs named : List.of(runs, saved, swept, incoming.runs)) {
