@@ -114,6 +114,7 @@ final class ReportJson {
       json.writeNumberProperty(++process + " " + cpu.process(), cpu.microsPerOperation());
     }
     json.writeEndObject();
+    json.writeNumberProperty("writtenBytesPerOperation", measured.writtenBytesPerOperation());
     json.writeArrayPropertyStart("perSecondOverTime");
     for (double part : measured.overTime(OVER_TIME)) {
       json.writeNumber(Math.round(part));

@@ -102,7 +102,8 @@ final class ReportTables {
             .right("OP/S")
             .right("MEDIAN LATENCY")
             .right("99 % LATENCY")
-            .right("CPU");
+            .right("CPU")
+            .right("DISK");
     BenchResult ours = null;
     for (BenchResult result : results) {
       if (result.system().equals(BenchRun.NAME)) {
@@ -117,10 +118,18 @@ final class ReportTables {
                 Cell.of(times(own.perSecond() / other.perSecond())),
                 Cell.of(times(percentile(other, 50) / percentile(own, 50))),
                 Cell.of(times(percentile(other, 99) / percentile(own, 99))),
-                Cell.of(times(serversCpu(other) / serversCpu(own)))));
+                Cell.of(times(serversCpu(other) / serversCpu(own))),
+                Cell.of(fewerBytes(own, other))));
       }
     }
     return table;
+  }
+
+  /** How many times more one server of another system writes; nothing for a load of reads. */
+  private static String fewerBytes(Measurement own, Measurement other) {
+    double bytes = own.writtenBytesPerOperation();
+    boolean isKnown = own.load().writes() && bytes > 0 && other.writtenBytesPerOperation() > 0;
+    return isKnown ? times(other.writtenBytesPerOperation() / bytes) : "";
   }
 
   private static String times(double ratio) {

@@ -8,12 +8,14 @@ import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
+import io.apexkv.kernel.store.table.FlatCopy;
 import io.apexkv.kernel.store.table.TableExchange;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.transfer.Transfers;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
+import io.apexkv.kernel.wire.Fetch;
 import io.apexkv.kernel.wire.SnapshotOffer;
 import java.nio.ByteBuffer;
 
@@ -24,10 +26,6 @@ import java.nio.ByteBuffer;
  */
 public final class BackupRequests implements CommandHandler {
 
-  /** The answer to a SAVE_SNAPSHOT without its third field, if the snapshot names tables. */
-  public static final String NEEDS_TABLES =
-      "UNSUPPORTED: this group has keys in tables; use the 'apex backup' of the nodes' version";
-
   private static final int PAYLOAD = ClientFrame.HEADER_BYTES;
 
   private final KernelClock clock;
@@ -37,6 +35,7 @@ public final class BackupRequests implements CommandHandler {
   private final Answers answers;
   private final Transfers transfers;
   private final TableExchange tables;
+  private final FlatBackups flat;
 
   public BackupRequests(
       KernelClock clock,
@@ -45,8 +44,10 @@ public final class BackupRequests implements CommandHandler {
       Routes routes,
       Snapshots snapshots,
       TableExchange tables,
+      FlatBackups flat,
       Transfers transfers) {
     this.tables = tables;
+    this.flat = flat;
     this.clock = clock;
     this.life = life;
     this.answers = answers;
@@ -98,12 +99,20 @@ public final class BackupRequests implements CommandHandler {
     }
     long group = service.number();
     SnapshotHeader newest = snapshots.newest(group);
-    if (newest != null && newest.version() >= version && !snapshots.files().isDamaged(group)) {
-      offer(request, group, takesTables);
+    // A client that knows no tables would take their rows for all the data.
+    boolean mayHaveRows = tables.saved(group) == null || tables.hasRows(group);
+    boolean isSaved =
+        newest != null && newest.version() >= version && !snapshots.files().isDamaged(group);
+    if (isSaved && (takesTables || !mayHaveRows)) {
+      offer(request, group);
     } else if (service.raft().view().replica() == 0) {
       answers.error(request, "BUSY: this node has no replica of group " + group);
     } else if (service.version() < version) {
       answers.error(request, "BUSY: this node has not applied entry " + version + " yet");
+    } else if (!takesTables
+        && !service.raft().view().isLoading()
+        && (tables.hasRows(group) || service.state().engine().cold() != null)) {
+      flat.save(request, service, version);
     } else if (snapshots.request(group)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
     } else {
@@ -111,26 +120,23 @@ public final class BackupRequests implements CommandHandler {
     }
   }
 
-  /** A client that knows no tables would take their rows for all the data. */
-  private void offer(Request request, long group, boolean takesTables) {
-    if (!takesTables && tables.saved(group) == null) {
-      answers.error(request, "BUSY: this node still loads group " + group);
-    } else if (!takesTables && tables.hasRows(group)) {
-      answers.error(request, NEEDS_TABLES);
-    } else {
-      snapshots.keep(clock.nowNanos(), group);
-      tables.hold(group);
-      answers.encoded(
-          request,
-          ClientAnswer.SNAPSHOT,
-          SnapshotOffer.SNAPSHOT_BYTES,
-          (buffer, at) -> transfers.putSnapshot(group, buffer, at));
-    }
+  private void offer(Request request, long group) {
+    snapshots.keep(clock.nowNanos(), group);
+    tables.hold(group);
+    answers.encoded(
+        request,
+        ClientAnswer.SNAPSHOT,
+        SnapshotOffer.SNAPSHOT_BYTES,
+        (buffer, at) -> transfers.putSnapshot(group, buffer, at));
   }
 
   /** Answers with a piece when it was read; the body is a valid FETCH of a group that is here. */
   private void fetch(Request request, ByteBuffer frame, int body) {
     if (!serves(request)) {
+      return;
+    }
+    if (FlatCopy.isSequence(Fetch.sequence(frame, body))) {
+      flat.fetch(request, frame, body);
       return;
     }
     Request waiting = new Request();

@@ -12,6 +12,7 @@ import io.apexkv.kernel.replica.GroupServices;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.table.Tiers;
 
 /** Makes the groups of a node, each with an empty engine, and drops their replicas. */
@@ -72,20 +73,28 @@ final class GroupMaker {
     return had;
   }
 
-  /** The map and the quorum keyspaces are read at any moment, so they are always in memory. */
+  /** The map is read at any moment, so it is always in memory. */
   private Group fill(Group group) {
     long id = group.view().group();
     long hashSeed = Streams.draw(seed, PURPOSE_TABLES, id, 0, 0);
     if (id == Config.LOCAL_GROUP) {
       int storedBytes = RegisterOp.ORIGIN_BYTES + maxValueBytes;
-      keyspaces.began(group, engines.createInMemory(id, slabs, storedBytes, hashSeed));
+      keyspaces.began(
+          group,
+          rules ->
+              engines.createLocal(
+                  slabs, storedBytes, hashSeed, memtable -> tiers.engine(id, memtable, rules)));
     } else if (id == ClusterMap.GROUP) {
       services.create(group, engines.createInMemory(id, slabs, maxValueBytes, hashSeed));
     } else {
       services.create(
           group,
           engines.create(
-              id, slabs, maxValueBytes, hashSeed, memtable -> tiers.engine(id, memtable)));
+              id,
+              slabs,
+              maxValueBytes,
+              hashSeed,
+              memtable -> tiers.engine(id, memtable, TierRules.OF_PARTITION)));
     }
     return group;
   }

@@ -120,7 +120,8 @@ final class Healing implements PeerReceiver {
 
   /** A replica needs a damaged table. If it is the only one, it serves all other keys meanwhile. */
   void tableDamaged(long group) {
-    if (groups.group(group).view().configuration().rows().size() == 1) {
+    if (group != Config.LOCAL_GROUP
+        && groups.group(group).view().configuration().rows().size() == 1) {
       repairs.stuck(DamagedPart.TABLE, group);
     } else {
       lose(DamagedPart.TABLE, group, 0);

@@ -18,7 +18,6 @@ import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.NodeState;
 import io.apexkv.kernel.Repairs;
-import io.apexkv.kernel.TableReport;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
@@ -33,6 +32,7 @@ import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.commands.ClusterRequests;
 import io.apexkv.kernel.commands.CommandHandler;
 import io.apexkv.kernel.commands.Descriptions;
+import io.apexkv.kernel.commands.FlatBackups;
 import io.apexkv.kernel.commands.KeyRequests;
 import io.apexkv.kernel.commands.KeyspaceRequests;
 import io.apexkv.kernel.commands.RepairRequests;
@@ -285,7 +285,14 @@ public final class Kernel implements Inputs {
                 life, answers, lags, diskWatch, repairs, tiers::report, scrubs::demand),
             new Descriptions(config, clock, life, answers, metrics, services, maps, log, snapshots),
             new BackupRequests(
-                clock, life, answers, routes, snapshots, tiers.exchange(), transfers),
+                clock,
+                life,
+                answers,
+                routes,
+                snapshots,
+                tiers.exchange(),
+                new FlatBackups(answers, tiers.flatCopies()),
+                transfers),
             new ClusterRequests(
                 clock,
                 life,
@@ -653,6 +660,11 @@ public final class Kernel implements Inputs {
     return services.get(group).state().sessions().digest();
   }
 
+  /** Whether the next entry of a group has made some of its changes, and waits to make the rest. */
+  public boolean isInsideEntry(long group) {
+    return services.get(group).state().isChanging();
+  }
+
   /** Open sessions of a group. */
   public int sessions(long group) {
     return services.get(group).state().sessions().size();
@@ -671,11 +683,6 @@ public final class Kernel implements Inputs {
   /** The damage that this node has found and repaired, and its scrubs. */
   public Repairs repairs() {
     return repairs;
-  }
-
-  /** What this node has in tables. */
-  public TableReport tableReport() {
-    return tiers.report();
   }
 
   /** The files of the tables that its states or its newest snapshots name. */

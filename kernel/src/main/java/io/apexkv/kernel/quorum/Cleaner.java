@@ -5,7 +5,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -29,7 +29,7 @@ final class Cleaner {
   private final LocalLog log;
   private final Registers registers;
   private final ByteBuffer scratch;
-  private final KeyCursor cursor = new KeyCursor();
+  private final CopyWalk walk;
   private final ValueRef item = new ValueRef();
 
   /** That of the present walk; 0 if there is none. */
@@ -63,6 +63,7 @@ final class Cleaner {
     this.log = log;
     this.registers = registers;
     this.scratch = scratch;
+    walk = new CopyWalk(registers.engine());
   }
 
   /** Begins a walk, if there is none and a keyspace needs one. */
@@ -82,7 +83,8 @@ final class Cleaner {
         keptPartitions = lists == null ? 0 : lists.held;
         isAtEnd = false;
         stepAtNanos = clock.nowNanos();
-        cursor.moveTo(keyspace, StoredKey.COPY, 0);
+        walk.begin();
+        walk.cursor.moveTo(keyspace, StoredKey.COPY, 0);
         shelf.beginWalk();
         walks++;
         return;
@@ -121,9 +123,8 @@ final class Cleaner {
   }
 
   private void step(Shelf shelf) {
-    Engine engine = registers.engine();
-    boolean hasItem = cursor.first(engine, item);
-    for (int i = 0; i < STEP_ITEMS && hasItem && isOfWalk(); i++) {
+    Next next = walk.first(item);
+    for (int i = 0; i < STEP_ITEMS && next == Next.ITEM && isOfWalk(); i++) {
       boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(item));
       boolean isForgotten = isTombstone && item.changed() <= note.horizons().forgotten();
       long partition = 1L << StoredKey.partition(item.buffer(), item.keyOffset());
@@ -136,10 +137,12 @@ final class Cleaner {
       } else if (isTombstone) {
         shelf.sawTombstone(item.changed());
       }
-      cursor.moveBehind(item);
-      hasItem = engine.step(false, item);
+      next = walk.step(item);
     }
-    isAtEnd = !hasItem || !isOfWalk();
+    isAtEnd = next == Next.END || (next == Next.ITEM && !isOfWalk());
+    if (next == Next.FAILED) {
+      end();
+    }
   }
 
   private boolean isOfWalk() {

@@ -1,15 +1,21 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.ColdItems.Next;
+import io.apexkv.kernel.store.ColdItems.Presence;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /**
  * The frames with which one copy takes from another what it lacks, and the side that answers them.
- * It remembers nothing between two questions.
+ * It remembers a question only while that waits for the disk.
  *
  * <pre>
  *   COMPARE          id u64 · step u8 · keyspace u16 · epoch u32 · question
@@ -41,8 +47,13 @@ final class Comparison {
   private final Limits limits;
   private final Registers registers;
   private final RowWriter out;
-  private final KeyCursor cursor = new KeyCursor();
+
   private final ValueRef item = new ValueRef();
+
+  /** By peer: its walk, and the LIST for which that waits. */
+  private final LongMap<CopyWalk> walks = new LongMap<>();
+
+  private final LongMap<ByteBuffer> waiting = new LongMap<>();
 
   Comparison(Limits limits, Registers registers, RowWriter out) {
     this.limits = limits;
@@ -61,25 +72,58 @@ final class Comparison {
     if (question > end || !isWellFormed(buffer.get(body + 8), buffer, body, end)) {
       return false;
     }
+    waiting.remove(peer);
+    Shelf shelf = shelf(buffer, body);
+    if (shelf == null) {
+      answer(peer, buffer, body, () -> -1);
+    } else if (buffer.get(body + 8) == DIGESTS) {
+      answer(peer, buffer, body, () -> digests(shelf));
+    } else if (buffer.get(body + 8) == FETCH) {
+      beginFetch(peer, KeySpan.copyOf(buffer, body, end - body));
+    } else {
+      int key = question + LEAVES_BYTES;
+      walkOf(peer).begin();
+      walkOf(peer).cursor.moveBehind(buffer, key, end - key);
+      waiting.put(peer, KeySpan.copyOf(buffer, body, end - body));
+      list(peer);
+    }
+    return true;
+  }
+
+  /** Answers the lists for which a page has come. */
+  void flush() {
+    for (int i = waiting.first(); i >= 0; i = waiting.next(i)) {
+      list((int) waiting.keyAt(i));
+    }
+  }
+
+  /** Null if a question is not served. */
+  private @Nullable Shelf shelf(ByteBuffer buffer, int body) {
+    Shelf shelf = registers.served(buffer.getChar(body + 9));
+    return shelf != null && shelf.note.epoch() == buffer.getInt(body + 11) ? shelf : null;
+  }
+
+  private CopyWalk walkOf(int peer) {
+    CopyWalk walk = walks.get(peer);
+    if (walk == null) {
+      walk = new CopyWalk(registers.engine());
+      walks.put(peer, walk);
+    }
+    return walk;
+  }
+
+  /**
+   * @param step adds the rest, and gives the number; or -1 if it has no room
+   */
+  private void answer(int peer, ByteBuffer buffer, int body, LongSupplier step) {
     out.begin(peer, PeerFrame.COMPARE_ANSWER);
     int head = out.add(REST_AT);
     if (head >= 0) {
-      int keyspace = buffer.getChar(body + 9);
-      Shelf shelf = registers.served(keyspace);
-      long number = -1;
-      if (shelf != null && shelf.note.epoch() == buffer.getInt(body + 11)) {
-        number =
-            switch (buffer.get(body + 8)) {
-              case DIGESTS -> digests(shelf);
-              case LIST -> list(shelf, buffer, question, end);
-              default -> fetch(buffer, question, end);
-            };
-      }
+      long number = step.getAsLong();
       out.buffer().putLong(head, buffer.getLong(body)).put(head + 8, (byte) (number < 0 ? 0 : 1));
       out.buffer().putLong(head + NUMBER_AT, number);
     }
     out.end();
-    return true;
   }
 
   private boolean isWellFormed(int step, ByteBuffer buffer, int body, int end) {
@@ -109,8 +153,6 @@ final class Comparison {
     return true;
   }
 
-  // Each step returns its number, or -1 if it has no room.
-
   private long digests(Shelf shelf) {
     int at = out.add(DIGESTS_BYTES);
     for (int partition = 0; at >= 0 && partition < Keyspace.PARTITIONS; partition++) {
@@ -119,42 +161,82 @@ final class Comparison {
     return at < 0 ? -1 : shelf.note.horizons().closed();
   }
 
-  private long list(Shelf shelf, ByteBuffer buffer, int digests, int end) {
-    int key = digests + LEAVES_BYTES;
-    int keyspace = StoredKey.keyspace(buffer, key);
-    int leaf = StoredKey.leaf(buffer, key);
-    cursor.moveBehind(buffer, key, end - key);
-    do {
-      long asked = buffer.getLong(digests + leaf % StoredKey.LEAVES_OF_PARTITION * Long.BYTES);
-      if (asked != shelf.leafDigest(leaf) && !listLeaf(keyspace, leaf)) {
-        return out.usedBytes() > REST_AT ? 1 : -1;
-      }
-      cursor.moveTo(keyspace, StoredKey.COPY, ++leaf);
-    } while (leaf % StoredKey.LEAVES_OF_PARTITION != 0);
-    return 0;
+  /** An answer needs a first head, unless it is the last one. */
+  private void list(int peer) {
+    ByteBuffer asked = Objects.requireNonNull(waiting.get(peer));
+    CopyWalk walk = walkOf(peer);
+    Shelf shelf = shelf(asked, 0);
+    Next first = shelf == null ? Next.FAILED : seek(shelf, asked, walk);
+    if (first != Next.WAIT) {
+      waiting.remove(peer);
+      answer(peer, asked, 0, () -> shelf == null ? -1 : list(shelf, asked, walk, first));
+    }
   }
 
-  /** False if the answer is full before the leaf's end. */
-  private boolean listLeaf(int keyspace, int leaf) {
-    Engine engine = registers.engine();
-    boolean hasItem = cursor.first(engine, item);
-    while (hasItem
-        && KeyCursor.isIn(item, keyspace, StoredKey.COPY)
-        && StoredKey.leaf(item.buffer(), item.keyOffset()) == leaf) {
-      if (!add(false, Math.min(LIST_BYTES, limits.appendBytes()))) {
-        return false;
-      }
-      hasItem = engine.step(false, item);
+  private long list(Shelf shelf, ByteBuffer asked, CopyWalk walk, Next first) {
+    Next next = first;
+    while (next == Next.ITEM && add(false, Math.min(LIST_BYTES, limits.appendBytes()))) {
+      next = walk.step(item);
+      next = next == Next.ITEM && !isInLeafOf(walk.cursor) ? seek(shelf, asked, walk) : next;
     }
-    return true;
+    return next == Next.END ? 0 : out.usedBytes() > REST_AT ? 1 : -1;
   }
 
-  private long fetch(ByteBuffer buffer, int heads, int end) {
-    int op = heads;
-    while (op < end && (!registers.find(buffer, op, item) || add(true, FETCH_BYTES))) {
-      op += RegisterOp.bytes(buffer, op);
+  /** Points at the next item in a leaf of the asked partition that differs. */
+  private Next seek(Shelf shelf, ByteBuffer asked, CopyWalk walk) {
+    int key = QUESTION_AT + LEAVES_BYTES;
+    int firstLeaf = StoredKey.partition(asked, key) * StoredKey.LEAVES_OF_PARTITION;
+    int leaf = StoredKey.leaf(walk.cursor.key(), 0);
+    while (leaf < firstLeaf + StoredKey.LEAVES_OF_PARTITION) {
+      if (asked.getLong(QUESTION_AT + (leaf - firstLeaf) * Long.BYTES) != shelf.leafDigest(leaf)) {
+        Next next = walk.first(item);
+        if (next != Next.ITEM || isInLeafOf(walk.cursor)) {
+          return next;
+        }
+      }
+      walk.cursor.moveTo(StoredKey.keyspace(asked, key), StoredKey.COPY, ++leaf);
     }
-    return op == heads ? -1 : op - heads;
+    return Next.END;
+  }
+
+  private boolean isInLeafOf(KeyCursor cursor) {
+    return KeyCursor.isIn(item, StoredKey.keyspace(cursor.key(), 0), StoredKey.COPY)
+        && StoredKey.leaf(item.buffer(), item.keyOffset()) == StoredKey.leaf(cursor.key(), 0);
+  }
+
+  /** An answer needs the first item. It ends before any other one that waits for the disk. */
+  private void beginFetch(int peer, ByteBuffer asked) {
+    int end = asked.capacity();
+    if (end == QUESTION_AT || registers.find(asked, QUESTION_AT, item) != Presence.UNKNOWN) {
+      answer(peer, asked, 0, () -> fetch(asked, QUESTION_AT));
+      return;
+    }
+    registers.read(
+        asked,
+        QUESTION_AT,
+        found -> answer(peer, asked, 0, () -> fetchBehind(asked, found)),
+        () -> answer(peer, asked, 0, () -> -1));
+    for (int op = QUESTION_AT; op < end; op += RegisterOp.bytes(asked, op)) {
+      registers.find(asked, op, item);
+    }
+  }
+
+  private long fetchBehind(ByteBuffer asked, @Nullable ValueRef first) {
+    item.set(first == null ? item : first);
+    return first == null || add(true, FETCH_BYTES)
+        ? fetch(asked, QUESTION_AT + RegisterOp.bytes(asked, QUESTION_AT))
+        : -1;
+  }
+
+  private long fetch(ByteBuffer asked, int from) {
+    int op = from;
+    for (; op < asked.capacity(); op += RegisterOp.bytes(asked, op)) {
+      Presence presence = registers.find(asked, op, item);
+      if (presence == Presence.PRESENT ? !add(true, FETCH_BYTES) : presence == Presence.UNKNOWN) {
+        break;
+      }
+    }
+    return op == QUESTION_AT ? -1 : op - QUESTION_AT;
   }
 
   /** Adds the item to the answer, unless that has so many bytes, or no room. */

@@ -40,6 +40,7 @@ final class Coordinator implements Copies.AnswerSink {
   private final KeptFrames kept;
   private final Copies local;
   private final CallPlan plan;
+  private final LocalLog log;
   private final CallSender sender;
   private final KeyLanes lanes = new KeyLanes(this::start);
   private final Timing timing;
@@ -52,6 +53,9 @@ final class Coordinator implements Copies.AnswerSink {
 
   /** Reads whose turn has come. They run as soon as there is room for their values. */
   private final ArrayDeque<QuorumCall> newReads = new ArrayDeque<>();
+
+  /** Writes whose turn has come while this server frees memory. Others probably do so too. */
+  private final ArrayDeque<QuorumCall> newWrites = new ArrayDeque<>();
 
   private final ArrayDeque<QuorumCall> free = new ArrayDeque<>();
   private long readBytes;
@@ -70,6 +74,7 @@ final class Coordinator implements Copies.AnswerSink {
       ByteBuffer scratch,
       KeptFrames kept,
       CallPlan plan,
+      LocalLog log,
       Function<Copies.AnswerSink, Copies> copies) {
     this.config = config;
     this.clock = clock;
@@ -80,6 +85,7 @@ final class Coordinator implements Copies.AnswerSink {
     this.kept = kept;
     local = copies.apply(this);
     this.plan = plan;
+    this.log = log;
     sender = new CallSender(copyMap, out, kept, this::recycle);
     timing = config.timing();
   }
@@ -252,9 +258,16 @@ final class Coordinator implements Copies.AnswerSink {
   private void start(QuorumCall call) {
     if (call.isRead()) {
       newReads.addLast(call);
+    } else if (!newWrites.isEmpty() || waitsForMemory(call)) {
+      newWrites.addLast(call);
     } else {
       touch(call);
     }
+  }
+
+  private boolean waitsForMemory(QuorumCall call) {
+    return log.awaitsMemory(kept.length(call.frame))
+        && clock.nowNanos() - call.beganNanos < timing.patienceNanos() / 4;
   }
 
   /** Whether {@link #flush} has something to do at once. */
@@ -264,6 +277,9 @@ final class Coordinator implements Copies.AnswerSink {
   }
 
   void flush() {
+    while (!newWrites.isEmpty() && !waitsForMemory(newWrites.getFirst())) {
+      touch(newWrites.removeFirst());
+    }
     long endBytes = readBytes + FLUSH_BYTES;
     while (!due.isEmpty() || (hasMore() && readBytes < endBytes)) {
       QuorumCall call = due.isEmpty() ? newReads.removeFirst() : due.removeFirst();

@@ -27,6 +27,9 @@ final class Copies {
   /** Most answers that wait for room on the way to a peer. It asks again for further ones. */
   private static final int MOST_OWED = 1 << 17;
 
+  /** Most reads that wait for the disk. */
+  private static final int MOST_COLD_READS = 1 << 13;
+
   /** A stand-in leaves so many times the memory of its hints free: for the hints of others. */
   private static final int FREE_TIMES_HINTS = 3;
 
@@ -53,6 +56,8 @@ final class Copies {
 
   /** By peer: the answers that are not sent yet; id, and then kind and answer. */
   private final LongMap<LongQueue> owed = new LongMap<>();
+
+  private int coldReads;
 
   Copies(
       Config config,
@@ -175,7 +180,50 @@ final class Copies {
     if (refusal != null) {
       return refusal;
     }
-    boolean has = registers.find(buffer, op, item);
+    long forgotten = note.horizons().forgotten();
+    return switch (registers.find(buffer, op, item)) {
+      case PRESENT -> tell(server, id, forgotten, buffer, op, item);
+      case ABSENT -> tell(server, id, forgotten, buffer, op, null);
+      case UNKNOWN -> readCold(server, id, forgotten, RegisterOp.copyHead(buffer, op));
+    };
+  }
+
+  /** The answer tells the state of now, like one that the network has delayed. */
+  private @Nullable CopyAnswer readCold(int server, long id, long forgotten, ByteBuffer op) {
+    if (coldReads == MOST_COLD_READS) {
+      return CopyAnswer.NO_ROOM;
+    }
+    coldReads++;
+    registers.read(
+        op,
+        0,
+        found -> {
+          if (server != config.node()) {
+            out.begin(server, PeerFrame.ASK_ANSWER);
+          }
+          CopyAnswer refusal = tell(server, id, forgotten, op, 0, found);
+          if (server != config.node()) {
+            out.end();
+          }
+          endColdRead(server, id, refusal);
+        },
+        () -> endColdRead(server, id, CopyAnswer.NOT_READY));
+    return null;
+  }
+
+  private void endColdRead(int server, long id, @Nullable CopyAnswer refusal) {
+    coldReads--;
+    if (refusal != null) {
+      answer(server, id, RegisterOp.Kind.READ, refusal);
+    }
+  }
+
+  /** Answers a read with what was found; returns a refusal if there is no room for that. */
+  private @Nullable CopyAnswer tell(
+      int server, long id, long forgotten, ByteBuffer buffer, int op, @Nullable ValueRef found) {
+    RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
+    boolean has = found != null;
+    item.set(found == null ? item : found);
     boolean isNewer = has && RegisterOp.compare(buffer, op, item) < 0;
     boolean isOwn = server == config.node();
     int bytes = isNewer ? RegisterOp.bytes(item, true) : RegisterOp.STAMP_BYTES;
@@ -190,7 +238,7 @@ final class Copies {
     } else if (has) {
       putStamp(target, at, kind, item.changed(), RegisterOp.origin(item));
     } else {
-      putStamp(target, at, kind, note.horizons().forgotten(), Stamp.ABSENT);
+      putStamp(target, at, kind, forgotten, Stamp.ABSENT);
     }
     if (isOwn) {
       own.answered(server, id, answer, target, at);

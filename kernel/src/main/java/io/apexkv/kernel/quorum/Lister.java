@@ -3,16 +3,21 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** This server's side of scans as a copy: it answers the questions of {@link Listing}. */
 final class Lister {
   /** Most questions that wait for a walk, or for room to be answered. Further ones are repeated. */
   private static final int MOST_WAITING = 64;
+
+  private static final int MOST_GUESSED_BYTES = 4096;
 
   /** Takes the answers for this server's own scans. */
   interface AnswerSink {
@@ -122,13 +127,21 @@ final class Lister {
         break;
       }
       RegisterOp.putRead(scratch, question.keyspace(), key);
-      if (registers.find(scratch, 0, item)) {
+      Presence presence = registers.find(scratch, 0, item);
+      if (presence != Presence.ABSENT) {
         keys.add(key);
         roomBytes -= Listing.bytes(key);
-        valueBytes += item.length();
+        valueBytes += presence == Presence.PRESENT ? item.length() : guessedBytes();
       }
     }
     return new Listing.Answer(question.id(), true, end, keys);
+  }
+
+  /** Of the value that only the disk knows. The scan will read its key, even if that is absent. */
+  private int guessedBytes() {
+    ColdItems cold = Objects.requireNonNull(registers.engine().cold());
+    int keyLength = RegisterOp.keyLength(scratch, 0);
+    return Math.min(MOST_GUESSED_BYTES, cold.mostValueBytes(scratch, RegisterOp.key(0), keyLength));
   }
 
   /** The keys of a window from the start of a range on. */

@@ -22,4 +22,7 @@ public interface LocalLog {
 
   /** The index of the last entry that was applied. */
   long appliedIndex();
+
+  /** Whether a write of so many bytes should wait for memory that is being freed. */
+  boolean awaitsMemory(int bytes);
 }

@@ -5,6 +5,7 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.store.ColdItems.Presence;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -40,6 +41,9 @@ final class Pull {
   /** The heads of the items that are to be fetched, up to {@link #wantedEnd}. */
   private final ByteBuffer wanted =
       ByteBuffer.allocate(Comparison.LIST_BYTES + RegisterOp.MAX_HEAD_BYTES);
+
+  /** Listed keys that are looked for on the disk. */
+  private int lookups;
 
   private int wantedFrom;
   private int wantedEnd;
@@ -159,7 +163,10 @@ final class Pull {
     wantedFrom = 0;
     wantedEnd = 0;
     for (int op = heads; op < end; op += RegisterOp.bytes(buffer, op)) {
-      if (!registers.find(buffer, op, item) || RegisterOp.compare(buffer, op, item) > 0) {
+      Presence presence = registers.find(buffer, op, item);
+      if (presence == Presence.UNKNOWN) {
+        chooseLater(lists, shelf, RegisterOp.copyHead(buffer, op));
+      } else if (presence == Presence.ABSENT || RegisterOp.compare(buffer, op, item) > 0) {
         want(lists, shelf, buffer, op);
       }
       cursor.moveBehind(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
@@ -170,6 +177,21 @@ final class Pull {
     }
     state = State.STORING;
     return true;
+  }
+
+  private void chooseLater(PreferenceLists lists, Shelf shelf, ByteBuffer head) {
+    long answered = id;
+    lookups++;
+    registers.read(
+        head,
+        0,
+        found -> {
+          lookups -= id == answered ? 1 : 0;
+          if (id == answered && (found == null || RegisterOp.compare(head, 0, found) > 0)) {
+            want(lists, shelf, head, 0);
+          }
+        },
+        () -> state = id == answered ? State.FAILED : state);
   }
 
   private void want(PreferenceLists lists, Shelf shelf, ByteBuffer buffer, int op) {
@@ -232,11 +254,14 @@ final class Pull {
     if (state == State.ASKED && clock.nowNanos() - askedNanos >= patienceNanos) {
       state = State.FAILED;
     }
-    if (state != State.STORING || log.appliedIndex() < lastIndex) {
+    if (state != State.STORING || lookups > 0 || log.appliedIndex() < lastIndex) {
       return state;
     }
     if (wantedFrom < wantedEnd) {
-      askToFetch(lists);
+      boolean isPatient = clock.nowNanos() - askedNanos < patienceNanos;
+      if (!isPatient || !log.awaitsMemory(wantedEnd - wantedFrom)) {
+        askToFetch(lists);
+      }
     } else if (partitions != 0) {
       askToList(lists, shelf);
     } else {
@@ -275,6 +300,7 @@ final class Pull {
   private int ask(PreferenceLists lists, int nextStep, int questionBytes) {
     id = out.nextId();
     step = nextStep;
+    lookups = 0;
     askedNanos = clock.nowNanos();
     out.begin(peer, PeerFrame.COMPARE);
     int body = out.add(Comparison.QUESTION_AT + questionBytes);

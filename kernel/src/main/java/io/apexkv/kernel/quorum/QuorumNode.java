@@ -17,6 +17,7 @@ import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.ring.CopyMoves;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
 import io.apexkv.kernel.wire.Operation;
@@ -68,8 +69,8 @@ public final class QuorumNode {
   /**
    * A node whose registers are empty.
    *
-   * @param engine empty; it takes values that are {@link RegisterOp#ORIGIN_BYTES} longer than a
-   *     client's
+   * @param engine makes an empty one, which takes values that are {@link RegisterOp#ORIGIN_BYTES}
+   *     longer than a client's
    * @param kept where operations wait for their quorum
    * @param scratch holds the largest client frame; others use it between the calls of this node
    */
@@ -77,7 +78,7 @@ public final class QuorumNode {
       Config config,
       KernelClock clock,
       LocalLog log,
-      Engine engine,
+      Function<TierRules, Engine> engine,
       Outbox outbox,
       TraceQueue traces,
       KeptFrames kept,
@@ -94,7 +95,8 @@ public final class QuorumNode {
     CallPlan plan = new CallPlan(config.timing(), clock, stamps, neighbours);
     Function<Copies.AnswerSink, Copies> copies =
         own -> new Copies(config, stamps, copyMap, log, registers, out, scratch, own);
-    coordinator = new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, copies);
+    coordinator =
+        new Coordinator(config, clock, stamps, copyMap, out, scratch, kept, plan, log, copies);
     Function<Lister.AnswerSink, Lister> lister =
         own -> new Lister(config, clock, copyMap, registers, out, scratch, own);
     scans = new QuorumScans(config, clock, copyMap, out, coordinator, lister);
@@ -121,6 +123,11 @@ public final class QuorumNode {
     return registers.engine();
   }
 
+  /** Brings an entry's key within reach. Has the result of {@link Engine#prefetch}. */
+  public long prefetch(ByteBuffer buffer, int op) {
+    return engine().prefetch(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
+  }
+
   /** Whether there is memory to apply an entry now. */
   public boolean hasRoom(ByteBuffer buffer, int op) {
     return registers.hasRoom(buffer, op);
@@ -134,7 +141,7 @@ public final class QuorumNode {
   /** See {@link ReserveUse}. */
   public int reserveParts(ByteBuffer buffer, int op) {
     boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
-    boolean deletesValue = isTombstone && registers.hasValue(buffer, op);
+    boolean deletesValue = isTombstone && registers.mayHaveValue(buffer, op);
     return ReserveUse.parts(RegisterOp.kind(buffer, op), isTombstone, deletesValue);
   }
 
@@ -375,6 +382,7 @@ public final class QuorumNode {
     } else if (hasNews) {
       findReachable();
     }
+    comparison.flush();
     antiEntropy.flush();
     cleaner.flush();
     scans.flush();

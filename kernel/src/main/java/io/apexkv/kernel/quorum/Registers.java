@@ -1,15 +1,21 @@
 package io.apexkv.kernel.quorum;
 
 import io.apexkv.kernel.base.Check;
-import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Presence;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.PutStatus;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -29,8 +35,7 @@ final class Registers {
   private final Ahead ahead;
   private final ValueRef item = new ValueRef();
 
-  /** By keyspace. */
-  private final LongMap<Shelf> shelves = new LongMap<>();
+  private final Shelves shelves = new Shelves();
 
   /** Hears the time of each write that is stored. */
   private final LongConsumer times;
@@ -42,16 +47,20 @@ final class Registers {
   private long hintBytes;
   private boolean isRefilling;
 
-  Registers(Engine empty, LongConsumer times, BooleanSupplier isReady) {
+  /** Whether the snapshot that is loaded has rows, which have counted all copies. */
+  private boolean areCopiesCounted;
+
+  Registers(Function<TierRules, Engine> empty, LongConsumer times, BooleanSupplier isReady) {
     this.isReady = isReady;
     this.times = times;
     engine =
-        new ForwardingEngine(empty) {
+        new ForwardingEngine(empty.apply(shelves)) {
           @Override
           public PutStatus load(ByteBuffer buffer, int offset, int length) {
             PutStatus status = super.load(buffer, offset, length);
-            if (status == PutStatus.OK) {
-              item.set(buffer, offset);
+            item.set(buffer, offset);
+            areCopiesCounted |= Items.isRow(buffer, offset);
+            if (status == PutStatus.OK && !isCounted(item)) {
               countIn(item);
             }
             return status;
@@ -61,10 +70,17 @@ final class Registers {
           public boolean clear() {
             shelves.clear();
             hintBytes = 0;
+            areCopiesCounted = false;
             return super.clear();
           }
         };
     ahead = new Ahead(engine);
+  }
+
+  private boolean isCounted(ValueRef loaded) {
+    return areCopiesCounted
+        && (Items.isRow(loaded.buffer(), loaded.item())
+            || !shelves.staysInMemory(loaded.buffer(), loaded.keyOffset(), loaded.keyLength()));
   }
 
   /** Sets who hears of each key that an entry adds. */
@@ -80,7 +96,7 @@ final class Registers {
   /** What there is of a keyspace; null if nothing. */
   @Nullable
   Shelf shelf(int keyspace) {
-    return shelves.get(keyspace);
+    return shelves.find(keyspace);
   }
 
   /** Whether this server has lost writes, and has not got them back from other copies yet. */
@@ -122,7 +138,7 @@ final class Registers {
 
   /** The keyspaces of which there is anything, ascending. */
   long[] keyspaces() {
-    return shelves.keysAscending();
+    return shelves.keyspaces();
   }
 
   /** About the memory that the hints of all keyspaces take. */
@@ -131,7 +147,7 @@ final class Registers {
   }
 
   Note note(int keyspace) {
-    Shelf shelf = shelves.get(keyspace);
+    Shelf shelf = shelves.find(keyspace);
     return shelf == null ? Note.NONE : shelf.note;
   }
 
@@ -140,15 +156,51 @@ final class Registers {
     return engine.hash(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
   }
 
-  /** Points {@code found} at the item with an operation's key; false if there is none. */
-  boolean find(ByteBuffer buffer, int op, ValueRef found) {
+  /**
+   * Points {@code found} at the item with an operation's key, if there is one. If only the disk can
+   * tell, it begins to fetch it.
+   */
+  Presence find(ByteBuffer buffer, int op, ValueRef found) {
+    int key = RegisterOp.key(op);
     int keyLength = RegisterOp.keyLength(buffer, op);
-    return engine.get(hash(buffer, op), buffer, RegisterOp.key(op), keyLength, found);
+    ColdItems cold = engine.cold();
+    if (cold != null) {
+      return cold.peek(hash(buffer, op), buffer, key, keyLength, found);
+    }
+    return engine.get(hash(buffer, op), buffer, key, keyLength, found)
+        ? Presence.PRESENT
+        : Presence.ABSENT;
   }
 
-  /** Whether an operation's key has a value here. */
-  boolean hasValue(ByteBuffer buffer, int op) {
-    return find(buffer, op, item) && !Stamp.isTombstone(RegisterOp.origin(item));
+  /**
+   * Reads a key that {@link #find} does not know, as it is now. A later flush tells the result.
+   *
+   * @param found gets the item, or null if there is none
+   * @param failed hears that a table is damaged
+   */
+  void read(ByteBuffer buffer, int op, Consumer<@Nullable ValueRef> found, Runnable failed) {
+    ColdItems.Reader reader =
+        new ColdItems.Reader() {
+          @Override
+          public void found(int cookie, @Nullable ValueRef result) {
+            found.accept(result);
+          }
+
+          @Override
+          public void failed(int cookie) {
+            failed.run();
+          }
+        };
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    Objects.requireNonNull(engine.cold())
+        .read(buffer, RegisterOp.key(op), keyLength, Long.MIN_VALUE, reader, 0);
+  }
+
+  /** Whether an operation's key has a value here, or may have one on disk. */
+  boolean mayHaveValue(ByteBuffer buffer, int op) {
+    Presence presence = find(buffer, op, item);
+    return presence == Presence.UNKNOWN
+        || (presence == Presence.PRESENT && !Stamp.isTombstone(RegisterOp.origin(item)));
   }
 
   /** Whether a write that some server has stored would change nothing here. */
@@ -159,20 +211,23 @@ final class Registers {
                 RegisterOp.epoch(buffer, op),
                 RegisterOp.time(buffer, op))
             == null
-        && find(buffer, op, item)
+        && find(buffer, op, item) == Presence.PRESENT
         && RegisterOp.compare(buffer, op, item) <= 0;
   }
 
-  /** Whether there is memory to {@link #apply} an operation now. */
+  /** Whether there is memory to {@link #apply} an operation now. A cold key has no slot. */
   boolean hasRoom(ByteBuffer buffer, int op) {
-    return engine.hasRoom(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op))
-        || needsNoRoom(buffer, op);
+    int keyLength = RegisterOp.keyLength(buffer, op);
+    return engine.hasRoom(keyLength, RegisterOp.valueLength(buffer, op))
+        || (!engine.isCold(hash(buffer, op), buffer, RegisterOp.key(op), keyLength)
+            && needsNoRoom(buffer, op));
   }
 
   /** Whether an operation, applied now, would remove an item or replace one of the same size. */
   boolean needsNoRoom(ByteBuffer buffer, int op) {
     return RegisterOp.kind(buffer, op) == RegisterOp.Kind.REMOVE
-        || (find(buffer, op, item) && item.length() == RegisterOp.valueLength(buffer, op));
+        || (find(buffer, op, item) == Presence.PRESENT
+            && item.length() == RegisterOp.valueLength(buffer, op));
   }
 
   /** Applies an entry that {@link #hasRoom}. */
@@ -242,9 +297,7 @@ final class Registers {
       int keyspace = StoredKey.keyspace(buffer, key);
       countOut(item);
       engine.delete(hash, buffer, key, keyLength);
-      if (shelfFor(keyspace).isEmpty()) {
-        shelves.remove(keyspace);
-      }
+      shelves.removeIfEmpty(keyspace);
     }
   }
 
@@ -255,7 +308,7 @@ final class Registers {
   /** The value follows the key, in an operation as in an item. */
   private void countIn(ByteBuffer buffer, int key, int keyLength, int valueLength, long time) {
     hintBytes += hintBytes(buffer, key, keyLength + valueLength);
-    Shelf shelf = shelfFor(StoredKey.keyspace(buffer, key));
+    Shelf shelf = shelves.of(StoredKey.keyspace(buffer, key));
     if (StoredKey.area(buffer, key) == StoredKey.NOTE) {
       shelf.note = Note.of(buffer, key + keyLength);
       shelf.noteVersion = time;
@@ -269,7 +322,7 @@ final class Registers {
   private void countOut(ValueRef old) {
     ByteBuffer buffer = old.buffer();
     hintBytes -= hintBytes(buffer, old.keyOffset(), old.keyLength() + old.length());
-    Shelf shelf = shelfFor(StoredKey.keyspace(buffer, old.keyOffset()));
+    Shelf shelf = shelves.of(StoredKey.keyspace(buffer, old.keyOffset()));
     if (StoredKey.area(buffer, old.keyOffset()) == StoredKey.NOTE) {
       shelf.note = Note.NONE;
     } else {
@@ -280,14 +333,5 @@ final class Registers {
 
   private static int hintBytes(ByteBuffer buffer, int key, int bytes) {
     return StoredKey.area(buffer, key) == StoredKey.HINT ? ITEM_BYTES + bytes : 0;
-  }
-
-  private Shelf shelfFor(int keyspace) {
-    Shelf shelf = shelves.get(keyspace);
-    if (shelf == null) {
-      shelf = new Shelf();
-      shelves.put(keyspace, shelf);
-    }
-    return shelf;
   }
 }

@@ -3,11 +3,13 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.map.Keyspace;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import java.nio.ByteBuffer;
 
 /**
- * A summary of what a server stores of one keyspace. It follows from the items alone, so snapshots
- * do not have it.
+ * A summary of what a server stores of one keyspace. It follows from the items alone. Only a
+ * snapshot that names tables has it, as rows: one for the counts, and some for the leaves.
  *
  * <p>The digest of a leaf is the sum of a hash of each key and its stamp, and that of a partition
  * is the sum of its leaves. So a write changes them at once, and there is no Merkle tree to
@@ -15,6 +17,14 @@ import java.nio.ByteBuffer;
  */
 final class Shelf {
   private static final long DIGEST_SEED = 0x4170_6578_4B56_0003L;
+
+  // Kinds of rows.
+  private static final int COUNTS = 0;
+  private static final int LEAVES = 1;
+
+  private static final int COUNTS_BYTES = (4 + Keyspace.PARTITIONS) * Long.BYTES;
+  private static final int LEAF_BYTES = Character.BYTES + Long.BYTES;
+  private static final int LEAVES_IN_ROW = 256;
 
   Note note = Note.NONE;
 
@@ -28,6 +38,10 @@ final class Shelf {
   private final long[] copied = new long[Keyspace.PARTITIONS];
 
   private final long[] hinted = new long[Keyspace.PARTITIONS];
+
+  /** Those whose digest is not 0. */
+  private int usedLeaves;
+
   private long keys;
   private long tombstones;
   private long hints;
@@ -56,8 +70,7 @@ final class Shelf {
     }
     long digest =
         Mix.mix64(Mix.mix64(Bytes.hash64(buffer, key, keyLength, DIGEST_SEED) + time) + origin);
-    leafDigests[StoredKey.leaf(buffer, key)] += sign * digest;
-    digests[partition] += sign * digest;
+    addToLeaf(StoredKey.leaf(buffer, key), sign * digest);
     copied[partition] += sign;
     if (!Stamp.isTombstone(origin)) {
       keys += sign;
@@ -69,6 +82,13 @@ final class Shelf {
     } else if (tombstones == 0) {
       oldestTombstone = Long.MAX_VALUE;
     }
+  }
+
+  private void addToLeaf(int leaf, long digest) {
+    usedLeaves -= leafDigests[leaf] == 0 ? 0 : 1;
+    leafDigests[leaf] += digest;
+    usedLeaves += leafDigests[leaf] == 0 ? 0 : 1;
+    digests[leaf / StoredKey.LEAVES_OF_PARTITION] += digest;
   }
 
   /** A walk over all items begins, which tells each tombstone that stays. */
@@ -136,5 +156,57 @@ final class Shelf {
 
   boolean isEmpty() {
     return keys + tombstones + hints == 0 && note.epoch() == 0;
+  }
+
+  // In snapshots. Hints and the note stay in memory, and are counted when they are loaded.
+
+  int rows() {
+    return keys + tombstones == 0 ? 0 : 1 + Math.ceilDiv(usedLeaves, LEAVES_IN_ROW);
+  }
+
+  int rowsBytes() {
+    return rows() == 0 ? 0 : rows() * Items.HEADER_BYTES + COUNTS_BYTES + usedLeaves * LEAF_BYTES;
+  }
+
+  void putRows(ByteBuffer rows, int keyspace) {
+    if (rows() == 0) {
+      return;
+    }
+    beginRow(rows, keyspace, COUNTS, COUNTS_BYTES);
+    rows.putLong(keys).putLong(tombstones).putLong(newest).putLong(oldestTombstone);
+    for (long count : copied) {
+      rows.putLong(count);
+    }
+    for (int leaf = 0, done = 0; done < usedLeaves; leaf++) {
+      if (leafDigests[leaf] != 0) {
+        if (done % LEAVES_IN_ROW == 0) {
+          beginRow(rows, keyspace, LEAVES, Math.min(LEAVES_IN_ROW, usedLeaves - done) * LEAF_BYTES);
+        }
+        rows.putChar((char) leaf).putLong(leafDigests[leaf]);
+        done++;
+      }
+    }
+  }
+
+  private static void beginRow(ByteBuffer rows, int keyspace, int kind, int valueBytes) {
+    Items.beginRow(rows, rows.position(), KeySpan.OPEN, valueBytes);
+    Items.setHistory(rows, rows.position(), keyspace, kind);
+    rows.position(rows.position() + Items.HEADER_BYTES);
+  }
+
+  void loadRow(ByteBuffer buffer, int row) {
+    ByteBuffer value = buffer.slice(Items.valueOffset(buffer, row), Items.valueLength(buffer, row));
+    if (Items.changed(buffer, row) == COUNTS) {
+      keys = value.getLong();
+      tombstones = value.getLong();
+      newest = value.getLong();
+      oldestTombstone = value.getLong();
+      for (int partition = 0; partition < copied.length; partition++) {
+        copied[partition] = value.getLong();
+      }
+    }
+    while (value.hasRemaining()) {
+      addToLeaf(value.getChar(), value.getLong());
+    }
   }
 }

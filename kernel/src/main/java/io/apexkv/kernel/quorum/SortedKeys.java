@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.KeyspaceFrames;
@@ -15,7 +16,8 @@ import java.util.List;
 /**
  * This server's keys in the order that clients know. The engine has them {@linkplain StoredKey leaf
  * by leaf}, so the first keys of a range take a walk through all leaves. A walk therefore collects
- * the keys of many pages in a {@link KeyWindow}.
+ * the keys of many pages in a {@link KeyWindow}. Then it takes those in tables, which list them in
+ * this order. So it can't miss a key that leaves memory meanwhile.
  *
  * <p>Windows hear of every new key, also during their walk. So a window that is whole has all keys
  * that are stored in its range right now, and maybe some that were removed since.
@@ -98,25 +100,63 @@ final class SortedKeys {
   }
 
   boolean isWalking() {
-    return current != null;
+    return current != null && current.nextLeaf < StoredKey.LEAVES;
   }
 
   /** Does the next step of the walk, if there is one. */
   void step() {
     Walk walk = current;
-    if (walk == null) {
+    if (walk == null || !isWalking()) {
       return;
     }
     for (int seen = 0; seen < STEP_KEYS && walk.nextLeaf < StoredKey.LEAVES; ) {
       seen += collectLeaf(walk);
     }
-    if (walk.nextLeaf == StoredKey.LEAVES) {
-      current = null;
-      walk.usedAtNanos = clock.nowNanos();
+    ColdItems cold = registers.engine().cold();
+    if (!isWalking() && cold == null) {
+      end(walk, true);
+    } else if (!isWalking() && cold != null) {
+      cold.readLists(walk.window.range().isBackwards(), new Listed(walk));
+    }
+  }
+
+  private void end(Walk walk, boolean isWhole) {
+    current = null;
+    walk.usedAtNanos = clock.nowNanos();
+    if (isWhole) {
       whole.add(walk);
-      if (whole.size() > MOST_WINDOWS) {
-        whole.removeFirst();
+    }
+    if (whole.size() > MOST_WINDOWS) {
+      whole.removeFirst();
+    }
+  }
+
+  /** Takes the keys of a walk from the tables. */
+  private final class Listed implements ColdItems.ListReader {
+    private final Walk walk;
+
+    Listed(Walk walk) {
+      this.walk = walk;
+    }
+
+    @Override
+    public int place(ValueRef head) {
+      int order = StoredKey.keyspace(head.buffer(), head.keyOffset()) - walk.question.keyspace();
+      if (order != 0) {
+        return order;
       }
+      byte[] key = clientKey(head.buffer(), head.keyOffset(), head.keyLength());
+      return walk.window.range().contains(key) ? 0 : walk.window.range().isAbove(key) ? 1 : -1;
+    }
+
+    @Override
+    public void take(ValueRef head) {
+      walk.window.add(clientKey(head.buffer(), head.keyOffset(), head.keyLength()));
+    }
+
+    @Override
+    public void end(boolean isWhole) {
+      SortedKeys.this.end(walk, isWhole);
     }
   }
 

@@ -166,6 +166,10 @@ final class Applier implements SnapshotRoom {
 
   /** Points {@link #entry} at the next one, if its turn has come and it is in memory. */
   private boolean findEntry(long lastIndex, @Nullable Reads reads) {
+    ColdItems cold = machine.engine().cold();
+    if (cold != null && cold.isFrozen()) {
+      return false;
+    }
     ByteBuffer begun = machine.begun();
     if (begun != null) {
       entry.set(begun, 0);

@@ -34,9 +34,9 @@ final class ColdReads implements ColdItems.Reader {
   }
 
   /** Begins a GET; returns its work so far, in bytes. */
-  int get(int slot, ColdItems cold) {
+  int get(int slot, ColdItems cold, long logTimeMillis) {
     answeredBytes = ColdItems.WORK_BYTES;
-    cold.read(reads.key(slot), 0, reads.keyLength(slot), this, slot);
+    cold.read(reads.key(slot), 0, reads.keyLength(slot), logTimeMillis, this, slot);
     return answeredBytes;
   }
 

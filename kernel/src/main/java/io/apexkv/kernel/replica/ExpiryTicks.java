@@ -149,14 +149,21 @@ final class ExpiryTicks {
     long hash = engine.hash(key, offset, length);
     ColdItems cold = engine.cold();
     if (cold != null && cold.isCold(hash, key, offset, length)) {
-      return 0; // it does not expire
+      if (cold.firstExpiryMillis() > nowMillis) {
+        return 0;
+      }
+      ColdItems.Presence presence = cold.peek(hash, key, offset, length, value);
+      return presence == ColdItems.Presence.UNKNOWN
+          ? nowMillis
+          : dueMillis(presence == ColdItems.Presence.PRESENT, nowMillis);
     }
-    if (engine.prefetch(key, offset, length) != Engine.READY) {
-      return nowMillis;
-    }
-    boolean isDue =
-        engine.get(hash, key, offset, length, value) && value.expiresAtMillis() <= nowMillis;
-    return isDue ? value.expiresAtMillis() : 0;
+    return engine.prefetch(key, offset, length) == Engine.READY
+        ? dueMillis(engine.get(hash, key, offset, length, value), nowMillis)
+        : nowMillis;
+  }
+
+  private long dueMillis(boolean isPresent, long nowMillis) {
+    return isPresent && value.expiresAtMillis() <= nowMillis ? value.expiresAtMillis() : 0;
   }
 
   /** After entries were applied: appends a tick if one is due, or sets the timer for the next. */

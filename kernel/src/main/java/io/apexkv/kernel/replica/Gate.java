@@ -156,7 +156,9 @@ public final class Gate {
    *     full
    */
   boolean appendLocal(Proposal proposal, long room, boolean hasValue, int reserveParts) {
-    return obstacle(room, hasValue) == null
+    boolean isRefused = hasValue && reserveParts == 0 && slabs.relief().refusesValues();
+    return !isRefused
+        && obstacle(room, hasValue) == null
         && (promises.reserve(room, null) || promises.reserveWith(room, reserveParts))
         && propose(proposal, room, null, false) == Verdict.APPENDED;
   }

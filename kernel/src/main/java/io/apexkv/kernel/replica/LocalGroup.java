@@ -49,6 +49,12 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
     applier = appliers.create(raft, machine);
     gate = gates.of(raft, machine);
     appliers.add(applier, this);
+    node.engine().onReady(this::ready);
+  }
+
+  private void ready(long ticket) {
+    applier.ready(ticket);
+    raft.visitAgain();
   }
 
   QuorumNode node() {
@@ -74,6 +80,7 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
             : Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
     if (!gate.appendLocal(proposal, room, hasValue, node.reserveParts(buffer, op))) {
+      awaitsMemory(RegisterOp.bytes(buffer, op)); // asks for a spill
       return NO_ROOM;
     }
     pending.addLast(raft.view().lastIndex());
@@ -82,8 +89,13 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
   }
 
   @Override
+  public boolean awaitsMemory(int bytes) {
+    return slabs.relief().holdsWrite(bytes);
+  }
+
+  @Override
   public long freeBytes() {
-    return Math.max(0, slabs.bytesAboveReserve());
+    return Math.max(0, slabs.bytesAboveReserve() + slabs.relief().freeableBytes());
   }
 
   @Override

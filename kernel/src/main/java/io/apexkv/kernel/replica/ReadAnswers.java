@@ -51,8 +51,7 @@ final class ReadAnswers {
   }
 
   private boolean isCold(int slot, Engine engine) {
-    ColdItems cold = engine.cold();
-    return cold != null && cold.isCold(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
+    return engine.isCold(reads.hash(slot), reads.key(slot), 0, reads.keyLength(slot));
   }
 
   /** About how long the answer would be. A page counts as the longest value. */
@@ -76,7 +75,7 @@ final class ReadAnswers {
       return coldReads.scan(slot, cold, applier.version(), state.sessions().logTimeMillis());
     }
     if (cold != null && command != ClientCommand.READ_INDEX && isCold(slot, state.engine())) {
-      return coldReads.get(slot, cold);
+      return coldReads.get(slot, cold, state.sessions().logTimeMillis());
     }
     reads.request(slot).copyTo(answering);
     admission.finish(answering);

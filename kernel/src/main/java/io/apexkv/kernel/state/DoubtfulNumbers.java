@@ -3,6 +3,7 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
@@ -25,6 +26,7 @@ final class DoubtfulNumbers {
   private final long sureVersion;
   private final long newVersion;
   private final LockQueue queue = new LockQueue();
+  private @Nullable ColdItems cold;
   private @Nullable PageWalk walk;
   private int workBytes;
 
@@ -38,24 +40,21 @@ final class DoubtfulNumbers {
     this.newVersion = newVersion;
   }
 
-  /**
-   * Goes on with the keys that do not expire, if any may be on disk. {@link #takeBack} has to
-   * follow, and changes none of them again.
-   */
+  /** Goes on with the keys, if any may be on disk. {@link #takeBack} has to follow. */
   EntryMachine.Outcome takeBackCold(int budgetBytes) {
-    ColdItems cold = engine.cold();
+    cold = cold == null ? engine.cold() : cold;
     workBytes = 0;
     if (cold == null) {
       return EntryMachine.Outcome.READY;
     }
     walk = walk == null ? new PageWalk(cold, KeySpan.OPEN) : walk;
-    for (; walk.peek() == PageWalk.Next.ITEM && workBytes < budgetBytes; walk.take()) {
+    for (; walk.peek() == Next.ITEM && workBytes < budgetBytes; walk.take()) {
       ValueRef item = walk.item();
-      if (item.expiresAtMillis() == Items.NEVER && isDoubtful(item.changed())) {
+      if (isDoubtful(item)) {
         if (cold.pin(item.buffer(), item.keyOffset(), item.keyLength()) != Engine.READY) {
           return EntryMachine.Outcome.WAITS;
         }
-        if (!engine.hasRoom(item.keyLength(), item.length())) {
+        if (!cold.hasRoom(item.slotBytes(), 0)) {
           return EntryMachine.Outcome.NO_ROOM;
         }
         change(copyOf(item), item.keyLength());
@@ -63,12 +62,10 @@ final class DoubtfulNumbers {
       }
       workBytes += item.itemBytes() + PageDigest.KEY_WORK_BYTES;
     }
-    if (walk.peek() == PageWalk.Next.FAILED) {
+    if (walk.peek() == Next.FAILED) {
       cold.block();
     }
-    return walk.peek() == PageWalk.Next.END
-        ? EntryMachine.Outcome.READY
-        : EntryMachine.Outcome.WAITS;
+    return walk.peek() == Next.END ? EntryMachine.Outcome.READY : EntryMachine.Outcome.WAITS;
   }
 
   /** The work of the last such call, in bytes of entries that would take as long. */
@@ -82,14 +79,14 @@ final class DoubtfulNumbers {
   }
 
   /**
-   * Looks at every key in memory once. It needs no memory of the store, and no snapshot may be
-   * under way.
+   * Looks at every key once, unless that is done. It needs no memory of the store, and no snapshot
+   * may be under way.
    */
   void takeBack() {
     ValueRef item = new ValueRef();
-    boolean isFound = engine.firstFrom(ByteBuffer.allocate(0), 0, 0, item);
+    boolean isFound = !hasBegun() && engine.firstFrom(ByteBuffer.allocate(0), 0, 0, item);
     while (isFound) {
-      if (item.lease() > sureVersion || isDoubtful(item.changed())) {
+      if (isDoubtful(item)) {
         ByteBuffer copy = copyOf(item);
         int keyLength = item.keyLength();
         change(copy, keyLength);
@@ -97,6 +94,10 @@ final class DoubtfulNumbers {
       }
       isFound = engine.step(false, item);
     }
+  }
+
+  private boolean isDoubtful(ValueRef item) {
+    return item.lease() > sureVersion || isDoubtful(item.changed());
   }
 
   private boolean isDoubtful(long number) {

@@ -258,7 +258,7 @@ final class Draft {
   }
 
   private boolean changeLease(boolean isPresent, long endMillis) {
-    leases.change(keptLease(isPresent), endMillis);
+    leases.change(keptLease(isPresent), keptExpiry(isPresent), endMillis);
     return results.addFound(leases.changed() != Items.NO_LEASE);
   }
 

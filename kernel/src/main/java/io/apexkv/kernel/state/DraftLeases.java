@@ -19,11 +19,18 @@ final class DraftLeases {
   /** The keys of the guarded lease. They are counted only if one joins it. */
   private int countedKeys;
 
+  /**
+   * The keys of the lease that a key would join, if the engine can't count them at once; else 0.
+   */
+  private int knownKeys;
+
   private long changed;
+  private long changedOldEndMillis;
   private long changedEndMillis;
 
-  /** Takes up the flags of an entry. */
-  void flags(int flags) {
+  /** Takes up the flags of an entry, and the keys of its lease if they were counted for it. */
+  void prepare(int flags, int keys) {
+    knownKeys = keys;
     keepsTime = flags == EntryCodec.KEEPS_LEASE_TIME;
   }
 
@@ -45,11 +52,14 @@ final class DraftLeases {
 
   /** Counts a key that joins the guarded lease; false if that is full. */
   boolean join(Engine engine) {
-    countedKeys = countedKeys == 0 ? engine.keysOfLease(guarded) : countedKeys;
+    if (countedKeys == 0) {
+      countedKeys = knownKeys > 0 ? knownKeys : engine.keysOfLease(guarded);
+    }
     return ++countedKeys <= ResultCodes.LEASE_KEYS;
   }
 
-  void change(long lease, long endMillis) {
+  void change(long lease, long oldEndMillis, long endMillis) {
+    changedOldEndMillis = oldEndMillis;
     changed = lease;
     changedEndMillis = endMillis;
   }
@@ -73,6 +83,11 @@ final class DraftLeases {
   /** The lease whose keys are renewed or removed, or {@link Items#NO_LEASE}. */
   long changed() {
     return changed;
+  }
+
+  /** Its present {@link LeaseEnd}. */
+  long changedOldEndMillis() {
+    return changedOldEndMillis;
   }
 
   /** The new {@link LeaseEnd} of that lease, or {@link #REVOKED}. */

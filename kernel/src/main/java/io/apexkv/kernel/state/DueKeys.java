@@ -1,5 +1,7 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -46,6 +48,15 @@ final class DueKeys {
       engine.delete(hash(), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return workBytes;
+  }
+
+  /** The same as {@link #removeSome}, if a key on disk may be due; else null. */
+  @Nullable
+  KeySteps coldRemovals(long logTimeMillis) {
+    ColdItems cold = engine.cold();
+    return cold == null || cold.firstExpiryMillis() > logTimeMillis
+        ? null
+        : KeySteps.removing(engine, cold.dueKeys(logTimeMillis), MOST_PER_ENTRY);
   }
 
   /** Removes one key if it is due, so that a plain write finds it absent. */

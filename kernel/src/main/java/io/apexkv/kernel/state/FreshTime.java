@@ -1,18 +1,21 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * What an entry does that ends an outage: each lease and each ticket of a lock that was alive at
  * the entry before gets its whole time to live again. Nobody could renew them meanwhile.
  *
- * <p>Items change in place, so this needs no memory. A renewed item moves on in the order of expiry
- * and is met again; then nothing is left to change.
+ * <p>Items in memory change in place, so they need no room. A renewed item moves on in the order of
+ * expiry and is met again; then nothing is left to change.
  */
 public final class FreshTime {
 
@@ -25,6 +28,7 @@ public final class FreshTime {
   private final Engine engine;
   private final ValueRef item = new ValueRef();
   private final ValueRef next = new ValueRef();
+  private @Nullable LockQueue queue;
 
   // The last long outage in which any key was to expire: the entry that ended it, and its length.
   private long longOutageIndex;
@@ -46,34 +50,56 @@ public final class FreshTime {
     return true;
   }
 
+  /** Notes such an entry, with the log times before and after it. */
+  void note(long index, long beforeMillis, long nowMillis) {
+    if (engine.firstExpiryMillis() != Items.NEVER && nowMillis - beforeMillis >= LONG_MILLIS) {
+      longOutageIndex = index;
+      longOutageMillis = nowMillis - beforeMillis;
+    }
+  }
+
   /**
-   * Applies such an entry.
+   * Applies it.
    *
    * @param version what a lock gets, because its value changes
    * @param beforeMillis the log time of the entry before
    * @return the work, in bytes of entries that would take as long
    */
-  int give(long index, long version, long beforeMillis, long nowMillis) {
-    if (engine.firstExpiryMillis() != Items.NEVER && nowMillis - beforeMillis >= LONG_MILLIS) {
-      longOutageIndex = index;
-      longOutageMillis = nowMillis - beforeMillis;
-    }
+  int give(long version, long beforeMillis, long nowMillis) {
     long workBytes = 0;
-    LockQueue queue = null;
     for (boolean isFound = engine.firstRenewable(next); isFound; workBytes += WORK_BYTES) {
       item.set(next);
       isFound = engine.nextRenewable(next);
-      if (item.expiresAtMillis() <= beforeMillis) {
-        continue; // it had ended, and only waits to be removed
-      }
-      if (item.lease() != Items.NO_LEASE) {
-        renewLeased(beforeMillis, nowMillis);
-      } else {
-        queue = queue == null ? new LockQueue() : queue;
-        renewLock(queue, version, beforeMillis, nowMillis);
+      if (item.expiresAtMillis() > beforeMillis) { // else it had ended, and waits to be removed
+        renew(version, beforeMillis, nowMillis);
       }
     }
     return (int) Math.min(workBytes, Integer.MAX_VALUE / 2);
+  }
+
+  /** Steps that do the same; null if no living lease or lock is on disk. */
+  @Nullable
+  KeySteps coldRenewals(long version, long beforeMillis, long nowMillis) {
+    ColdItems cold = engine.cold();
+    ColdItems.Walk walk =
+        cold == null ? null : cold.renewables(Items.NO_LEASE, beforeMillis + 1, Items.NEVER);
+    Consumer<ValueRef> step =
+        key -> {
+          item.set(key);
+          renew(version, beforeMillis, nowMillis);
+        };
+    return walk == null
+        ? null
+        : new KeySteps(engine, walk, KeySteps.Use.CHANGE, Integer.MAX_VALUE, step);
+  }
+
+  private void renew(long version, long beforeMillis, long nowMillis) {
+    if (item.lease() != Items.NO_LEASE) {
+      renewLeased(beforeMillis, nowMillis);
+    } else {
+      queue = queue == null ? new LockQueue() : queue;
+      renewLock(queue, version, beforeMillis, nowMillis);
+    }
   }
 
   /** A lease that has not kept its time to live gets the time that it had left. */

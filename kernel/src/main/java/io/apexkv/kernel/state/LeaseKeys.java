@@ -1,8 +1,12 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Changes all keys of a lease at once. A lease is nothing but these keys: each has its id and its
@@ -64,6 +68,39 @@ final class LeaseKeys {
       engine.delete(hash(), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return workBytes;
+  }
+
+  /**
+   * Steps that do the same as {@link #renew} or {@link #revoke}; null if no key of the lease is on
+   * disk.
+   *
+   * @param newEnd {@link DraftLeases#REVOKED}, or a {@link LeaseEnd}
+   */
+  @Nullable
+  KeySteps coldChange(long lease, long expiresAtMillis, long newEnd) {
+    ColdItems.Walk walk = coldWalk(lease, expiresAtMillis);
+    if (walk == null || newEnd == DraftLeases.REVOKED) {
+      return walk == null ? null : KeySteps.removing(engine, walk, Integer.MAX_VALUE);
+    }
+    Consumer<ValueRef> renew =
+        key ->
+            engine.replaceExpiry(
+                KeySteps.hash(engine, key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
+    return new KeySteps(engine, walk, KeySteps.Use.CHANGE, Integer.MAX_VALUE, renew);
+  }
+
+  /** Steps that count its keys, in the same case. */
+  @Nullable
+  KeySteps coldCount(long lease, long expiresAtMillis) {
+    ColdItems.Walk walk = coldWalk(lease, expiresAtMillis);
+    return walk == null
+        ? null
+        : new KeySteps(engine, walk, KeySteps.Use.READ, Integer.MAX_VALUE, key -> {});
+  }
+
+  private ColdItems.@Nullable Walk coldWalk(long lease, long expiresAtMillis) {
+    ColdItems cold = engine.cold();
+    return cold == null ? null : cold.renewables(lease, expiresAtMillis, expiresAtMillis);
   }
 
   private long hash() {

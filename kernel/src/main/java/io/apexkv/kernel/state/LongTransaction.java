@@ -3,7 +3,6 @@ package io.apexkv.kernel.state;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.Records;
@@ -163,11 +162,8 @@ public final class LongTransaction {
   private int deleteKey(LongDraft decided, Clauses clauses) {
     int key = clauses.keyOffset(nextClause);
     int keyLength = clauses.keyLength(nextClause);
-    ColdItems cold = engine.cold();
     isStalled =
-        cold != null
-            && cold.isCold(hash[0], clauses.buffer(), key, keyLength)
-            && !engine.hasRoom(keyLength, 0);
+        engine.isCold(hash[0], clauses.buffer(), key, keyLength) && !engine.hasRoom(keyLength, 0);
     if (isStalled) {
       return makeRoom(decided);
     }

@@ -1,15 +1,18 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.base.Crc;
 import io.apexkv.kernel.base.Mix;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /** Makes the {@link PageDigest} of a CHECK entry. If keys are on disk, that takes some flushes. */
 final class PageHasher {
@@ -33,8 +36,8 @@ final class PageHasher {
     firstKey = KeySpan.copyOf(buffer, payload + 1, keyBytes);
   }
 
-  /** Goes on; {@link PageWalk.Next#END} if the page is hashed. */
-  PageWalk.Next hash(Engine engine) {
+  /** Goes on; {@link Next#END} if the page is hashed. */
+  Next hash(Engine engine) {
     ColdItems cold = engine.cold();
     walk = walk == null && cold != null ? new PageWalk(cold, firstKey) : walk;
     if (walk == null) {
@@ -43,11 +46,11 @@ final class PageHasher {
       while (hasItem && add(item)) {
         hasItem = engine.step(false, item);
       }
-      return PageWalk.Next.END;
+      return Next.END;
     }
-    while (walk.peek() == PageWalk.Next.ITEM) {
+    while (walk.peek() == Next.ITEM) {
       if (!add(walk.item())) {
-        return PageWalk.Next.END;
+        return Next.END;
       }
       walk.take();
     }
@@ -70,6 +73,11 @@ final class PageHasher {
     keys++;
     bytes += item.keyLength() + item.length();
     return true;
+  }
+
+  /** What to wait for if {@link #hash} says so. */
+  long ticket() {
+    return Objects.requireNonNull(walk).ticket();
   }
 
   PageDigest page() {

@@ -2,7 +2,9 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.ColdPage;
+import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -12,14 +14,6 @@ import java.nio.ByteBuffer;
  * page from memory and disk. No other entry is applied meanwhile, so all pages show one state.
  */
 final class PageWalk implements ColdItems.PageReader {
-  /** What comes next. */
-  enum Next {
-    ITEM,
-    WAIT,
-    END,
-    /** A table is damaged. */
-    FAILED
-  }
 
   private static final int PAGE_KEYS = 1025;
   private static final int PAGE_BYTES = 384 << 10;
@@ -31,6 +25,7 @@ final class PageWalk implements ColdItems.PageReader {
   private boolean isAtEnd;
   private boolean isReading;
   private boolean hasFailed;
+  private long ticket = Engine.READY;
 
   PageWalk(ColdItems cold, ByteBuffer firstKey) {
     this.cold = cold;
@@ -51,6 +46,15 @@ final class PageWalk implements ColdItems.PageReader {
     return hasItem ? Next.ITEM : isAtEnd ? Next.END : hasFailed ? Next.FAILED : Next.WAIT;
   }
 
+  /** What to wait for if {@link #peek} says so. */
+  long ticket() {
+    if (!isReading) {
+      return cold.prefetchPage();
+    }
+    ticket = ticket == Engine.READY ? cold.newTicket() : ticket;
+    return ticket;
+  }
+
   ValueRef item() {
     return item;
   }
@@ -63,6 +67,10 @@ final class PageWalk implements ColdItems.PageReader {
   public void read(@Nullable ColdPage next) {
     isReading = false;
     hasFailed = next == null;
+    if (ticket != Engine.READY) {
+      cold.complete(ticket);
+      ticket = Engine.READY;
+    }
     if (next != null) {
       page = next;
       hasItem = next.first(item);

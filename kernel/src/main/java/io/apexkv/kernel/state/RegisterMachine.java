@@ -16,6 +16,7 @@ public final class RegisterMachine implements EntryMachine {
   private final SessionTable sessions;
   private final Versions versions = new Versions();
   private int workBytes;
+  private long ticket = Engine.READY;
 
   public RegisterMachine(QuorumNode node, Slabs slabs) {
     this.node = node;
@@ -48,10 +49,22 @@ public final class RegisterMachine implements EntryMachine {
   @Override
   public Outcome prepare(
       long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
-    boolean hasRoom =
-        !isOperation(buffer, entry) || node.hasRoom(buffer, entry + EntryCodec.HEADER_BYTES);
-    workBytes = hasRoom ? EntryCodec.bytes(buffer, entry) : 0;
-    return hasRoom ? Outcome.READY : Outcome.NO_ROOM;
+    int op = entry + EntryCodec.HEADER_BYTES;
+    workBytes = 0;
+    ticket = Engine.READY;
+    if (isOperation(buffer, entry)) {
+      if (!node.hasRoom(buffer, op)) {
+        return Outcome.NO_ROOM;
+      }
+      ticket = node.prefetch(buffer, op);
+    }
+    workBytes = ticket == Engine.READY ? EntryCodec.bytes(buffer, entry) : 0;
+    return ticket == Engine.READY ? Outcome.READY : Outcome.WAITS;
+  }
+
+  @Override
+  public long ticket() {
+    return ticket;
   }
 
   @Override

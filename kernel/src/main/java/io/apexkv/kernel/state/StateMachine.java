@@ -7,7 +7,10 @@ import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
@@ -44,6 +47,13 @@ public final class StateMachine implements EntryMachine {
   private @Nullable PageHasher hasher;
 
   private @Nullable DoubtfulNumbers doubtful;
+
+  /**
+   * What is left of the next entry, which is applied but for some keys on disk; and its results.
+   */
+  private @Nullable KeySteps rest;
+
+  private ByteBuffer resultsOfRest = KeySpan.OPEN;
 
   // What became of the last entry.
   private long ticket = Engine.READY;
@@ -139,11 +149,14 @@ public final class StateMachine implements EntryMachine {
     int payload = entry + EntryCodec.HEADER_BYTES;
     ticket = Engine.READY;
     workBytes = 0;
+    if (rest != null) {
+      return goOn(rest, budgetBytes, snapshot);
+    }
     askedKind = EntryCodec.kind(buffer, entry);
     int code = askedKind == EntryCodec.COMMAND ? LogEntry.operation(buffer, payload) : 0;
     isTransaction = code == ClientCommand.TXN;
     if (isTransaction) {
-      return prepareTransaction(index, buffer, entry, snapshot);
+      return prepareTransaction(index, buffer, entry, budgetBytes, snapshot);
     }
     if (code == ClientCommand.LONG_TXN) {
       return runLong(index, buffer, entry, budgetBytes, snapshot);
@@ -153,7 +166,10 @@ public final class StateMachine implements EntryMachine {
       askedNumber = LogEntry.number(buffer, payload);
       askedLowest = LogEntry.lowestUnanswered(buffer, payload);
       parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
-      needsTombstone = operation.code() == ClientCommand.DEL && isCold(buffer);
+      needsTombstone =
+          isCold(buffer)
+              && (operation.code() == ClientCommand.DEL
+                  || engine.firstExpiryMillis() <= EntryCodec.logTimeMillis(buffer, entry));
     } else if (askedKind == EntryCodec.OPEN_SESSION) {
       askedSessionsAtMost = LogEntry.sessionsAtMost(buffer, payload);
     }
@@ -175,18 +191,19 @@ public final class StateMachine implements EntryMachine {
   }
 
   private boolean isCold(ByteBuffer buffer) {
-    ColdItems cold = engine.cold();
     int key = operation.keyOffset();
     int length = operation.keyLength();
-    return cold != null && cold.isCold(engine.hash(buffer, key, length), buffer, key, length);
+    return engine.cold() != null
+        && engine.isCold(engine.hash(buffer, key, length), buffer, key, length);
   }
 
   /** A page with a damaged table is not compared. That damage is repaired in any case. */
   private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
     hasher = hasher == null ? new PageHasher(index, buffer, entry) : hasher;
-    PageWalk.Next end = hasher.hash(engine);
-    hasher = end == PageWalk.Next.FAILED ? null : hasher;
-    return end == PageWalk.Next.WAIT ? Outcome.WAITS : Outcome.READY;
+    Next end = hasher.hash(engine);
+    ticket = end == Next.WAIT ? hasher.ticket() : Engine.READY;
+    hasher = end == Next.FAILED ? null : hasher;
+    return end == Next.WAIT ? Outcome.WAITS : Outcome.READY;
   }
 
   private Outcome prepareJump(long index, ByteBuffer payload, int offset, int budgetBytes) {
@@ -201,8 +218,19 @@ public final class StateMachine implements EntryMachine {
     return outcome;
   }
 
+  private Outcome goOn(KeySteps steps, int budgetBytes, SnapshotRoom snapshot) {
+    Outcome outcome = steps.goOn(budgetBytes, snapshot);
+    ticket = steps.ticket();
+    workBytes = steps.workBytes();
+    return outcome;
+  }
+
   private Outcome prepareTransaction(
-      long index, ByteBuffer buffer, int entry, SnapshotRoom snapshot) {
+      long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot) {
+    KeySteps counting = transactions.counting();
+    if (counting != null && goOn(counting, budgetBytes, snapshot) != Outcome.READY) {
+      return Outcome.WAITS;
+    }
     int payload = entry + EntryCodec.HEADER_BYTES;
     transactions.flags(EntryCodec.flags(buffer, entry));
     ticket = transactions.prefetch(index, buffer, payload, EntryCodec.payloadBytes(buffer, entry));
@@ -210,7 +238,9 @@ public final class StateMachine implements EntryMachine {
       return Outcome.WAITS;
     }
     transactions.draft(versions.at(index), EntryCodec.logTimeMillis(buffer, entry));
-    return transactions.giveToSnapshot(snapshot) ? Outcome.READY : Outcome.WAITS;
+    return !transactions.beginsCounting() && transactions.giveToSnapshot(snapshot)
+        ? Outcome.READY
+        : Outcome.WAITS;
   }
 
   /** A long transaction makes its changes here. It is ready when only its answer is left. */
@@ -238,17 +268,25 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public boolean mayHaveRoom() {
-    return switch (askedKind) {
-      case EntryCodec.COMMAND ->
-          isTransaction
-              ? transactions.hasRoom()
-              : sessions.makeRoom(askedSession, askedNumber, askedLowest) && hasRoomForValue();
-      case EntryCodec.OPEN_SESSION -> sessions.hasRoomToOpen(askedSessionsAtMost);
-      default -> true;
-    };
+    return rest != null
+        || switch (askedKind) {
+          case EntryCodec.COMMAND ->
+              isTransaction
+                  ? transactions.hasRoom()
+                  : sessions.makeRoom(askedSession, askedNumber, askedLowest) && hasRoomForValue();
+          case EntryCodec.OPEN_SESSION -> sessions.hasRoomToOpen(askedSessionsAtMost);
+          default -> true;
+        };
   }
 
+  /** A cold key that is due gets a tombstone first, and then its new value. */
   private boolean hasRoomForValue() {
+    ColdItems cold = needsTombstone ? engine.cold() : null;
+    if (cold != null && operation.stores()) {
+      int keyLength = operation.keyLength();
+      return cold.hasRoom(
+          Items.bytes(keyLength, operation.valueLength()), Items.bytes(keyLength, 0));
+    }
     return operation.stores()
         ? engine.hasRoom(operation.keyLength(), operation.valueLength())
         : !needsTombstone || engine.hasRoom(operation.keyLength(), 0);
@@ -261,11 +299,15 @@ public final class StateMachine implements EntryMachine {
 
   @Override
   public boolean isChanging() {
-    return (running != null && running.isChanging()) || (doubtful != null && doubtful.hasBegun());
+    return (running != null && running.isChanging())
+        || (doubtful != null && doubtful.hasBegun())
+        || rest != null;
   }
 
   @Override
   public void forgetBegun() {
+    transactions.end();
+    rest = null;
     hasher = null;
     doubtful = null;
     if (running != null) {
@@ -282,26 +324,30 @@ public final class StateMachine implements EntryMachine {
     if (running != null) {
       return endLong(running);
     }
+    int payload = entry + EntryCodec.HEADER_BYTES;
+    if (rest != null) {
+      return endRest(index, buffer, payload);
+    }
     if (isTransaction && !transactions.takeRoom()) {
       return Outcome.NO_ROOM;
     }
     workBytes = EntryCodec.bytes(buffer, entry);
-    int payload = entry + EntryCodec.HEADER_BYTES;
     long beforeMillis = sessions.logTimeMillis();
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
     sessions.expire(logTimeMillis);
-    if (askedKind == EntryCodec.JUMP) {
-      jump(index, buffer, payload);
-    }
+    takeBackNumbers();
     if (!isTransaction && EntryCodec.flags(buffer, entry) == EntryCodec.ENDS_OUTAGE) {
-      // It leaves due keys to the next entry.
-      workBytes += freshTime.give(index, versions.at(index), beforeMillis, logTimeMillis);
+      giveFreshTime(index, buffer, payload, beforeMillis); // it leaves due keys to the next entry
     } else if (askedKind == EntryCodec.NOOP) {
-      workBytes += dueKeys.removeSome(logTimeMillis);
+      rest = dueKeys.coldRemovals(logTimeMillis);
+      workBytes += rest == null ? dueKeys.removeSome(logTimeMillis) : 0;
+    }
+    if (rest != null) {
+      return Outcome.WAITS;
     }
     return switch (askedKind) {
       case EntryCodec.NOOP, EntryCodec.CONFIGURATION -> Outcome.NONE;
-      case EntryCodec.JUMP -> Outcome.JUMPED;
+      case EntryCodec.JUMP -> jump(index, buffer, payload);
       case EntryCodec.CHECK -> check();
       case EntryCodec.COMMAND ->
           isTransaction
@@ -331,8 +377,32 @@ public final class StateMachine implements EntryMachine {
     return Outcome.NONE;
   }
 
-  private void jump(long index, ByteBuffer payload, int offset) {
+  private Outcome endRest(long index, ByteBuffer payload, int offset) {
+    rest = null;
+    if (isTransaction) {
+      drafts.results = resultsOfRest;
+      return Outcome.RESULTS;
+    }
+    return askedKind == EntryCodec.JUMP ? jump(index, payload, offset) : Outcome.NONE;
+  }
+
+  private void giveFreshTime(long index, ByteBuffer payload, int offset, long beforeMillis) {
+    long nowMillis = sessions.logTimeMillis();
+    long version =
+        askedKind == EntryCodec.JUMP
+            ? index + versions.offsetAfter(index, payload.getLong(offset))
+            : versions.at(index);
+    freshTime.note(index, beforeMillis, nowMillis);
+    rest = freshTime.coldRenewals(version, beforeMillis, nowMillis);
+    workBytes += rest == null ? freshTime.give(version, beforeMillis, nowMillis) : 0;
+  }
+
+  private Outcome jump(long index, ByteBuffer payload, int offset) {
     versions.jump(index, payload.getLong(offset));
+    return Outcome.JUMPED;
+  }
+
+  private void takeBackNumbers() {
     if (doubtful != null) {
       doubtful.takeBack();
       doubtful = null;
@@ -370,7 +440,12 @@ public final class StateMachine implements EntryMachine {
       outcome = notApplied(admission);
     }
     workBytes += transactions.workBytes();
-    return outcome;
+    rest = transactions.end();
+    if (rest != null) { // other groups will use the draft
+      int bytes = drafts.results.position();
+      resultsOfRest = KeySpan.copyOf(drafts.results, 0, bytes).position(bytes);
+    }
+    return rest == null ? outcome : Outcome.WAITS;
   }
 
   private Outcome endLong(LongTransaction done) {

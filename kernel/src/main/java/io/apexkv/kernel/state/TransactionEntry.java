@@ -169,7 +169,9 @@ public final class TransactionEntry {
       guessedLengths[i] = 0;
       boolean isFound = kind.keepsValue() && find(engine, i);
       storedLengths[i] = isFound ? value.length() : 0;
-      mayGrow |= guessedLengths[i] > 0 || mayGrow(kind, isFound);
+      mayGrow |=
+          mayGrow(
+              kind, guessedLengths[i] > 0 || (isFound && value.expiresAtMillis() == Items.NEVER));
       stores |= kind.stores();
     }
     isUpkeep = stores && !mayGrow;
@@ -203,10 +205,10 @@ public final class TransactionEntry {
   }
 
   /** Whether a clause may take memory for good: for its item, or for a long result. */
-  private boolean mayGrow(ClauseKind kind, boolean isFound) {
+  private boolean mayGrow(ClauseKind kind, boolean mayLackExpiry) {
     return switch (kind) {
       case RENEW_LOCK, UNLOCK, PERSIST -> false;
-      case EXPIRE, EXPIRE_IF -> isFound && value.expiresAtMillis() == Items.NEVER;
+      case EXPIRE, EXPIRE_IF -> mayLackExpiry;
       default -> kind.stores() || kind == ClauseKind.GET;
     };
   }

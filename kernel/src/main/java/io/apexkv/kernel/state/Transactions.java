@@ -1,5 +1,6 @@
 package io.apexkv.kernel.state;
 
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
@@ -7,6 +8,7 @@ import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LeaseEnd;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.Clauses;
@@ -20,10 +22,12 @@ import java.util.Objects;
  *
  * <ol>
  *   <li>{@link #prefetch} makes the keys resident.
- *   <li>{@link #draft} computes the new items and the results.
+ *   <li>{@link #draft} computes the new items and the results. If a key joins a lease that has some
+ *       on disk, these are {@linkplain #counting counted}, and the steps begin again.
  *   <li>{@link #giveToSnapshot} saves the old items, if a snapshot needs them.
  *   <li>{@link #takeRoom} takes all memory.
- *   <li>{@link #commit} cannot fail. Or else {@link #giveRoomBack}.
+ *   <li>{@link #commit} cannot fail, but may leave a {@linkplain #end rest}. Or else {@link
+ *       #giveRoomBack}.
  * </ol>
  *
  * <p>After a wait the steps begin again, because other groups have used the {@link Draft}.
@@ -41,6 +45,11 @@ final class Transactions {
   private long fetchedIndex;
 
   private int fetchedKeys;
+
+  /** Counts the keys of the lease that a key of the next entry joins; null unless it has to. */
+  private @Nullable KeySteps counting;
+
+  private @Nullable KeySteps rest;
 
   // What the last draft needs; a stalled replica asks for it again when the entry has left memory.
   private long session;
@@ -70,7 +79,33 @@ final class Transactions {
 
   /** Takes up the flags in the header of the next entry. */
   void flags(int flags) {
-    draft.leases().flags(flags);
+    draft.leases().prepare(flags, counting == null ? 0 : counting.keys());
+  }
+
+  /** What has to be done before the next draft; null if nothing has. */
+  @Nullable
+  KeySteps counting() {
+    return counting;
+  }
+
+  /** Whether the draft is void, because {@link #counting} has begun. */
+  boolean beginsCounting() {
+    DraftLeases leases = draft.leases();
+    if (counting != null || leases.countedKeys() == 0) {
+      return false;
+    }
+    counting =
+        leaseKeys.coldCount(leases.guarded(), LeaseEnd.expiresAtMillis(leases.guardedEndMillis()));
+    return counting != null;
+  }
+
+  /** Ends the entry, or gives it up. Returns the changes that a commit has left, or null. */
+  @Nullable
+  KeySteps end() {
+    KeySteps left = rest;
+    counting = null;
+    rest = null;
+    return left;
   }
 
   /** Takes up an entry; returns {@link Engine#READY}, or a ticket to wait for. */
@@ -134,14 +169,9 @@ final class Transactions {
   }
 
   private boolean isCold(int clause) {
-    ColdItems cold = engine.cold();
     Clauses clauses = draft.clauses();
-    return cold != null
-        && cold.isCold(
-            draft.hash(clause),
-            clauses.buffer(),
-            clauses.keyOffset(clause),
-            clauses.keyLength(clause));
+    return engine.isCold(
+        draft.hash(clause), clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
   }
 
   private void need(long hash, int bytes, int promised) {
@@ -242,6 +272,10 @@ final class Transactions {
 
   private void changeLease(long lease, long endMillis) {
     if (lease != Items.NO_LEASE) {
+      long oldMillis = LeaseEnd.expiresAtMillis(draft.leases().changedOldEndMillis());
+      rest = leaseKeys.coldChange(lease, oldMillis, endMillis);
+    }
+    if (lease != Items.NO_LEASE && rest == null) {
       leaseWorkBytes =
           endMillis == DraftLeases.REVOKED
               ? leaseKeys.revoke(lease)

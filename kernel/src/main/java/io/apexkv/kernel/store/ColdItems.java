@@ -4,8 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The keys of an {@link Engine} that have left memory. None of them has an expiry time, and none is
- * hidden.
+ * The keys of an {@link Engine} that have left memory. None of them is hidden.
  *
  * <p>A read is answered as of the moment at which it is asked, however long the disk takes: tables
  * never change. So nothing has to wait behind it.
@@ -19,6 +18,16 @@ public interface ColdItems {
     PRESENT,
     ABSENT,
     UNKNOWN
+  }
+
+  /** What comes next in a walk. */
+  enum Next {
+    ITEM,
+    /** The disk has to answer first. */
+    WAIT,
+    END,
+    /** A table is damaged. */
+    FAILED
   }
 
   /** Hears the end of a read, during the call that asks for it or in a later flush. */
@@ -40,11 +49,45 @@ public interface ColdItems {
     void read(@Nullable ColdPage page);
   }
 
+  /** Keys from memory and from the tables, for an entry that needs them one by one. */
+  interface Walk {
+    /** Pins the next one. Has the result of {@link #pin}. */
+    long pinNext();
+
+    /** Points at it, directly after that; false if there is none. */
+    boolean next(ValueRef item);
+
+    /** Lets it go. */
+    void take();
+  }
+
+  /** Takes the heads of one range from the {@linkplain TierRules#isListed lists} of all tables. */
+  interface ListReader {
+    /**
+     * Less than 0 if a head is before the range, and more if it is behind. The range may shrink.
+     */
+    int place(ValueRef head);
+
+    /** Heads come in any order. Some may come twice, or be outdated. */
+    void take(ValueRef head);
+
+    /**
+     * @param isWhole false if a table is damaged
+     */
+    void end(boolean isWhole);
+  }
+
   /** Whether only the tables know a key, so that {@link Engine#get} needs a {@link #pin}. */
   boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength);
 
-  /** Reads a key that {@link #isCold}. */
-  void read(ByteBuffer key, int keyOffset, int keyLength, Reader reader, int cookie);
+  /** Reads a key that {@link #isCold}. If it expires by {@code dueMillis}, it is absent. */
+  void read(
+      ByteBuffer key, int keyOffset, int keyLength, long dueMillis, Reader reader, int cookie);
+
+  /**
+   * @param isBackwards whether the range keeps its end as it shrinks, and not its beginning
+   */
+  void readLists(boolean isBackwards, ListReader reader);
 
   /** Looks for any key without waiting. If that is not enough, it fetches the key for later. */
   Presence peek(long hash, ByteBuffer key, int keyOffset, int keyLength, ValueRef value);
@@ -62,6 +105,30 @@ public interface ColdItems {
 
   /** That entry needs its keys no more. */
   void unpin();
+
+  /** No key in the tables expires earlier. */
+  long firstExpiryMillis();
+
+  /**
+   * The keys that are due by a time, in the order of expiry. Each one that is taken must be gone.
+   */
+  Walk dueKeys(long dueMillis);
+
+  /**
+   * The {@linkplain ValueRef#isRenewable renewable} keys that expire within two times, in that
+   * order; null if no table may have any.
+   *
+   * @param lease whose keys are wanted; {@link Items#NO_LEASE} for all
+   */
+  @Nullable
+  Walk renewables(long lease, long fromMillis, long toMillis);
+
+  /**
+   * Whether a cold key can get a slot of so many bytes now.
+   *
+   * @param tombstoneBytes of a slot that is taken before; 0 if none is
+   */
+  boolean hasRoom(int slotBytes, int tombstoneBytes);
 
   /** Gives the next deletion a slot for its tombstone, so that it can't fail. */
   void lendSlot(long slot);
@@ -81,8 +148,19 @@ public interface ColdItems {
    */
   void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader);
 
+  /** A ticket for an entry that waits for a page, until it {@linkplain #complete completes} it. */
+  long newTicket();
+
+  void complete(long ticket);
+
+  /** Whether entries have to wait for a moment, because all keys are being copied into tables. */
+  boolean isFrozen();
+
   /** An entry can't be applied, because a page has failed. */
   void block();
+
+  /** The rows that a sweep would give. They fill the buffer. */
+  ByteBuffer rows();
 
   /** How many items a sweep would give: those in memory, tombstones, and the rows of the tables. */
   long savedItems();

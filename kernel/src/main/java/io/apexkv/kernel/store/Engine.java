@@ -55,6 +55,12 @@ public interface Engine {
     return null;
   }
 
+  /** Whether only tables know a key. Then a deletion needs room for a tombstone. */
+  default boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength) {
+    ColdItems cold = cold();
+    return cold != null && cold.isCold(hash, key, keyOffset, keyLength);
+  }
+
   /** The hash of a key, which the operations on it want. */
   long hash(ByteBuffer key, int keyOffset, int keyLength);
 
@@ -145,7 +151,7 @@ public interface Engine {
 
   /**
    * The earliest expiry time of any key, or {@link Items#NEVER}. An engine knows no clock: it keeps
-   * and gives a key until its owner deletes it.
+   * and gives a key until its owner deletes it. With tables, the time may be too early for a while.
    */
   long firstExpiryMillis();
 

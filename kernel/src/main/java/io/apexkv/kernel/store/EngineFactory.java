@@ -60,6 +60,12 @@ public interface EngineFactory {
         }
       };
 
+  /** The same for the local group, whose owner waits for no ticket but those of the tables. */
+  default Engine createLocal(
+      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> tiers) {
+    return tiers.apply(new MemoryEngine(slabs, maxValueBytes, hashSeed));
+  }
+
   /** The same for a group that is read at any moment, and so must be in memory. */
   default Engine createInMemory(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
     return new MemoryEngine(slabs, maxValueBytes, hashSeed);

@@ -1,7 +1,6 @@
 package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Bytes;
-import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 
 /**
@@ -19,8 +18,8 @@ final class ExpiryOrder {
   private final ItemTreap byLease;
   private long first = Blocks.NONE;
   private long firstMillis = Items.NEVER;
-  private long items;
-  private long itemBytes;
+  private long renewables;
+  private long renewableBytes;
 
   ExpiryOrder(Slabs slabs, long secret) {
     this.slabs = slabs;
@@ -29,12 +28,12 @@ final class ExpiryOrder {
     byLease = new ItemTreap(slabs, secret, Items::lease, ItemTreap.LINK_BYTES);
   }
 
-  long items() {
-    return items;
+  long renewables() {
+    return renewables;
   }
 
-  long itemBytes() {
-    return itemBytes;
+  long renewableBytes() {
+    return renewableBytes;
   }
 
   /** The address of the item that expires first, or {@link Blocks#NONE}. */
@@ -122,16 +121,14 @@ final class ExpiryOrder {
   }
 
   private void count(long address, int sign) {
-    items += sign;
-    itemBytes += (long) sign * Items.bytes(slabs.buffer(address), Blocks.offset(address));
+    if (Items.isRenewable(slabs.buffer(address), Blocks.offset(address))) {
+      renewables += sign;
+      renewableBytes += (long) sign * Items.bytes(slabs.buffer(address), Blocks.offset(address));
+    }
   }
 
   private ItemTreap byTime(long address) {
-    ByteBuffer buffer = slabs.buffer(address);
-    int item = Blocks.offset(address);
-    boolean mayBeLock =
-        LockQueue.hasForm(buffer, Items.valueOffset(buffer, item), Items.valueLength(buffer, item));
-    return mayBeLock || isLeased(address) ? renewable : plain;
+    return Items.isRenewable(slabs.buffer(address), Blocks.offset(address)) ? renewable : plain;
   }
 
   private boolean isLeased(long address) {

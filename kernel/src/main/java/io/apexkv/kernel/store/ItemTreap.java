@@ -147,9 +147,12 @@ final class ItemTreap {
     ByteBuffer others = slabs.buffer(address);
     int other = Blocks.offset(address);
     int order = Long.compare(rank.of(buffer, item), rank.of(others, other));
-    if (order == 0) {
-      order = Long.compare(Items.changed(buffer, item), Items.changed(others, other));
-    }
+    return order != 0 ? order : breakTie(buffer, item, others, other);
+  }
+
+  /** The order of two items of equal rank. */
+  static int breakTie(ByteBuffer buffer, int item, ByteBuffer others, int other) {
+    int order = Long.compare(Items.changed(buffer, item), Items.changed(others, other));
     int keyLength = Items.keyLength(buffer, item);
     if (order == 0) {
       order = Integer.compare(keyLength, Items.keyLength(others, other));

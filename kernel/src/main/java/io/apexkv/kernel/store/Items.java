@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store;
 
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.wire.LockQueue;
 import java.nio.ByteBuffer;
 
 /**
@@ -145,6 +146,17 @@ public final class Items {
 
   static boolean isLeased(ByteBuffer buffer, int item) {
     return (buffer.getShort(item) & LEASED) != 0;
+  }
+
+  static boolean isRenewable(ByteBuffer buffer, int item) {
+    return isLeased(buffer, item)
+        || (expires(buffer, item)
+            && LockQueue.hasForm(buffer, valueOffset(buffer, item), valueLength(buffer, item)));
+  }
+
+  /** The copy of an item was made without its value. */
+  public static void dropValue(ByteBuffer buffer, int item) {
+    buffer.putInt(item + VALUE_LENGTH, 0);
   }
 
   /** Where in the buffer the item's value begins. */

@@ -26,7 +26,7 @@ public final class LeaseEnd {
     return code << TIME_BITS | expiresAtMillis;
   }
 
-  static long expiresAtMillis(long field) {
+  public static long expiresAtMillis(long field) {
     return field & ((1L << TIME_BITS) - 1);
   }
 

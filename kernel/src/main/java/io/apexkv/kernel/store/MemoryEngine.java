@@ -346,7 +346,7 @@ public final class MemoryEngine implements Engine {
   @Override
   public boolean hasRoom(int keyLength, int valueLength) {
     checkLengths(keyLength, valueLength);
-    return keyPages.makeRoom(1) && slabs.hasRoom(Items.bytes(keyLength, valueLength));
+    return hasRoom(Items.bytes(keyLength, valueLength));
   }
 
   @Override
@@ -426,6 +426,11 @@ public final class MemoryEngine implements Engine {
 
   // As the memtable over tables.
 
+  /** Whether a new key finds a slot of so many bytes now. */
+  public boolean hasRoom(int slotBytes) {
+    return keyPages.makeRoom(1) && slabs.hasRoom(slotBytes);
+  }
+
   /** Turns a key's item into a tombstone. Needs no room, and moves no item. */
   public void bury(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
     long location = locate(keyHash, key, keyOffset, keyLength);
@@ -453,14 +458,14 @@ public final class MemoryEngine implements Engine {
     }
   }
 
-  /** How many items have no expiry time. */
-  public long lastingItems() {
-    return size - expiring.items();
+  /** How many items are not {@linkplain ValueRef#isRenewable renewable}. */
+  public long plainItems() {
+    return size - expiring.renewables();
   }
 
   /** Their bytes. */
-  public long lastingBytes() {
-    return storedBytes - expiring.itemBytes();
+  public long plainBytes() {
+    return storedBytes - expiring.renewableBytes();
   }
 
   /** The memory that tombstones hold beyond their bytes, since {@link #forgetSlack}. */

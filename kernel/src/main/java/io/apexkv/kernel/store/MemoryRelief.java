@@ -15,6 +15,11 @@ public interface MemoryRelief {
     return false;
   }
 
+  /** About the memory that would be freed for clients, if they needed it. */
+  default long freeableBytes() {
+    return 0;
+  }
+
   /** Whether any keys have left memory, on this node and so probably on others. */
   default boolean isInUse() {
     return false;

@@ -24,11 +24,11 @@ public final class RunsSummary {
     return Items.isRow(buffer, item) && Items.keyLength(buffer, item) == 0;
   }
 
-  /** Writes one at the beginning of a buffer that all rows will fill. */
-  public static void put(ByteBuffer rows, long keys, long bytes) {
+  /** Writes one at the beginning of a buffer. */
+  public static void put(ByteBuffer rows, long keys, long bytes, int rowsBytes) {
     Items.beginRow(rows, 0, KeySpan.OPEN, BYTES - Items.HEADER_BYTES);
     Items.setHistory(rows, 0, keys, bytes);
-    rows.putInt(Items.HEADER_BYTES, rows.capacity());
+    rows.putInt(Items.HEADER_BYTES, rowsBytes);
   }
 
   public static long keys(ByteBuffer buffer, int item) {
@@ -40,7 +40,7 @@ public final class RunsSummary {
     return Items.changed(buffer, item);
   }
 
-  /** Bytes of all rows, this one included. */
+  /** Bytes of this row and those of the tables. */
   public static int rowsBytes(ByteBuffer buffer, int item) {
     return buffer.getInt(item + Items.HEADER_BYTES);
   }

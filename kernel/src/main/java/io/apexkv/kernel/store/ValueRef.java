@@ -98,6 +98,17 @@ public final class ValueRef {
     return Bytes.compare(buffer, keyOffset(), keyLength(), other, offset, length);
   }
 
+  /** Orders it and another item as they expire. */
+  public int compareExpiry(ValueRef other) {
+    int order = Long.compare(expiresAtMillis(), other.expiresAtMillis());
+    return order != 0 ? order : ItemTreap.breakTie(buffer, item, other.buffer, other.item);
+  }
+
+  /** Whether it is in a lease, or expires and may be a lock. */
+  public boolean isRenewable() {
+    return Items.isRenewable(buffer, item);
+  }
+
   /** Points where another one points. */
   public void set(ValueRef other) {
     set(other.buffer, other.item);

@@ -77,18 +77,20 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   @Override
   public void putOffer(long group, ByteBuffer buffer, int body) {
     SnapshotHeader newest = newest(group);
-    put(newest, buffer, body);
+    putSnapshot(files.newestSequence(group), newest, buffer, body);
     SnapshotOffer.putEnd(
         buffer, body, newest.configuration(), owner.isAtLevel2(), newest.versionOffset());
   }
 
   /** Writes the {@link SnapshotOffer#SNAPSHOT_BYTES} that a client gets for a backup. */
   public void putSnapshot(long group, ByteBuffer buffer, int body) {
-    put(newest(group).forBackup(), buffer, body);
+    putSnapshot(files.newestSequence(group), newest(group).forBackup(), buffer, body);
   }
 
-  private void put(SnapshotHeader header, ByteBuffer buffer, int body) {
-    SnapshotOffer.put(buffer, body, files.newestSequence(header.group()));
+  /** The same for any snapshot. */
+  public static void putSnapshot(
+      long sequence, SnapshotHeader header, ByteBuffer buffer, int body) {
+    SnapshotOffer.put(buffer, body, sequence);
     header.encode(buffer, body + SnapshotOffer.HEADER_AT);
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.Spilling;
-import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.kit.Configs;
 import io.apexkv.kernel.node.MiniClient.Payload;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -174,15 +173,6 @@ final class ColdKeysTest {
         .forEach(
             key -> assertEquals("OK", client.ask(ClientCommand.DEL, new Payload().string(key))));
     cluster.await(() -> server.bytesOf(FileId.Kind.TABLE) < 100_000, "the tables go");
-  }
-
-  @Test
-  void aClientThatKnowsNoTablesIsToldSoAndGetsNoPartOfTheKeys() {
-    start(1, Configs.SMALL, EARLY);
-    cool();
-    assertEquals(
-        BackupRequests.NEEDS_TABLES,
-        client.ask(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1)));
   }
 
   @Test

@@ -113,6 +113,10 @@ final class MiniServer extends BareHost {
   }
 
   /** Equal on all servers that have applied the same entries of a group. */
+  long keys(long group) {
+    return engines.engine(group).size();
+  }
+
   long digest(int group) {
     return 31 * engines.digest(group) + kernel.sessionDigest(group);
   }

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.node;
 
-import static io.apexkv.kernel.node.MiniClient.string;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,8 +12,6 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.PeerFrame;
 import io.apexkv.kernel.wire.ScanRange;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -65,39 +62,9 @@ class QuorumScanTest {
         .toList();
   }
 
-  private static MiniClient.Payload request(int options, int limit, String... bounds) {
-    MiniClient.Payload payload = new MiniClient.Payload().string("carts").u8(ClientCommand.SCAN);
-    payload.u64(0).u8(options).u32(limit);
-    List.of(bounds).forEach(payload::string);
-    return payload;
-  }
-
-  /** All pages: {@code key=value} for each key, and at the end an error, if there is one. */
   private List<String> scan(
       int node, int options, int limit, String prefix, String from, String to) {
-    List<String> found = new ArrayList<>();
-    MiniClient client = operator.client(node);
-    String[] bounds = {prefix, from, to};
-    while (true) {
-      client.send(ClientCommand.IN_KEYSPACE, request(options, limit, bounds));
-      ByteBuffer frame = client.frame();
-      if (ClientFrame.command(frame, 0) != ClientAnswer.PAGE) {
-        found.add(MiniClient.text(frame));
-        return found;
-      }
-      int count = frame.position(ClientFrame.HEADER_BYTES + Long.BYTES + 1).getInt();
-      assertTrue(limit == 0 || count <= limit);
-      for (int i = 0; i < count; i++) {
-        String key = string(frame);
-        found.add(
-            options < FORWARDS ? key : key + "=" + string(frame.position(frame.position() + 16)));
-      }
-      String rest = string(frame);
-      if (rest.isEmpty()) {
-        return found;
-      }
-      bounds[(options & ScanRange.BACKWARDS) == 0 ? 1 : 2] = rest;
-    }
+    return MiniScan.all(operator.client(node), options, limit, prefix, from, to);
   }
 
   private List<String> scan(int node) {
@@ -209,12 +176,12 @@ class QuorumScanTest {
     fill(create(false), 40);
     MiniClient client = operator.client(1);
     for (int i = 0; i < 30; i++) {
-      client.send(ClientCommand.IN_KEYSPACE, request(0, 0, "key" + i, "", ""));
+      client.send(ClientCommand.IN_KEYSPACE, MiniScan.request(0, 0, "key" + i, "", ""));
     }
     for (int i = 0; i < 30; i++) {
       assertEquals(ClientAnswer.PAGE, ClientFrame.command(client.frame(), 0));
     }
-    client.send(ClientCommand.IN_KEYSPACE, request(0, 0, "only a prefix"));
+    client.send(ClientCommand.IN_KEYSPACE, MiniScan.request(0, 0, "only a prefix"));
     assertTrue(client.text().startsWith("MALFORMED"));
   }
 

@@ -1,10 +1,13 @@
 package io.apexkv.bench.load;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** CPU time of a target's processes and of this one, from a moment on. */
+/** CPU time and disk writes of a target's processes and of this one, from a moment on. */
 final class CpuMeter {
 
   /**
@@ -12,16 +15,21 @@ final class CpuMeter {
    *
    * @param process its name for a person
    */
-  record Used(String process, long nanos) {}
+  record Used(String process, long nanos, long writtenBytes) {}
+
+  private static final String WRITTEN = "write_bytes: ";
 
   private final List<Target.Server> processes;
   private final long[] before;
+  private final long[] writtenBefore;
 
   private CpuMeter(List<Target.Server> processes) {
     this.processes = processes;
     this.before = new long[processes.size()];
+    writtenBefore = new long[processes.size()];
     for (int i = 0; i < before.length; i++) {
       before[i] = nanosOf(processes.get(i).pid());
+      writtenBefore[i] = writtenBytesOf(processes.get(i).pid());
     }
   }
 
@@ -38,7 +46,9 @@ final class CpuMeter {
     for (int i = 0; i < before.length; i++) {
       Target.Server process = processes.get(i);
       long nanos = nanosOf(process.pid()) - before[i];
-      used.add(new Used(process.name(), Math.max(0, nanos))); // one that has ended tells none
+      long bytes = writtenBytesOf(process.pid()) - writtenBefore[i];
+      // One that has ended tells none.
+      used.add(new Used(process.name(), Math.max(0, nanos), Math.max(0, bytes)));
     }
     return used;
   }
@@ -49,5 +59,17 @@ final class CpuMeter {
         .flatMap(process -> process.info().totalCpuDuration())
         .map(Duration::toNanos)
         .orElse(0L);
+  }
+
+  /** What it has sent to block devices; 0 where the system does not tell. */
+  private static long writtenBytesOf(long pid) {
+    try {
+      return Files.readAllLines(Path.of("/proc", Long.toString(pid), "io")).stream()
+          .filter(line -> line.startsWith(WRITTEN))
+          .mapToLong(line -> Long.parseLong(line.substring(WRITTEN.length())))
+          .sum();
+    } catch (IOException unknown) {
+      return 0;
+    }
   }
 }

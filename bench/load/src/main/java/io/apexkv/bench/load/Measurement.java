@@ -37,12 +37,17 @@ public record Measurement(
   private static final double DUE_SHARE = 0.95;
 
   /**
-   * CPU time of one process.
+   * CPU time and disk writes of one process.
    *
    * @param process its name for a person
    * @param microsPerOperation microseconds, divided by all operations of the measurement
    */
-  public record Cpu(String process, double microsPerOperation) {}
+  public record Cpu(String process, double microsPerOperation, double writtenBytesPerOperation) {
+    /** Of a process whose writes are not known. */
+    public Cpu(String process, double microsPerOperation) {
+      this(process, microsPerOperation, 0);
+    }
+  }
 
   public Measurement {
     cpu = List.copyOf(cpu);
@@ -64,6 +69,11 @@ public record Measurement(
                 + " do not include those that were never sent",
             perSecond(),
             load.rate());
+  }
+
+  /** What the busiest process has written to the disk for an operation; 0 if that is not known. */
+  public double writtenBytesPerOperation() {
+    return cpu.stream().mapToDouble(Cpu::writtenBytesPerOperation).max().orElse(0);
   }
 
   /** Operations a second. */

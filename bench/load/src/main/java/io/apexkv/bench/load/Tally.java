@@ -93,7 +93,12 @@ final class Tally {
         operations == 0
             ? List.of()
             : used.stream()
-                .map(one -> new Measurement.Cpu(one.process(), one.nanos() / 1e3 / operations))
+                .map(
+                    one ->
+                        new Measurement.Cpu(
+                            one.process(),
+                            one.nanos() / 1e3 / operations,
+                            (double) one.writtenBytes() / operations))
                 .toList();
     return new Measurement(
         name, load, operations, load.nanos(), total(), errors, firstError, latency, perMilli, cpu);

@@ -5,6 +5,8 @@ import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
+import io.apexkv.kernel.store.Records;
+import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
@@ -18,7 +20,8 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   private final Tickets tickets;
   private final Runnable blocked;
   private final Pins pins;
-  private final Tombstone tombstone = new Tombstone();
+  private final ColdExpiry expiry;
+  private final Slabs slabs;
   private final ValueRef item = new ValueRef();
 
   /** Counts the looks without waiting, so that only the present one's answer is taken. */
@@ -26,15 +29,20 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   private Presence presence = Presence.UNKNOWN;
 
-  ColdAccess(
-      TieredEngine engine, GroupTables tables, Readers readers, Tickets tickets, Runnable blocked) {
+  ColdAccess(TieredEngine engine, Slabs slabs, Readers readers, Tickets tickets, Runnable blocked) {
     this.engine = engine;
-    this.tables = tables;
+    this.slabs = slabs;
+    tables = engine.tables();
     this.readers = readers;
     this.tickets = tickets;
     this.blocked = blocked;
     memtable = engine.memtable();
     pins = new Pins(tables, readers, tickets, blocked);
+    expiry = new ColdExpiry(engine, this, readers.reads(), tickets);
+  }
+
+  ColdExpiry expiry() {
+    return expiry;
   }
 
   Pins pins() {
@@ -49,14 +57,39 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   /** Whether a table may have a key, by its form. */
   boolean mayHave(ByteBuffer key, int keyOffset, int keyLength) {
-    return !tables.runs().isEmpty() && !HiddenKeys.isHidden(key, keyOffset, keyLength);
+    return !tables.runs().isEmpty() && !engine.rules().staysInMemory(key, keyOffset, keyLength);
   }
 
   @Override
-  public void read(ByteBuffer key, int keyOffset, int keyLength, Reader reader, int cookie) {
+  public void read(
+      ByteBuffer key, int keyOffset, int keyLength, long dueMillis, Reader reader, int cookie) {
     readers
         .lookup(key, keyOffset, keyLength)
+        .asOf(dueMillis)
         .begin(tables.runs(), Lookup.Effort.DISK, reader, cookie);
+  }
+
+  @Override
+  public void readLists(boolean isBackwards, ListReader reader) {
+    new ListsRead(readers, tables.runs(), list -> true, isBackwards, reader).goOn();
+  }
+
+  /** As {@link Engine#get}, for the key of a head. */
+  boolean get(ValueRef head, ValueRef value) {
+    return engine.get(hash(head), head.buffer(), head.keyOffset(), head.keyLength(), value);
+  }
+
+  long pin(ValueRef head) {
+    return pin(head.buffer(), head.keyOffset(), head.keyLength());
+  }
+
+  /** Begins to fetch the key of a head, unless many reads wait. */
+  void readAhead(ValueRef head) {
+    peek(hash(head), head.buffer(), head.keyOffset(), head.keyLength(), item);
+  }
+
+  long hash(ValueRef head) {
+    return memtable.hash(head.buffer(), head.keyOffset(), head.keyLength());
   }
 
   @Override
@@ -113,6 +146,41 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
+  public long firstExpiryMillis() {
+    return expiry.fronts().firstMillis();
+  }
+
+  @Override
+  public Walk dueKeys(long dueMillis) {
+    return expiry.walk(dueMillis);
+  }
+
+  @Override
+  public @Nullable Walk renewables(long lease, long fromMillis, long toMillis) {
+    if (!tables.runs().mayHaveRenewables(fromMillis, toMillis)) {
+      return null;
+    }
+    RenewableWalk.Wanted wanted = new RenewableWalk.Wanted(lease, fromMillis, toMillis);
+    return new RenewableWalk(engine, this, readers, tickets, wanted);
+  }
+
+  @Override
+  public boolean hasRoom(int slotBytes, int tombstoneBytes) {
+    if (tombstoneBytes == 0) {
+      return memtable.hasRoom(slotBytes);
+    }
+    long slot =
+        memtable.hasRoom(tombstoneBytes)
+            ? slabs.take(tombstoneBytes, tombstoneBytes)
+            : Records.NONE;
+    boolean hasRoom = slot != Records.NONE && memtable.hasRoom(slotBytes);
+    if (slot != Records.NONE) {
+      slabs.free(slot);
+    }
+    return hasRoom;
+  }
+
+  @Override
   public void lendSlot(long slot) {
     engine.lendSlot(slot);
   }
@@ -129,21 +197,15 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   @Override
   public void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader) {
-    PageList newest = new PageList(span, mostKeys, mostBytes);
+    PageList newest = new PageList(span, mostKeys, mostBytes, dueMillis);
     boolean hasItem =
         span.isBackwards()
             ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)
             : memtable.firstFrom(span.lower(), 0, span.lower().capacity(), item);
-    while (hasItem
-        && (item.isHidden() ? !span.endsBefore(item) : newest.offer(unlessDue(dueMillis)))) {
+    while (hasItem && (item.isHidden() ? !span.endsBefore(item) : newest.offer(item))) {
       hasItem = item.isHidden() ? passHidden(span) : memtable.step(span.isBackwards(), item);
     }
     readers.read(tables.runs(), span, newest, mostKeys, mostBytes, reader);
-  }
-
-  /** A key that is due must still hide its older values. */
-  private ValueRef unlessDue(long dueMillis) {
-    return item.expiresAtMillis() > dueMillis ? item : tombstone.of(item);
   }
 
   private boolean passHidden(KeySpan span) {
@@ -153,18 +215,42 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
+  public long newTicket() {
+    return tickets.next();
+  }
+
+  @Override
+  public void complete(long ticket) {
+    tickets.complete(ticket);
+  }
+
+  @Override
+  public boolean isFrozen() {
+    return engine.isFrozen();
+  }
+
+  @Override
   public void block() {
     blocked.run();
   }
 
   @Override
+  public ByteBuffer rows() {
+    ByteBuffer rows =
+        ByteBuffer.allocate(tables.runs().rowsBytes() + engine.rules().ownRowsBytes());
+    TableRows.encode(rows, tables.runs(), engine.size(), engine.bytes(), expiry.fronts()::rest);
+    engine.rules().putOwnRows(rows);
+    return rows.clear();
+  }
+
+  @Override
   public long savedItems() {
-    return 1 + tables.runs().tables().size() + memtable.size();
+    return 1 + tables.runs().tables().size() + engine.rules().ownRows() + memtable.size();
   }
 
   @Override
   public long savedBytes() {
-    return tables.runs().rowsBytes() + engine.memtableBytes();
+    return tables.runs().rowsBytes() + engine.rules().ownRowsBytes() + engine.memtableBytes();
   }
 
   @Override

@@ -26,6 +26,7 @@ final class Lookup extends TableDescent {
   private ColdItems.@Nullable Reader reader;
   private Effort effort = Effort.DISK;
   private int cookie;
+  private long dueMillis;
   private int nextRun;
   private long hash;
 
@@ -45,6 +46,13 @@ final class Lookup extends TableDescent {
     key.clear();
     key.add(buffer, keyOffset, keyLength);
     hash = KeyFilter.hash(buffer, keyOffset, keyLength);
+    dueMillis = Long.MIN_VALUE;
+    return this;
+  }
+
+  /** A key that expires by then counts as absent. */
+  Lookup asOf(long millis) {
+    dueMillis = millis;
     return this;
   }
 
@@ -104,7 +112,7 @@ final class Lookup extends TableDescent {
       item.set(buffer, at);
       int order = item.compareKey(key.buffer(), 0, key.length());
       if (order == 0) {
-        found(item.isTombstone() ? null : item);
+        found(item.isTombstone() || item.expiresAtMillis() <= dueMillis ? null : item);
         return;
       }
       if (order > 0) {

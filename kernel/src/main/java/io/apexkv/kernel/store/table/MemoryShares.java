@@ -56,7 +56,7 @@ final class MemoryShares {
     return slabs.mostBytes() + lentBytes() - slabs.reservedBytes();
   }
 
-  private long lentBytes() {
+  long lentBytes() {
     return Math.max(0, cacheBytes() - memory.chunkBytes());
   }
 

@@ -5,7 +5,6 @@ import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.Snapshots;
-import io.apexkv.kernel.store.wal.Sectors;
 import java.util.List;
 
 /**
@@ -31,7 +30,7 @@ final class Merges {
   private static final int FLUSH_BYTES = 512 << 10;
   private static final long RETRY_NANOS = 100_000_000;
 
-  private final List<Partition> partitions;
+  private final List<TieredGroup> groups;
   private final TableJob.Tools tools;
   private final BlockReads reads;
   private final Limits limits;
@@ -39,7 +38,7 @@ final class Merges {
   private final TraceQueue traces;
 
   private @Nullable Spill spill;
-  private @Nullable Partition partition;
+  private @Nullable TieredGroup group;
   private @Nullable Merge merge;
   private @Nullable TableJob job;
   private long retryAtNanos = Long.MIN_VALUE;
@@ -47,13 +46,13 @@ final class Merges {
   private long workBytes;
 
   Merges(
-      List<Partition> partitions,
+      List<TieredGroup> groups,
       TableJob.Tools tools,
       BlockReads reads,
       Limits limits,
       Snapshots snapshots,
       TraceQueue traces) {
-    this.partitions = partitions;
+    this.groups = groups;
     this.tools = tools;
     this.reads = reads;
     this.limits = limits;
@@ -67,7 +66,7 @@ final class Merges {
   }
 
   /** Whether a group has to merge before it spills again. */
-  boolean holdsSpill(Partition of) {
+  boolean holdsSpill(TieredGroup of) {
     return mergeableRuns(of) >= MOST_RUNS
         && firstFree(of) + 1 < endOfFree(of) + of.merges.size() * 2;
   }
@@ -76,11 +75,11 @@ final class Merges {
    * How many bytes have to be merged for each that a group spills now. It grows with the runs, so
    * writers slow down to what merges can follow, and are not stopped at a limit.
    */
-  int mergedPerSpilled(Partition of) {
+  int mergedPerSpilled(TieredGroup of) {
     return job == null ? 0 : Math.max(0, mergeableRuns(of) - MANY_RUNS / 2) / 2;
   }
 
-  private int mergeableRuns(Partition of) {
+  private int mergeableRuns(TieredGroup of) {
     int runs = 0;
     for (SortedRun run : of.tables.runs().list()) {
       runs += isFrozen(of, run) ? 0 : 1;
@@ -100,10 +99,10 @@ final class Merges {
 
   /** Goes on with the present table; returns whether that has ended. */
   boolean flush(long nowNanos) {
-    if (job == null || partition == null || merge == null) {
+    if (job == null || group == null || merge == null) {
       return false;
     }
-    boolean isUrgent = partition.tables.runs().list().size() >= MANY_RUNS;
+    boolean isUrgent = group.tables.runs().list().size() >= MANY_RUNS;
     TableJob.End end = job.flush(isUrgent ? 4 * FLUSH_BYTES : FLUSH_BYTES);
     workBytes += job.workBytes();
     if (end == null) {
@@ -112,21 +111,21 @@ final class Merges {
     writtenBytes += job.writtenBytes();
     job = null;
     if (end == TableJob.End.LAST || merge.isVoid()) {
-      partition.merges.remove(merge);
+      group.merges.remove(merge);
     } else if (end != TableJob.End.MORE) {
       merge.pause();
     }
     if (end == TableJob.End.LAST) {
-      Runs runs = partition.tables.runs();
-      traces.add(Trace.MERGED, partition.tables.group(), runs.list().size(), runs.fileBytes());
+      Runs runs = group.tables.runs();
+      traces.add(Trace.MERGED, group.tables.group(), runs.list().size(), runs.fileBytes());
     }
     retryAtNanos = end == TableJob.End.NO_ROOM ? nowNanos + RETRY_NANOS : retryAtNanos;
-    saveIfWorthIt(partition, end);
+    saveIfWorthIt(group, end);
     return true;
   }
 
   /** The old tables go only when a new snapshot names them no more. That writes the memtable. */
-  private void saveIfWorthIt(Partition of, TableJob.End end) {
+  private void saveIfWorthIt(TieredGroup of, TableJob.End end) {
     long outlived = of.tables.outlivedBytes();
     long cost = of.engine.memtableBytes();
     long enough = of.merges.isEmpty() ? 4 * cost : 4 * Math.max(cost, of.tableBytes(limits));
@@ -143,10 +142,10 @@ final class Merges {
     if (job != null || lacksRoom(nowNanos)) {
       return;
     }
-    Partition best = null;
+    TieredGroup best = null;
     long leastBytes = Long.MAX_VALUE;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       Merge next = each.tables.runs().isEmpty() && each.merges.isEmpty() ? null : next(each);
       if (next != null && next.leftBytes() < leastBytes) {
         best = each;
@@ -157,7 +156,7 @@ final class Merges {
     if (merge != null && !merge.equals(chosen)) {
       merge.pause();
     }
-    partition = best;
+    group = best;
     merge = chosen;
     if (best != null && chosen != null) {
       job = new TableJob(tools, chosen, best.tableBytes(limits), 0);
@@ -165,7 +164,7 @@ final class Merges {
   }
 
   /** The merge with which a group would go on; null if there is none. */
-  private @Nullable Merge next(Partition of) {
+  private @Nullable Merge next(TieredGroup of) {
     of.merges.removeIf(Merge::isVoid);
     if (of.tables.isVoid()) {
       return null;
@@ -174,14 +173,14 @@ final class Merges {
     int to = endOfFree(of);
     List<SortedRun> runs = of.tables.runs().list();
     boolean mayClean = from < to && to == runs.size();
-    if (mayClean && of.cleaning == Partition.Cleaning.NONE && hasGarbage(of)) {
-      of.cleaning = Partition.Cleaning.SPILL;
+    if (mayClean && of.cleaning == TieredGroup.Cleaning.NONE && hasGarbage(of)) {
+      of.cleaning = TieredGroup.Cleaning.SPILL;
     }
-    boolean cleans = mayClean && of.cleaning == Partition.Cleaning.MERGE;
+    boolean cleans = mayClean && of.cleaning == TieredGroup.Cleaning.MERGE;
     int end = cleans ? to : endOfDue(runs, from, to);
     if (end > from) {
-      of.merges.addFirst(new Merge(of.tables, from, end, reads, readBytes(end - from)));
-      of.cleaning = cleans ? Partition.Cleaning.NONE : of.cleaning;
+      of.merges.addFirst(new Merge(of.engine, from, end, reads, tools.chunkBytes()));
+      of.cleaning = cleans ? TieredGroup.Cleaning.NONE : of.cleaning;
     }
     Merge first = of.merges.peekFirst();
     for (SortedRun run : first == null ? List.<SortedRun>of() : first.inputs()) {
@@ -192,17 +191,11 @@ final class Merges {
     return first;
   }
 
-  /** The runs of a merge share half of the memory for reads. */
-  private int readBytes(int runs) {
-    int bytes = tools.chunkBytes() / Math.clamp(2L * runs, 8, 32) & -Sectors.BLOCK_BYTES;
-    return Sectors.payloadCapacity(Math.clamp(bytes, Sectors.BLOCK_BYTES, 512 << 10));
-  }
-
-  private boolean hasGarbage(Partition of) {
-    long bytes = of.tables.runs().itemBytes() + of.engine.memtable().lastingBytes();
+  private boolean hasGarbage(TieredGroup of) {
+    long bytes = of.tables.runs().itemBytes() + of.engine.memtable().plainBytes();
     return tools.files().room().isScarce()
         ? of.garbageBytes() > Math.max(bytes / 16, SortedTable.PAGE_BYTES)
-        : of.garbageBytes() > Math.max(bytes / 3, Partition.leastBytes(limits));
+        : of.garbageBytes() > Math.max(bytes / 3, TieredGroup.leastBytes(limits));
   }
 
   /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
@@ -218,7 +211,7 @@ final class Merges {
     return end;
   }
 
-  private int firstFree(Partition of) {
+  private int firstFree(TieredGroup of) {
     boolean grows =
         spill != null
             && spill.tables().equals(of.tables)
@@ -227,7 +220,7 @@ final class Merges {
   }
 
   /** The place of the newest run that is frozen or being merged, or behind the oldest. */
-  private int endOfFree(Partition of) {
+  private int endOfFree(TieredGroup of) {
     List<SortedRun> runs = of.tables.runs().list();
     int place = firstFree(of);
     while (place < runs.size()
@@ -238,7 +231,7 @@ final class Merges {
     return place;
   }
 
-  private static boolean isMerged(Partition of, SortedRun run) {
+  private static boolean isMerged(TieredGroup of, SortedRun run) {
     for (Merge begun : of.merges) {
       if (begun.has(run)) {
         return true;
@@ -247,7 +240,7 @@ final class Merges {
     return false;
   }
 
-  private boolean isFrozen(Partition of, SortedRun run) {
+  private boolean isFrozen(TieredGroup of, SortedRun run) {
     return of.tables.isDamaged(run)
         || (of.tables.isFetched(run) && !tools.files().room().isScarce());
   }

@@ -13,16 +13,27 @@ final class PageList {
   private final GrowingBuffer items = new GrowingBuffer();
   private final int mostKeys;
   private final int mostBytes;
+  private final long dueMillis;
+  private final Tombstone tombstone = new Tombstone();
   private KeySpan span;
   private int keys;
   private int keyBytes;
   private int tombstoneBytes;
   private int lastAt;
 
-  PageList(KeySpan span, int mostKeys, int mostBytes) {
+  /**
+   * @param dueMillis a key that expires by then counts as deleted, so it hides its older values
+   */
+  PageList(KeySpan span, int mostKeys, int mostBytes, long dueMillis) {
+    this.dueMillis = dueMillis;
     this.span = span;
     this.mostKeys = mostKeys;
     this.mostBytes = mostBytes;
+  }
+
+  /** An empty one as of the same time. */
+  PageList another(KeySpan newSpan, int newMostKeys, int newMostBytes) {
+    return new PageList(newSpan, newMostKeys, newMostBytes, dueMillis);
   }
 
   /** The part of the span of which it has all items. */
@@ -35,7 +46,8 @@ final class PageList {
   }
 
   /** Takes the next item of a walk, which may be a tombstone; false if it wants no more. */
-  boolean offer(ValueRef item) {
+  boolean offer(ValueRef next) {
+    ValueRef item = next.expiresAtMillis() > dueMillis ? next : tombstone.of(next);
     if (span.beginsAfter(item)) {
       return true;
     }

@@ -24,7 +24,7 @@ final class PageRead extends TableDescent {
   private final PageList page;
   private final int mostBytes;
   private final ColdItems.PageReader reader;
-  private final Consumer<PageRead> later;
+  private final Consumer<Runnable> later;
   private final ValueRef item = new ValueRef();
   private int mostKeys;
 
@@ -41,7 +41,7 @@ final class PageRead extends TableDescent {
 
   /**
    * @param newest the memtable's part of the span
-   * @param later has to call {@link #pass} in the next flush
+   * @param later runs something in the next flush
    */
   PageRead(
       BlockReads reads,
@@ -51,12 +51,12 @@ final class PageRead extends TableDescent {
       int mostKeys,
       int mostBytes,
       ColdItems.PageReader reader,
-      Consumer<PageRead> later) {
+      Consumer<Runnable> later) {
     super(reads);
     this.runs = runs;
     this.whole = whole;
     this.newest = newest;
-    page = new PageList(newest.span(), mostKeys, mostBytes);
+    page = newest.another(newest.span(), mostKeys, mostBytes);
     // A pass needs one key more than the page, to show that the span goes on.
     this.mostKeys = mostKeys + 1;
     this.mostBytes = mostBytes + SortedTable.PAGE_BYTES;
@@ -75,7 +75,7 @@ final class PageRead extends TableDescent {
   }
 
   private PageList list(KeySpan span) {
-    return new PageList(span, mostKeys, mostBytes);
+    return newest.another(span, mostKeys, mostBytes);
   }
 
   private void enterNextRun() {
@@ -156,7 +156,7 @@ final class PageRead extends TableDescent {
     if (page.takeAll(result) && !passed.equals(newest.span().end())) {
       mostKeys = Math.min(2 * mostKeys, MOST_KEYS_OF_PASS);
       result = list(newest.span().from(passed));
-      later.accept(this);
+      later.accept(this::pass);
     } else {
       ByteBuffer rest = page.span().end();
       runs.endRead();

@@ -26,7 +26,7 @@ final class Readers {
   /** Lookups whose turn has come. */
   private final ArrayDeque<Lookup> due = new ArrayDeque<>();
 
-  private final ArrayDeque<PageRead> unfinished = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> unfinished = new ArrayDeque<>();
 
   /** Those who wait for a page, or for their turn to pin much. */
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -39,6 +39,10 @@ final class Readers {
 
   Readers(BlockReads reads) {
     this.reads = reads;
+  }
+
+  BlockReads reads() {
+    return reads;
   }
 
   Lookup lookup(ByteBuffer key, int keyOffset, int keyLength) {
@@ -92,8 +96,12 @@ final class Readers {
           hasRoomAgain = true;
           reader.read(page);
         };
-    new PageRead(reads, runs, span, newest, mostKeys, mostBytes, counted, unfinished::addLast)
-        .pass();
+    new PageRead(reads, runs, span, newest, mostKeys, mostBytes, counted, this::later).pass();
+  }
+
+  /** Runs something in the next flush. */
+  void later(Runnable then) {
+    unfinished.addLast(then);
   }
 
   /** False if another group has that turn. */
@@ -116,7 +124,7 @@ final class Readers {
 
   void flush() {
     for (int left = unfinished.size(); left > 0; left--) {
-      unfinished.removeFirst().pass();
+      unfinished.removeFirst().run();
     }
     reads.flush();
     for (int left = FLUSH_BYTES; left > 0 && !due.isEmpty(); ) {

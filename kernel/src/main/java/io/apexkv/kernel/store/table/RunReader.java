@@ -56,7 +56,7 @@ final class RunReader implements BlockReads.Waiter {
     SortedTable table = run.tables().get(place);
     askedOffset = stream.wantedOffset();
     askedBytes =
-        Math.min(readBytes - askedOffset % SortedTable.PAGE_BYTES, table.topOffset() - askedOffset);
+        Math.min(readBytes - askedOffset % SortedTable.PAGE_BYTES, table.itemsEnd() - askedOffset);
     askedStream = stream;
     if (askedBytes > 0) {
       reads.read(table, askedOffset, askedBytes, this);

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.RunsSummary;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,10 @@ public final class Runs {
   private final List<SortedTable> tables = new ArrayList<>();
   private long itemBytes;
   private long fileBytes;
+
+  /** Those whose lists have renewable keys. */
+  private final List<TableList> withRenewables = new ArrayList<>();
+
   private int rowsBytes = RunsSummary.BYTES;
 
   /** The reads that go by this list. Its tables stay until they have ended. */
@@ -33,6 +38,9 @@ public final class Runs {
     for (SortedTable table : tables) {
       fileBytes += table.fileBytes();
       rowsBytes += TableRows.bytes(table);
+      if (table.list().mayHaveRenewables(0, Items.NEVER)) {
+        withRenewables.add(table.list());
+      }
     }
   }
 
@@ -65,6 +73,15 @@ public final class Runs {
 
   public long fileBytes() {
     return fileBytes;
+  }
+
+  boolean mayHaveRenewables(long fromMillis, long toMillis) {
+    for (int i = 0; i < withRenewables.size(); i++) {
+      if (withRenewables.get(i).mayHaveRenewables(fromMillis, toMillis)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   int rowsBytes() {

@@ -23,7 +23,8 @@ public record SortedTable(
     int topOffset,
     int payloadBytes,
     int crc,
-    int mostValueBytes) {
+    int mostValueBytes,
+    TableList list) {
   /** The payload of one block of the disk. */
   public static final int PAGE_BYTES = Sectors.payloadCapacity(Sectors.BLOCK_BYTES);
 
@@ -62,9 +63,23 @@ public record SortedTable(
     return SnapshotWriter.fileOffset(0) + sectors * Sectors.SECTOR_BYTES;
   }
 
+  /** Where its items and their indexes end. */
+  int itemsEnd() {
+    return list.end() > 0 ? list.offset() : topOffset;
+  }
+
   /** The same without the items before this one. */
   SortedTable from(ByteBuffer key, int offset, int leftItemBytes) {
     return new SortedTable(
-        file, sequence, key, offset, leftItemBytes, topOffset, payloadBytes, crc, mostValueBytes);
+        file,
+        sequence,
+        key,
+        offset,
+        leftItemBytes,
+        topOffset,
+        payloadBytes,
+        crc,
+        mostValueBytes,
+        list);
   }
 }

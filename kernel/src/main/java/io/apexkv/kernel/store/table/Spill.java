@@ -1,7 +1,6 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
@@ -9,14 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
 /**
- * Copies the keys of a memtable that are not resident into a new run, and frees their memory table
- * by table.
+ * Copies the keys of a memtable into a new run, and frees their memory table by table.
  *
  * <p>It freezes nothing. It marks each item that it copies, and a change clears that mark. When a
  * table is durable, the items that still have their marks leave the memtable. So any older value in
  * the table stays hidden behind a newer one in memory.
  */
 final class Spill implements TableSource {
+  /** What the run gets of renewable keys. They change often, so they leave memory last. */
+  enum Residents {
+    LEFT_OUT,
+    /** Tombstones. Their older values in tables are hidden anyway, but so a merge can drop them. */
+    BURIED,
+    COPIED
+  }
+
   private static final int EVICTIONS_IN_FLUSH = 2048;
 
   private final TieredEngine engine;
@@ -24,7 +30,7 @@ final class Spill implements TableSource {
   private final GroupTables tables;
   private final long generation;
   private final long run;
-  private final boolean buriesResidents;
+  private final Residents residents;
   private final ValueRef next = new ValueRef();
   private final Tombstone tombstone = new Tombstone();
 
@@ -44,33 +50,29 @@ final class Spill implements TableSource {
   private boolean isInstalled;
   private long leftBytes;
 
-  /**
-   * @param buriesResidents whether resident keys get tombstones. Their older values in tables are
-   *     hidden anyway, but only so can a merge drop them
-   */
-  Spill(TieredEngine engine, boolean buriesResidents) {
+  Spill(TieredEngine engine, Residents residents) {
     this.engine = engine;
-    this.buriesResidents = buriesResidents;
+    this.residents = residents;
     memtable = engine.memtable();
     tables = engine.tables();
     generation = tables.generation();
     run = tables.newRun();
-    leftBytes = buriesResidents ? engine.memtableBytes() : memtable.lastingBytes();
+    leftBytes = residents == Residents.LEFT_OUT ? memtable.plainBytes() : engine.memtableBytes();
     lastKey = memtable.lastBefore(KeySpan.OPEN, 0, 0, next) ? KeySpan.keyOf(next) : KeySpan.OPEN;
     engine.beginSpill();
   }
 
-  TieredEngine engine() {
+  @Override
+  public TieredEngine engine() {
     return engine;
+  }
+
+  boolean takesRenewables() {
+    return residents == Residents.COPIED;
   }
 
   long run() {
     return run;
-  }
-
-  @Override
-  public GroupTables tables() {
-    return tables;
   }
 
   @Override
@@ -81,14 +83,17 @@ final class Spill implements TableSource {
   /** A merge gains back what replaces or deletes other items. */
   @Override
   public boolean addsData() {
-    return engine.itemBytes() - engine.memtableBytes() + memtable.lastingBytes()
-        > tables.runs().itemBytes();
+    return engine.itemBytes() - engine.memtableBytes() + takenBytes() > tables.runs().itemBytes();
   }
 
   /** Keys come while it runs. */
   @Override
   public long leftBytes() {
-    return Math.max(leftBytes, memtable.lastingBytes() / 4);
+    return Math.max(leftBytes, takenBytes() / 4);
+  }
+
+  private long takenBytes() {
+    return residents == Residents.COPIED ? engine.memtableBytes() : memtable.plainBytes();
   }
 
   @Override
@@ -105,7 +110,8 @@ final class Spill implements TableSource {
     if (!hasNext || next.compareKey(lastKey, 0, lastKey.capacity()) > 0) {
       return Next.END;
     }
-    if (next.isHidden() || (isResident() && !buriesResidents)) {
+    if (engine.rules().staysInMemory(next.buffer(), next.keyOffset(), next.keyLength())
+        || (isResident() && residents == Residents.LEFT_OUT)) {
       advance();
       return Next.PASSED;
     }
@@ -123,7 +129,7 @@ final class Spill implements TableSource {
   }
 
   private boolean isResident() {
-    return next.expiresAtMillis() != Items.NEVER;
+    return residents != Residents.COPIED && next.isRenewable();
   }
 
   private void advance() {

@@ -28,7 +28,7 @@ final class Spills implements MemoryRelief {
   private final Spilling spilling;
   private final Limits limits;
   private final KernelClock clock;
-  private final List<Partition> partitions;
+  private final List<TieredGroup> groups;
   private final TableJob.Tools tools;
   private final Slabs slabs;
   private final MemoryShares shares;
@@ -39,9 +39,15 @@ final class Spills implements MemoryRelief {
   /** Whether the mode and the cluster's level allow spills. */
   private boolean isAllowed;
 
-  private @Nullable Partition partition;
+  private @Nullable TieredGroup group;
   private @Nullable Spill spill;
   private @Nullable TableJob job;
+
+  /** What else the spill is for: the cleaning of its group, or a copy. */
+  private boolean cleans;
+
+  private @Nullable FlatCopy flat;
+
   private long spillBytes;
 
   /** The spill waits until the {@link Merges#workBytes} are so many. */
@@ -54,10 +60,11 @@ final class Spills implements MemoryRelief {
   /** Whether somebody has asked for memory, and no flush has acted on that yet. */
   private boolean isWanted;
 
-  // Of all partitions, as of the last measurement.
+  // Of all groups, as of the last measurement.
   private long memoryBytes;
   private long spillableBytes;
   private long dataBytes;
+  private boolean takesRenewables;
   private boolean hasTables;
 
   /** While a spill runs, writes wait if the memtables have more. So they keep to its speed. */
@@ -66,7 +73,7 @@ final class Spills implements MemoryRelief {
   Spills(
       Config config,
       KernelClock clock,
-      List<Partition> partitions,
+      List<TieredGroup> groups,
       TableJob.Tools tools,
       Slabs slabs,
       MemoryShares shares,
@@ -76,7 +83,7 @@ final class Spills implements MemoryRelief {
     spilling = config.spilling();
     limits = config.limits();
     this.clock = clock;
-    this.partitions = partitions;
+    this.groups = groups;
     this.tools = tools;
     this.slabs = slabs;
     this.shares = shares;
@@ -92,59 +99,63 @@ final class Spills implements MemoryRelief {
 
   /** Goes on with the present table; returns whether that has ended. */
   boolean flush(long nowNanos) {
-    if (job == null || partition == null || spill == null || awaitsMerge()) {
+    if (job == null || group == null || spill == null || awaitsMerge()) {
       return false;
     }
     TableJob.End end = job.flush(FLUSH_BYTES);
     dueMergedBytes = Math.max(dueMergedBytes, merges.workBytes() - FLUSH_BYTES);
-    dueMergedBytes += (long) job.workBytes() * merges.mergedPerSpilled(partition);
+    dueMergedBytes += (long) job.workBytes() * merges.mergedPerSpilled(group);
     if (end == null) {
       return false;
     }
     spillBytes += job.writtenBytes();
     writtenBytes += job.writtenBytes();
     if (end == TableJob.End.MORE) {
-      beginTable(partition, spill);
+      beginTable(group, spill);
     } else {
       retryAtNanos = end == TableJob.End.NO_ROOM ? nowNanos + RETRY_NANOS : retryAtNanos;
-      end(partition, spill, end == TableJob.End.LAST);
+      end(group, spill, end == TableJob.End.LAST);
     }
     return true;
   }
 
   private boolean awaitsMerge() {
-    return partition != null
+    return group != null
         && merges.workBytes() < dueMergedBytes
-        && merges.mergedPerSpilled(partition) > 0;
+        && merges.mergedPerSpilled(group) > 0;
   }
 
   /**
    * It leaves the room for a merge, which is what frees a full disk. Memory is freed table by
    * table, and writers may wait for that: so tables are small.
    */
-  private void beginTable(Partition of, Spill source) {
+  private void beginTable(TieredGroup of, Spill source) {
     long stepBytes =
-        Math.max(shares.poolBytes() / 32 & -Sectors.BLOCK_BYTES, Partition.leastBytes(limits));
+        Math.max(shares.poolBytes() / 32 & -Sectors.BLOCK_BYTES, TieredGroup.leastBytes(limits));
     job =
         new TableJob(
             tools, source, Math.min(stepBytes, of.tableBytes(limits)), of.mergeBytes(limits));
   }
 
-  private void end(Partition of, Spill ended, boolean isWhole) {
+  private void end(TieredGroup of, Spill ended, boolean isWhole) {
     job = null;
     spill = null;
-    partition = null;
+    group = null;
     mostMemoryBytes = Long.MAX_VALUE;
     merges.setSpill(null);
+    if (flat != null && !flat.hasEnded()) {
+      flat.endSpill(isWhole && !ended.isVoid());
+    }
+    flat = null;
     if (ended.isVoid()) {
       return;
     }
     of.engine.endSpill();
     if (isWhole && spillBytes == 0) {
-      of.unspillableBytes = of.engine.memtable().lastingBytes();
+      of.foundNothing(ended.takesRenewables());
     }
-    if (of.cleaning == Partition.Cleaning.SPILL) {
-      of.cleaning = Partition.Cleaning.MERGE;
+    if (cleans) {
+      of.cleaning = TieredGroup.Cleaning.MERGE;
     }
     if (spillBytes > 0) {
       traces.add(Trace.SPILLED, of.tables.group(), spillBytes, of.tables.runs().list().size());
@@ -154,37 +165,43 @@ final class Spills implements MemoryRelief {
     }
   }
 
-  /** Looks at all partitions. */
+  /** Looks at all groups. */
   void measure() {
     memoryBytes = 0;
     spillableBytes = 0;
+    long renewableBytes = 0;
     dataBytes = 0;
     long tableBytes = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       memoryBytes += each.memoryBytes();
-      spillableBytes += each.spillableBytes();
+      spillableBytes += each.plainBytes();
+      renewableBytes += each.renewableBytes();
       dataBytes += MemoryShares.bytesInMemory(each.engine.size(), each.engine.itemBytes());
       tableBytes += each.tables.runs().fileBytes();
     }
+    long mostRenewableBytes = Math.min(spilling.memtableBytes(), shares.memtableBytes() / 2);
+    takesRenewables = renewableBytes > mostRenewableBytes || spillableBytes == 0;
+    spillableBytes += takesRenewables ? renewableBytes : 0;
     hasTables = tableBytes > 0;
     shares.setTableBytes(tableBytes);
   }
 
-  /** Begins a spill if one is due. The partitions are measured. */
+  /** Begins a spill if one is due. The groups are measured. */
   void choose(long nowNanos) {
     boolean wasWanted = isWanted && !shares.takeBack(true);
     isWanted = false;
     if (job != null || !isAllowed || nowNanos < retryAtNanos) {
       return;
     }
-    Partition next = wasWanted || isDue() ? largest() : null;
-    for (int i = 0; next == null && i < partitions.size(); i++) {
-      next = partitions.get(i).cleaning == Partition.Cleaning.SPILL ? partitions.get(i) : null;
+    TieredGroup next = wasWanted || isDue() ? largest() : null;
+    boolean isForMemory = next != null;
+    for (int i = 0; next == null && i < groups.size(); i++) {
+      next = groups.get(i).wantsSpill() ? groups.get(i) : null;
       next = next != null && mayBegin(next) ? next : null;
     }
     if (next != null && mayBegin(next)) {
-      begin(next);
+      begin(next, isForMemory);
       smallAtNanos = nowNanos + SMALL_SPILL_NANOS;
     }
   }
@@ -196,28 +213,34 @@ final class Spills implements MemoryRelief {
             && (shares.isTight() || memoryBytes > shares.memtableBytes()));
   }
 
-  private @Nullable Partition largest() {
-    Partition largest = null;
+  private @Nullable TieredGroup largest() {
+    TieredGroup largest = null;
     long mostBytes = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
-      if (each.spillableBytes() > mostBytes) {
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
+      long bytes = each.plainBytes() + (takesRenewables ? each.renewableBytes() : 0);
+      if (bytes > mostBytes) {
         largest = each;
-        mostBytes = each.spillableBytes();
+        mostBytes = bytes;
       }
     }
     return largest;
   }
 
-  private boolean mayBegin(Partition of) {
+  private boolean mayBegin(TieredGroup of) {
     return !of.tables.isVoid()
         && tools.mayChange().test(of.tables.group())
         && !merges.holdsSpill(of);
   }
 
-  private void begin(Partition of) {
-    partition = of;
-    spill = new Spill(of.engine, of.cleaning == Partition.Cleaning.SPILL);
+  private void begin(TieredGroup of, boolean isForMemory) {
+    group = of;
+    cleans = of.cleaning == TieredGroup.Cleaning.SPILL;
+    flat = !cleans && of.flat != null && of.flat.wantsSpill() ? of.flat : null;
+    Spill.Residents staying = cleans ? Spill.Residents.BURIED : Spill.Residents.LEFT_OUT;
+
+    Spill.Residents usual = takesRenewables && isForMemory ? Spill.Residents.COPIED : staying;
+    spill = new Spill(of.engine, flat == null ? usual : flat.beginSpill());
     dueMergedBytes = 0;
     spillBytes = 0;
     mostMemoryBytes = Math.max(memoryBytes, shares.memtableBytes()) + shares.poolBytes() / 16;
@@ -271,13 +294,19 @@ final class Spills implements MemoryRelief {
   }
 
   private boolean isHeld() {
-    Partition largest = largest();
+    TieredGroup largest = largest();
     return largest != null && merges.holdsSpill(largest);
   }
 
   /** Whether so much memory is held by keys that can leave it. */
   boolean canFree(long bytes) {
     return canSpill() && spillableBytes + shares.cacheBytes() >= bytes;
+  }
+
+  @Override
+  public long freeableBytes() {
+    boolean spills = spilling.mode() == Spilling.Mode.ALWAYS && canSpill();
+    return spills ? spillableBytes + shares.lentBytes() : 0;
   }
 
   @Override
@@ -292,7 +321,7 @@ final class Spills implements MemoryRelief {
         && dataBytes >= shares.poolBytes();
   }
 
-  /** Whether the partitions have to be measured in every flush. */
+  /** Whether the groups have to be measured in every flush. */
   boolean isBusy() {
     return isWanted || job != null;
   }
@@ -302,7 +331,7 @@ final class Spills implements MemoryRelief {
     if (job != null) {
       return (job.hasMore() && !awaitsMerge()) || (isWanted && shares.hasLent());
     }
-    Partition largest = isWanted ? largest() : null;
+    TieredGroup largest = isWanted ? largest() : null;
     return isWanted && (shares.hasLent() || (largest != null && mayBegin(largest)));
   }
 

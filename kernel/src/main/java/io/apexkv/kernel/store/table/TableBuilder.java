@@ -4,6 +4,7 @@ import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.wal.Sectors;
@@ -14,7 +15,8 @@ import java.nio.ByteBuffer;
  *
  * <p>Items form <em>blocks</em>, which end where a page of the disk does: so a short item costs one
  * read of 4 KiB. Some blocks form a <em>section</em>, which ends with its index and filter. So no
- * lookup needs more than a few KiB of a table in memory. The top index comes last.
+ * lookup needs more than a few KiB of a table in memory. The {@link TableList} and the top index
+ * come last.
  */
 final class TableBuilder {
   /** The rest of a page stays empty if it is no longer, and the next item does not fit. */
@@ -27,6 +29,9 @@ final class TableBuilder {
   private static final int FRAME_BYTES =
       3 * (Items.HEADER_BYTES + IndexBlock.HEAD_BYTES + IndexBlock.ENTRY_BYTES + Long.BYTES);
 
+  /** About as many as a piece has. */
+  private static final int SKIPPED_HEADS = 128;
+
   private static final int NO_BLOCK = -1;
 
   private final int mostPayloadBytes;
@@ -37,6 +42,8 @@ final class TableBuilder {
   private final IndexWriter top = new IndexWriter();
   private final long[] hashes =
       new long[SECTION_KEYS + SortedTable.PAGE_BYTES / Items.HEADER_BYTES + 1];
+  private final ListWriter listed;
+  private final int mostHeadsBytes;
   private final GrowingBuffer lastKey = new GrowingBuffer();
 
   private ByteBuffer firstKey = KeySpan.OPEN;
@@ -44,22 +51,31 @@ final class TableBuilder {
   private int blockOffset = NO_BLOCK;
   private int itemBytes;
   private int mostValueBytes;
+  private TableList list = TableList.NONE;
   private int topOffset;
 
   /** Payload that has left {@link #out}. */
   private int writtenBytes;
 
   /**
-   * @param chunkBytes bounds the indexes, because each must fit into the cache
+   * @param chunkBytes bounds the indexes, because each must fit into the cache. It also bounds the
+   *     list, which is sorted on the heap
    */
-  TableBuilder(int mostPayloadBytes, int chunkBytes) {
+  TableBuilder(int mostPayloadBytes, int chunkBytes, TierRules rules) {
     this.mostPayloadBytes = mostPayloadBytes;
+    listed = new ListWriter(rules);
+    mostHeadsBytes = chunkBytes - TableList.PIECE_BYTES;
     mostIndexBytes = Math.min(64 << 10, chunkBytes / 16);
     sectionBlocks = Math.min(SECTION_BLOCKS, chunkBytes / (4 * Sectors.BLOCK_BYTES));
   }
 
-  /** The most that an item adds to the payload, with all that it may bring along. */
-  static int mostBytes(ValueRef item) {
+  /** The most payload that a table with only this item has. */
+  static int mostBytesAlone(ValueRef item, TierRules rules) {
+    return mostBytes(item) + new ListWriter(rules).mostBytes(item);
+  }
+
+  /** The most that an item adds, with all that it may bring along but its head in the list. */
+  private static int mostBytes(ValueRef item) {
     return MOST_PADDING_BYTES + item.itemBytes() + 2 * item.keyLength() + FRAME_BYTES + 32;
   }
 
@@ -68,9 +84,11 @@ final class TableBuilder {
   }
 
   boolean fits(ValueRef item) {
-    int owedBytes = section.bytes() + KeyFilter.bytes(sectionKeys) + top.bytes();
+    int owedBytes =
+        section.bytes() + KeyFilter.bytes(sectionKeys) + top.bytes() + listed.mostBytes(item);
     return offset() + owedBytes + mostBytes(item) - 2 * IndexBlock.HEAD_BYTES <= mostPayloadBytes
-        && top.bytes() < 4 * mostIndexBytes;
+        && top.bytes() < 4 * mostIndexBytes
+        && listed.headsBytes() < mostHeadsBytes;
   }
 
   /** Adds an item that {@link #fits}. */
@@ -83,6 +101,7 @@ final class TableBuilder {
       beginBlock(item);
     }
     out.add(item);
+    listed.add(item);
     hashes[sectionKeys++] = KeyFilter.hash(item.buffer(), item.keyOffset(), item.keyLength());
     lastKey.clear();
     lastKey.add(item.buffer(), item.keyOffset(), item.keyLength());
@@ -133,15 +152,19 @@ final class TableBuilder {
 
   /** An index is the value of a row, so that whoever reads all items can step over it. */
   private int addIndex(IndexWriter index, int keys) {
-    if (pageRest() < Short.BYTES) {
-      pad();
-    }
+    padForRow();
     int row = out.extend(Items.HEADER_BYTES);
     Items.beginRow(out.buffer(), row, KeySpan.OPEN, index.bytes() + KeyFilter.bytes(keys));
     Items.setHistory(out.buffer(), row, 0, 0);
     int indexOffset = offset();
     index.moveTo(out, hashes, keys);
     return indexOffset;
+  }
+
+  private void padForRow() {
+    if (pageRest() < Short.BYTES) {
+      pad();
+    }
   }
 
   private void pad() {
@@ -154,7 +177,36 @@ final class TableBuilder {
   void end() {
     endBlock();
     endSection();
-    topOffset = addIndex(top, 0);
+  }
+
+  /**
+   * Adds the next piece of what follows the items; false if all is there.
+   *
+   * @param firstMillis no key of the group expires earlier, so the list leaves such items out
+   */
+  boolean finish(long firstMillis) {
+    if (topOffset > 0) {
+      return false;
+    }
+    if (listed.isEmpty()) {
+      topOffset = addIndex(top, 0);
+    } else if (list.end() == 0 && listed.firstMillis() < firstMillis) {
+      for (int i = 0; i < SKIPPED_HEADS && listed.firstMillis() < firstMillis; i++) {
+        listed.removeFirst();
+      }
+    } else {
+      addPiece();
+    }
+    return true;
+  }
+
+  private void addPiece() {
+    if (list.end() == 0) {
+      padForRow();
+      list = listed.list(offset(), offset(), listed.firstMillis());
+    }
+    listed.writePiece(out);
+    list = listed.list(list.offset(), offset(), list.frontMillis());
   }
 
   /** Payload that waits for {@link #write}. */
@@ -175,7 +227,7 @@ final class TableBuilder {
   /** The table that has ended, and is written. */
   SortedTable table(FileId file, long sequence, int crc) {
     return new SortedTable(
-        file, sequence, firstKey, 0, itemBytes, topOffset, writtenBytes, crc, mostValueBytes);
+        file, sequence, firstKey, 0, itemBytes, topOffset, writtenBytes, crc, mostValueBytes, list);
   }
 
   private int offset() {

@@ -45,6 +45,9 @@ final class TableJob {
   /** To pass an item takes about as long as to copy so many bytes. */
   private static final int ITEM_WORK_BYTES = 128;
 
+  /** The same for a piece of the list. */
+  private static final int PIECE_WORK_BYTES = 64 << 10;
+
   private static final int MOST_WAITING_BYTES = 16 << 10;
 
   private final Tools tools;
@@ -139,7 +142,7 @@ final class TableJob {
     long bytes =
         Math.max(
             Math.min(mostFileBytes, SnapshotWriter.fileBytes(wantedBytes)),
-            SnapshotWriter.fileBytes(TableBuilder.mostBytes(item)));
+            SnapshotWriter.fileBytes(TableBuilder.mostBytesAlone(item, source.engine().rules())));
     TableRoom room = tools.files().room();
     if (source.tables().exists(file)) {
       leave(End.GIVEN_UP); // the next job draws another name
@@ -157,7 +160,7 @@ final class TableJob {
       return;
     }
     int payloadBytes = Sectors.payloadCapacity((int) (fileBytes - SnapshotWriter.fileOffset(0)));
-    builder = new TableBuilder(payloadBytes, tools.chunkBytes());
+    builder = new TableBuilder(payloadBytes, tools.chunkBytes(), source.engine().rules());
     writer.begin(file, sequence);
     phase = Phase.FILLING;
   }
@@ -180,11 +183,27 @@ final class TableJob {
       } else if (next != TableSource.Next.PASSED) {
         endItems(into, next == TableSource.Next.END ? End.LAST : End.MORE);
       }
-      if (into.waitingBytes() >= MOST_WAITING_BYTES || phase == Phase.ENDING) {
+      if (into.waitingBytes() >= MOST_WAITING_BYTES) {
         into.write(writer);
       }
     }
-    if (phase == Phase.ENDING && into.waitingBytes() == 0) {
+    if (phase == Phase.ENDING) {
+      finish(into, left);
+    }
+  }
+
+  private void finish(TableBuilder into, int budgetBytes) {
+    boolean goesOn = true;
+    for (int left = budgetBytes; goesOn && into.waitingBytes() < MOST_WAITING_BYTES; ) {
+      if (left <= 0) {
+        hasMore = true;
+        return;
+      }
+      left -= PIECE_WORK_BYTES;
+      goesOn = into.finish(source.engine().firstExpiryMillis());
+      into.write(writer);
+    }
+    if (!goesOn && into.waitingBytes() == 0) {
       phase = Phase.SYNCING;
       writer.endWithoutHeader(
           crc -> {

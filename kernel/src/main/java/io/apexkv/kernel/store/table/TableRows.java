@@ -6,6 +6,7 @@ import io.apexkv.kernel.store.RunsSummary;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The items with which a snapshot names its tables. They come before all its other items: first the
@@ -14,12 +15,15 @@ import java.util.List;
  * <pre>
  *   key: the first key · created: the sequence · changed: the place of the run
  *   value: fromOffset · itemBytes · topOffset · payloadBytes · crc · mostValueBytes, a u32 each
+ *   with a list also: its offset u32 · end u32 · front u32
+ *     · frontMillis u64 · renewFromMillis u64 · renewToMillis u64
  * </pre>
  *
  * An instance reads them from the items of a snapshot, which may come in pieces of any size.
  */
 public final class TableRows {
   private static final int VALUE_BYTES = 6 * Integer.BYTES;
+  private static final int LIST_BYTES = 3 * Integer.BYTES + 3 * Long.BYTES;
 
   /** Enough for a million tables. */
   private static final int MOST_BYTES = 64 << 20;
@@ -38,25 +42,35 @@ public final class TableRows {
   }
 
   static int bytes(SortedTable table) {
-    return Items.bytes(table.firstKey().capacity(), VALUE_BYTES);
+    return Items.bytes(table.firstKey().capacity(), valueBytes(table));
   }
 
-  /** All rows of a group with so many keys and bytes. They fill the buffer. */
-  static ByteBuffer encode(Runs runs, long keys, long bytes) {
-    ByteBuffer rows = ByteBuffer.allocate(runs.rowsBytes());
-    RunsSummary.put(rows, keys, bytes);
+  private static int valueBytes(SortedTable table) {
+    return VALUE_BYTES + (table.list().end() > 0 ? LIST_BYTES : 0);
+  }
+
+  /** Writes the rows of a group with so many keys and bytes, at the beginning of a buffer. */
+  static void encode(
+      ByteBuffer rows, Runs runs, long keys, long bytes, Function<SortedTable, TableList> lists) {
+    RunsSummary.put(rows, keys, bytes, runs.rowsBytes());
     rows.position(RunsSummary.BYTES);
     for (int place = 0; place < runs.list().size(); place++) {
       for (SortedTable table : runs.list().get(place).tables()) {
         int row = rows.position();
-        Items.beginRow(rows, row, table.firstKey(), VALUE_BYTES);
+        Items.beginRow(rows, row, table.firstKey(), valueBytes(table));
         Items.setHistory(rows, row, table.sequence(), place);
         rows.position(Items.valueOffset(rows, row));
         rows.putInt(table.fromOffset()).putInt(table.itemBytes()).putInt(table.topOffset());
         rows.putInt(table.payloadBytes()).putInt(table.crc()).putInt(table.mostValueBytes());
+        if (table.list().end() > 0) {
+          TableList list = lists.apply(table);
+          rows.putInt(list.offset()).putInt(list.end()).putInt(list.front());
+          rows.putLong(list.frontMillis())
+              .putLong(list.renewFromMillis())
+              .putLong(list.renewToMillis());
+        }
       }
     }
-    return rows.clear();
   }
 
   /** Takes the next bytes of the payload. */
@@ -122,6 +136,19 @@ public final class TableRows {
         buffer.getInt(value + 8),
         buffer.getInt(value + 12),
         buffer.getInt(value + 16),
-        buffer.getInt(value + 20));
+        buffer.getInt(value + 20),
+        Items.valueLength(buffer, row) > VALUE_BYTES
+            ? decodeList(buffer, value + VALUE_BYTES)
+            : TableList.NONE);
+  }
+
+  private static TableList decodeList(ByteBuffer buffer, int at) {
+    return new TableList(
+        buffer.getInt(at),
+        buffer.getInt(at + 4),
+        buffer.getInt(at + 8),
+        buffer.getLong(at + 12),
+        buffer.getLong(at + 20),
+        buffer.getLong(at + 28));
   }
 }

@@ -16,7 +16,11 @@ interface TableSource {
     END
   }
 
-  GroupTables tables();
+  TieredEngine engine();
+
+  default GroupTables tables() {
+    return engine().tables();
+  }
 
   /** Whether its group's state was given up, or a table that it reads is damaged. */
   boolean isVoid();

@@ -12,12 +12,12 @@ import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.RunsSummary;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
-import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
 
 /**
- * The engine of a partition: a memtable over runs. Until its first spill it only forwards.
+ * The engine of a group: a memtable over runs. Until its first spill it only forwards.
  *
  * <p>The memtable decides about every key that it has. A deleted key leaves a tombstone there. An
  * entry pins its keys first, so each change knows the old item.
@@ -26,6 +26,7 @@ final class TieredEngine extends ForwardingEngine {
   private final MemoryEngine memtable;
   private final Slabs slabs;
   private final GroupTables tables;
+  private final TierRules rules;
   private final Tickets tickets = new Tickets();
   private final ColdAccess cold;
   private final ValueRef item = new ValueRef();
@@ -38,6 +39,7 @@ final class TieredEngine extends ForwardingEngine {
   private long itemBytes;
   private boolean isSpilling;
   private boolean isDropped;
+  private boolean isFrozen;
   private long lentSlot = Records.NONE;
 
   /** The rows that a sweep has still to give, from the position on. */
@@ -54,12 +56,18 @@ final class TieredEngine extends ForwardingEngine {
    * @param blocked hears that an entry can't be applied, because a table is damaged
    */
   TieredEngine(
-      MemoryEngine memtable, Slabs slabs, GroupTables tables, Readers readers, Runnable blocked) {
+      MemoryEngine memtable,
+      TierRules rules,
+      Slabs slabs,
+      GroupTables tables,
+      Readers readers,
+      Runnable blocked) {
     super(memtable);
     this.memtable = memtable;
     this.slabs = slabs;
     this.tables = tables;
-    cold = new ColdAccess(this, tables, readers, tickets, blocked);
+    this.rules = rules;
+    cold = new ColdAccess(this, slabs, readers, tickets, blocked);
   }
 
   @Override
@@ -138,6 +146,17 @@ final class TieredEngine extends ForwardingEngine {
     }
   }
 
+  /** A cold key needs room. */
+  @Override
+  public void replaceExpiry(
+      long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
+    if (isTiered && cold.isCold(hash, key, keyOffset, keyLength)) {
+      cold.pins().get(key, keyOffset, keyLength, item);
+      memtable.store(take(item.slotBytes()), hash, item.buffer(), item.item());
+    }
+    memtable.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
+  }
+
   /** A cold key needs room for an empty value, or a slot that was lent. */
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
@@ -162,7 +181,7 @@ final class TieredEngine extends ForwardingEngine {
       long slot = lentSlot == Records.NONE ? take(made.itemBytes()) : lentSlot;
       lentSlot = Records.NONE;
       memtable.store(slot, hash, made.buffer(), 0);
-    } else if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
+    } else if (!rules.staysInMemory(key, keyOffset, keyLength)) {
       memtable.bury(hash, key, keyOffset, keyLength);
     } else {
       memtable.delete(hash, key, keyOffset, keyLength);
@@ -187,6 +206,12 @@ final class TieredEngine extends ForwardingEngine {
   private void count(int oldBytes, int newBytes) {
     size += Integer.signum(newBytes) - Integer.signum(oldBytes);
     itemBytes += newBytes - oldBytes;
+  }
+
+  @Override
+  public long firstExpiryMillis() {
+    long millis = memtable.firstExpiryMillis();
+    return isTiered ? Math.min(millis, cold.firstExpiryMillis()) : millis;
   }
 
   // The order of the keys in memory. All keys are in pages of ColdItems.
@@ -220,7 +245,7 @@ final class TieredEngine extends ForwardingEngine {
   public void beginSweep(ItemSink newSink) {
     tables.sweeps(isTiered);
     sink = newSink;
-    owedRows = isTiered ? TableRows.encode(tables.runs(), size(), bytes()) : KeySpan.OPEN;
+    owedRows = isTiered ? cold.rows() : KeySpan.OPEN;
     memtable.beginSweep(newSink);
   }
 
@@ -266,6 +291,10 @@ final class TieredEngine extends ForwardingEngine {
   }
 
   private void loadRow(ByteBuffer buffer, int offset, int length) {
+    if (loadedRows != null && loadedRows.areWhole()) {
+      rules.loadOwnRow(buffer, offset);
+      return;
+    }
     if (loadedRows == null) {
       loadedRows = new TableRows(tables.group(), 0);
       size = RunsSummary.keys(buffer, offset);
@@ -322,6 +351,15 @@ final class TieredEngine extends ForwardingEngine {
     return memtable;
   }
 
+  TierRules rules() {
+    return rules;
+  }
+
+  /** See {@link ColdExpiry#flush}. */
+  boolean passOutdatedExpiries(long nowNanos) {
+    return isTiered && cold.expiry().flush(nowNanos);
+  }
+
   GroupTables tables() {
     return tables;
   }
@@ -342,6 +380,15 @@ final class TieredEngine extends ForwardingEngine {
     isTiered = true;
     isSpilling = true;
     memtable.forgetSlack();
+  }
+
+  /** See {@link ColdItems#isFrozen}. */
+  void setFrozen(boolean freezes) {
+    isFrozen = freezes;
+  }
+
+  boolean isFrozen() {
+    return isFrozen;
   }
 
   void endSpill() {

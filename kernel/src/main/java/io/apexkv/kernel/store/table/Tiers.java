@@ -7,11 +7,13 @@ import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.TableReport;
 import io.apexkv.kernel.TraceQueue;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.base.Streams;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Slabs;
+import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.snapshot.TableKeeper;
@@ -22,7 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The tables of all partitions of a node, as the rest of the kernel sees them. */
+/** The tables of all groups of a node, as the rest of the kernel sees them. */
 public final class Tiers implements TableKeeper {
   /** Hears of damaged tables. */
   public interface Damages {
@@ -33,7 +35,7 @@ public final class Tiers implements TableKeeper {
     void stateBlocked(long group);
   }
 
-  /** All partitions are looked at so often, and after each table. */
+  /** All groups are looked at so often, and after each table. */
   private static final long LOOK_NANOS = 2_000_000;
 
   /** With tables, that is done so often even if nothing else happens. */
@@ -51,8 +53,7 @@ public final class Tiers implements TableKeeper {
   private final Damages damages;
   private final Sectors sectors;
 
-  /** By group, from 1. */
-  private final List<Partition> partitions = new ArrayList<>();
+  private final List<TieredGroup> groups = new ArrayList<>();
 
   private final TableFiles files;
   private final MemoryShares shares;
@@ -61,6 +62,7 @@ public final class Tiers implements TableKeeper {
   private final Merges merges;
   private final Spills spills;
   private final TableExchange exchange;
+  private final FlatCopies flatCopies;
 
   /** For spills, for merges and for fetches; made when the first one is needed. */
   private final List<SnapshotWriter> writers = new ArrayList<>();
@@ -95,11 +97,12 @@ public final class Tiers implements TableKeeper {
     reads = new BlockReads(disk, sectors, shares.cache(), shares::extraChunk, this::damaged);
     readers = new Readers(reads);
     Prng names = new Prng(Streams.draw(seed, PURPOSE_NAMES, config.node(), 0, 0));
-    merges = new Merges(partitions, tools(1, names), reads, config.limits(), snapshots, traces);
+    merges = new Merges(groups, tools(1, names), reads, config.limits(), snapshots, traces);
     spills =
         new Spills(
-            config, clock, partitions, tools(0, names), slabs, shares, merges, snapshots, traces);
+            config, clock, groups, tools(0, names), slabs, shares, merges, snapshots, traces);
     exchange = new TableExchange(config.timing(), clock, files, reads, () -> writer(2));
+    flatCopies = new FlatCopies(config, clock, this::find, reads, names);
     slabs.getReliefFrom(spills);
   }
 
@@ -120,21 +123,37 @@ public final class Tiers implements TableKeeper {
     return writers.get(number);
   }
 
-  /** The engine of a partition, over an empty memtable. Partitions begin in their order. */
-  public Engine engine(long group, MemoryEngine memtable) {
+  /** The engine of a group, over an empty memtable. It takes the place of an earlier one. */
+  public Engine engine(long group, MemoryEngine memtable, TierRules rules) {
+    GroupTables tables = files.of(group);
     TieredEngine engine =
         new TieredEngine(
-            memtable, slabs, files.of(group), readers, () -> damages.stateBlocked(group));
-    if (group > partitions.size()) {
-      partitions.add(new Partition(engine));
+            memtable, rules, slabs, tables, readers, () -> damages.stateBlocked(group));
+    TieredGroup earlier = find(group);
+    if (earlier == null) {
+      groups.add(new TieredGroup(engine));
     } else {
-      partitions.set((int) group - 1, new Partition(engine)).engine.drop();
+      groups.set(groups.indexOf(earlier), new TieredGroup(engine));
+      earlier.engine.drop();
     }
     return engine;
   }
 
+  private @Nullable TieredGroup find(long group) {
+    for (TieredGroup each : groups) {
+      if (each.tables.group() == group) {
+        return each;
+      }
+    }
+    return null;
+  }
+
   public TableExchange exchange() {
     return exchange;
+  }
+
+  public FlatCopies flatCopies() {
+    return flatCopies;
   }
 
   /** The log is read. */
@@ -148,6 +167,7 @@ public final class Tiers implements TableKeeper {
     spills.setLevel2(isAtLevel2);
     hasNews |= spills.flush(nowNanos);
     hasNews |= merges.flush(nowNanos);
+    hasNews |= flatCopies.flush(nowNanos);
     if (!hasNews && !spills.isBusy() && nowNanos < lookedNanos + LOOK_NANOS) {
       return;
     }
@@ -163,8 +183,9 @@ public final class Tiers implements TableKeeper {
   }
 
   private void collect(long nowNanos) {
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
+      hasNews |= each.engine.passOutdatedExpiries(nowNanos);
       if (each.tables.mayHaveGarbage(nowNanos)) {
         files.collect(each.tables);
         each.engine.leaveTablesIf(snapshots.mayChange(each.tables.group()));
@@ -221,8 +242,8 @@ public final class Tiers implements TableKeeper {
   /** The tables that a group's state or its newest snapshot names. One may come twice. */
   public List<SortedTable> tables() {
     List<SortedTable> tables = new ArrayList<>();
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       tables.addAll(each.tables.runs().tables());
       Runs saved = each.tables.saved();
       tables.addAll(saved == null ? List.of() : saved.tables());
@@ -255,8 +276,8 @@ public final class Tiers implements TableKeeper {
   /** Bytes of the tables that the states of all groups have. */
   public long liveBytes() {
     long bytes = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       bytes += each.tables.runs().fileBytes();
     }
     return bytes;
@@ -265,8 +286,8 @@ public final class Tiers implements TableKeeper {
   /** The same of the group with the most. A peer's state may have to fit beside it. */
   public long largestBytes() {
     long bytes = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       bytes = Math.max(bytes, each.tables.runs().fileBytes());
     }
     return bytes;
@@ -275,8 +296,8 @@ public final class Tiers implements TableKeeper {
   /** The room in which any group can spill deletions, and merge until its first tables go. */
   public long workBytes() {
     long bytes = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       long mergeBytes = each.mergeBytes(config.limits());
       bytes =
           Math.max(bytes, mergeBytes == 0 ? 0 : mergeBytes + 2 * each.tableBytes(config.limits()));
@@ -287,8 +308,8 @@ public final class Tiers implements TableKeeper {
   public TableReport report() {
     long tables = 0;
     long mostRuns = 0;
-    for (int i = 0; i < partitions.size(); i++) {
-      Partition each = partitions.get(i);
+    for (int i = 0; i < groups.size(); i++) {
+      TieredGroup each = groups.get(i);
       tables += each.tables.runs().tables().size();
       mostRuns = Math.max(mostRuns, each.tables.runs().list().size());
     }

@@ -7,7 +7,6 @@ import io.apexkv.cli.text.ProgressLine;
 import io.apexkv.client.core.ClusterDescription;
 import io.apexkv.kernel.ClusterId;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.commands.BackupRequests;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientAnswer;
@@ -122,15 +121,15 @@ final class BackupRun {
     throw new SourceFailed("it did not save the group in time; raise --timeout");
   }
 
-  /** The nodes of a release refuse the third field, so it goes only to those that want it. */
+  /** The third field says that this command reads tables. The nodes of a release refuse it. */
   private @Nullable ByteBuffer askToSave(int group, long index) throws SourceFailed {
     try {
-      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);
+      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, 1);
     } catch (SourceFailed failed) {
-      if (!BackupRequests.NEEDS_TABLES.equals(failed.getMessage())) {
+      if (!String.valueOf(failed.getMessage()).startsWith("MALFORMED")) {
         throw failed;
       }
-      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index, 1);
+      return sources.ask(ClientCommand.SAVE_SNAPSHOT, ClientAnswer.SNAPSHOT, group, index);
     }
   }
 

@@ -172,9 +172,7 @@ record FileExplanation(boolean isIntact, Facts facts) {
     }
     boolean isLocal = header.group() == Config.LOCAL_GROUP;
     String problem =
-        scan.read(
-            (buffer, offset, length) ->
-                rows.accept(isLocal ? item(new LocalItem(buffer, offset)) : item(buffer, offset)));
+        scan.read((buffer, offset, length) -> rows.accept(item(header.group(), buffer, offset)));
     Facts facts =
         new Facts()
             .add("kind", "snapshot")
@@ -241,6 +239,9 @@ record FileExplanation(boolean isIntact, Facts facts) {
         new Facts()
             .add("keyspace", item.keyspace())
             .add("kind", item.purpose().name().toLowerCase(Locale.ROOT));
+    if (Items.isTombstone(item.buffer(), item.item())) {
+      return facts.add("removed", true).add("key", item.key());
+    }
     return item.purpose() == LocalItem.Purpose.NOTE
         ? facts
         : facts
@@ -250,7 +251,11 @@ record FileExplanation(boolean isIntact, Facts facts) {
             .add("key", item.key());
   }
 
-  static Facts item(ByteBuffer buffer, int item) {
+  static Facts item(long group, ByteBuffer buffer, int item) {
+    return group == Config.LOCAL_GROUP ? item(new LocalItem(buffer, item)) : item(buffer, item);
+  }
+
+  private static Facts item(ByteBuffer buffer, int item) {
     byte[] key = new byte[Items.keyLength(buffer, item)];
     buffer.get(item + Items.HEADER_BYTES, key);
     if (Items.isTombstone(buffer, item)) {

@@ -16,10 +16,13 @@ import java.util.function.Consumer;
 
 /** Explains a table by the row that the newest snapshot of its group has for it. */
 final class TableExplanation {
+  private final long group;
   private long keys;
   private long tombstones;
 
-  private TableExplanation() {}
+  private TableExplanation(long group) {
+    this.group = group;
+  }
 
   /**
    * @param rows gets each key
@@ -37,7 +40,8 @@ final class TableExplanation {
       for (SortedTable table : runs.get(place).tables()) {
         if (table.file().equals(file)) {
           facts.add("run", place + 1).add("runs", runs.size());
-          return new TableExplanation().read(new TableScan(files, superblock, table), facts, rows);
+          return new TableExplanation(group)
+              .read(new TableScan(files, superblock, table), facts, rows);
         }
       }
     }
@@ -51,7 +55,7 @@ final class TableExplanation {
               boolean isTombstone = Items.isTombstone(buffer, item);
               keys += isTombstone ? 0 : 1;
               tombstones += isTombstone ? 1 : 0;
-              rows.accept(FileExplanation.item(buffer, item));
+              rows.accept(FileExplanation.item(group, buffer, item));
             });
     facts.add("keys", keys).add("tombstones", tombstones).add("whole", damages.isEmpty());
     return FileExplanation.withDamages(damages, facts);

@@ -1,6 +1,7 @@
 package io.apexkv.sim.disk;
 
 import io.apexkv.kernel.FileId;
+import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +71,17 @@ public final class TableImage {
       at += isPadding ? pageRest : bytes(payload, at);
     }
     return (int) crc.getValue() == table.crc();
+  }
+
+  /** Adds all its tables from a disk; returns one that is missing or not whole, or null. */
+  public @Nullable FileId addAll(DiskSectors sectors, DurableImage disk) {
+    for (Named table : tables) {
+      if (!sectors.readSnapshot(disk, table.file(), table.sequence(), table.payloadBytes())
+          || !add(table, sectors.payload())) {
+        return table.file();
+      }
+    }
+    return null;
   }
 
   /** The items of all keys that are present, one behind the other. */

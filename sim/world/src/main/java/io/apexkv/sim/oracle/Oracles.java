@@ -215,7 +215,7 @@ public final class Oracles implements WorldObserver {
       }
       replica.commit = commit;
     }
-    if (view.appliedIndex() != replica.applied) {
+    if (view.appliedIndex() != replica.applied && !view.isInsideEntry()) {
       replica.applied = view.appliedIndex();
       sessions.open(node.id(), group, view.sessions());
       if (digests.isOn) {

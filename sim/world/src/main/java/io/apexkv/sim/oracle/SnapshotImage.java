@@ -85,7 +85,7 @@ final class SnapshotImage extends Oracle {
     for (FileId file : files) {
       if (file.kind() == FileId.Kind.SNAPSHOT && file.id() >>> 8 <= groups) {
         areDamaged[place(node, (int) (file.id() >>> 8))] = true;
-      } else if (file.kind() == FileId.Kind.TABLE) {
+      } else if (file.kind() == FileId.Kind.TABLE && file.id() >>> 37 <= groups) {
         areDamaged[place(node, (int) (file.id() >>> 37))] = true;
       }
     }
@@ -207,12 +207,9 @@ final class SnapshotImage extends Oracle {
   }
 
   private ByteBuffer withTables(int node, TableImage image, String snapshot) {
-    DiskSectors disk = sectors[node - 1];
-    for (TableImage.Named table : image.tables()) {
-      if (!disk.readSnapshot(images[node - 1], table.file(), table.sequence(), table.payloadBytes())
-          || !image.add(table, disk.payload())) {
-        throw violation(snapshot + " names a table that is missing, or not whole: " + table.file());
-      }
+    FileId bad = image.addAll(sectors[node - 1], images[node - 1]);
+    if (bad != null) {
+      throw violation(snapshot + " names a table that is missing, or not whole: " + bad);
     }
     return image.items();
   }

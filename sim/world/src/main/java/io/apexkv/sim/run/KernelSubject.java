@@ -18,6 +18,7 @@ import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.Configuration;
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.oracle.StateDigests;
 import io.apexkv.sim.world.AlteredItem;
 import io.apexkv.sim.world.AppliedChange;
@@ -105,8 +106,8 @@ public final class KernelSubject implements Subject {
   }
 
   @Override
-  public List<StoredWrite> writes() {
-    return observed.writes();
+  public List<StoredWrite> writes(Consumer<TableImage> tables) {
+    return observed.writes(tables);
   }
 
   @Override
@@ -251,6 +252,11 @@ public final class KernelSubject implements Subject {
     @Override
     public boolean isInDoubt() {
       return view.isInDoubt();
+    }
+
+    @Override
+    public boolean isInsideEntry() {
+      return kernel.isInsideEntry(view.group());
     }
 
     @Override

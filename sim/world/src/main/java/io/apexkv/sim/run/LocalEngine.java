@@ -2,10 +2,14 @@ package io.apexkv.sim.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apexkv.kernel.Config;
+import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
+import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.ValueRef;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.StoredWrite;
 import io.apexkv.sim.world.WriteStamp;
 import java.nio.ByteBuffer;
@@ -23,14 +27,16 @@ final class LocalEngine extends ForwardingEngine {
   private static final int NOTE = 2;
 
   private final Consumer<StoredWrite> listener;
+  private final Engine memtable;
   private final ValueRef item = new ValueRef();
 
   /**
    * @param listener hears of each write that is stored
    */
-  LocalEngine(Engine engine, Consumer<StoredWrite> listener) {
+  LocalEngine(Engine engine, Engine memtable, Consumer<StoredWrite> listener) {
     super(engine);
     this.listener = listener;
+    this.memtable = memtable;
   }
 
   @Override
@@ -51,11 +57,22 @@ final class LocalEngine extends ForwardingEngine {
     return status;
   }
 
-  /** All copies and hints. */
-  List<StoredWrite> writes() {
+  /** See {@link io.apexkv.sim.world.Subject#writes}. */
+  List<StoredWrite> writes(Consumer<TableImage> tables) {
+    ColdItems cold = engine.cold();
+    ByteBuffer rows = cold == null ? ByteBuffer.allocate(0) : cold.rows();
+    long bytes = rows.capacity() + memtable.bytes() + memtable.size() * Items.HEADER_BYTES;
+    ByteBuffer saved = ByteBuffer.allocate((int) bytes).put(rows);
+    boolean hasItem = memtable.firstFrom(ByteBuffer.allocate(1), 0, 1, item);
+    for (; hasItem; hasItem = memtable.step(false, item)) {
+      saved.put(item.buffer().slice(item.item(), item.itemBytes()));
+    }
+    TableImage image = new TableImage(Config.LOCAL_GROUP, saved.flip());
+    tables.accept(image);
+    ByteBuffer items = image.items();
     List<StoredWrite> writes = new ArrayList<>();
-    boolean hasItem = engine.firstFrom(ByteBuffer.allocate(1), 0, 1, item);
-    for (; hasItem; hasItem = engine.step(false, item)) {
+    for (int at = 0; at < items.limit(); at += item.itemBytes()) {
+      item.set(items, at);
       tell(writes::add);
     }
     return writes;

@@ -2,7 +2,6 @@ package io.apexkv.sim.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.EngineFactory;
@@ -13,6 +12,7 @@ import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.AppliedChange;
 import io.apexkv.sim.world.StoredWrite;
 import java.nio.ByteBuffer;
@@ -49,8 +49,8 @@ final class ObservedEngines implements EngineFactory {
   }
 
   /** What the local group has. */
-  List<StoredWrite> writes() {
-    return local == null ? List.of() : local.writes();
+  List<StoredWrite> writes(Consumer<TableImage> tables) {
+    return local == null ? List.of() : local.writes(tables);
   }
 
   @Override
@@ -70,11 +70,14 @@ final class ObservedEngines implements EngineFactory {
 
   @Override
   public Engine createInMemory(long group, Slabs slabs, int maxValueBytes, long hashSeed) {
-    Engine engine = factory.createInMemory(group, slabs, maxValueBytes, hashSeed);
-    if (group != Config.LOCAL_GROUP) {
-      return engine;
-    }
-    local = new LocalEngine(engine, write -> writeListener.accept(write));
+    return factory.createInMemory(group, slabs, maxValueBytes, hashSeed);
+  }
+
+  @Override
+  public Engine createLocal(
+      Slabs slabs, int maxValueBytes, long hashSeed, Function<MemoryEngine, Engine> tiers) {
+    MemoryEngine memtable = new MemoryEngine(slabs, maxValueBytes, hashSeed);
+    local = new LocalEngine(tiers.apply(memtable), memtable, write -> writeListener.accept(write));
     return local;
   }
 

@@ -46,6 +46,11 @@ public interface ReplicaView {
     return false;
   }
 
+  /** Whether the next entry is applied in part. Then the state is that of no index. */
+  default boolean isInsideEntry() {
+    return false;
+  }
+
   /** Open sessions. */
   int sessions();
 

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.swim.Opinion;
+import io.apexkv.sim.disk.TableImage;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -32,8 +33,12 @@ public interface Subject {
   /** From now on, tells every write of a quorum keyspace that it stores. */
   default void observeWrites(Consumer<StoredWrite> listener) {}
 
-  /** The copies and hints that it has of all quorum keyspaces. */
-  default List<StoredWrite> writes() {
+  /**
+   * The copies and hints that it has of all quorum keyspaces.
+   *
+   * @param tables has to add those that an image names, from the node's disk
+   */
+  default List<StoredWrite> writes(Consumer<TableImage> tables) {
     return List.of();
   }
 

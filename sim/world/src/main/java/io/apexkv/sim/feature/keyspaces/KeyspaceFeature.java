@@ -2,10 +2,13 @@ package io.apexkv.sim.feature.keyspaces;
 
 import io.apexkv.kernel.DamagePlace;
 import io.apexkv.kernel.DamagedPart;
+import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.map.ServerRow;
+import io.apexkv.sim.disk.DiskSectors;
+import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.feature.Feature;
 import io.apexkv.sim.feature.FeatureKind;
 import io.apexkv.sim.feature.Scene;
@@ -266,10 +269,20 @@ public final class KeyspaceFeature implements Feature, WorldObserver {
   private Map<Integer, List<StoredWrite>> writes() {
     Map<Integer, List<StoredWrite>> writes = new TreeMap<>();
     for (ServerRow server : servers()) {
-      Subject subject = world.node(server.id()).subject();
-      writes.put(server.id(), new ArrayList<>(subject == null ? List.of() : subject.writes()));
+      SimNode node = world.node(server.id());
+      Subject subject = node.subject();
+      List<StoredWrite> stored =
+          subject == null ? List.of() : subject.writes(image -> addTables(node, image));
+      writes.put(server.id(), new ArrayList<>(stored));
     }
     return writes;
+  }
+
+  private static void addTables(SimNode node, TableImage image) {
+    FileId bad = image.addAll(new DiskSectors(World.CLUSTER, node.id()), node.disk());
+    if (bad != null) {
+      throw new Violation("tables", "node " + node.id() + " lacks a table of its copies: " + bad);
+    }
   }
 
   @Override

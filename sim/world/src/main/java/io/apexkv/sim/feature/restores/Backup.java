@@ -62,12 +62,17 @@ final class Backup {
   }
 
   private final World world;
+
+  /** Whether it asks as the command of a release, which knows no tables. */
+  private final boolean isOld;
+
   private final AdministratorLink link;
   private final List<Saved> groups = new ArrayList<>();
 
   /** Begins to save a running cluster. */
   Backup(World world) {
     this.world = world;
+    isOld = world.plan().seed() % 2 == 1;
     link = new AdministratorLink(world);
     saveNext();
   }
@@ -95,7 +100,9 @@ final class Backup {
   private void save(long group, long version) {
     link.askUntil(
         ClientCommand.SAVE_SNAPSHOT,
-        ByteBuffer.allocate(24).putLong(0, group).putLong(8, version).putLong(16, 1),
+        isOld
+            ? ByteBuffer.allocate(16).putLong(0, group).putLong(8, version)
+            : ByteBuffer.allocate(24).putLong(0, group).putLong(8, version).putLong(16, 1),
         answer -> ClientFrame.command(answer, 0) == ClientAnswer.SNAPSHOT,
         offer -> {
           SnapshotHeader header =
@@ -142,6 +149,9 @@ final class Backup {
     require(new Crc().of(saved.payload, 0, saved.payload.capacity()) == saved.header.crc(), source);
     ByteBuffer items =
         saved.payload.slice((int) saved.header.sessionBytes(), (int) saved.header.itemBytes());
+    if (isOld && TableImage.hasRows(items)) {
+      throw new Violation("client-protocol", "a client that knows no tables has got their rows");
+    }
     if (TableImage.hasRows(items)) {
       addTable(source, saved, new TableImage(source.group, items), 0);
     } else {

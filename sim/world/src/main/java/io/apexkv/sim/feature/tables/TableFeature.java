@@ -1,5 +1,6 @@
 package io.apexkv.sim.feature.tables;
 
+import io.apexkv.kernel.Config;
 import io.apexkv.kernel.FileId;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Trace;
@@ -41,6 +42,11 @@ public final class TableFeature implements Feature, WorldObserver {
 
   private static final Mark SPILLED = KIND.mark("spilled", "keys left the memory of a node");
   private static final Mark MERGED = KIND.mark("merged", "a node made one run of several");
+  private static final Mark COPIES_SPILLED =
+      KIND.mark(
+          "copies spilled",
+          "keys of quorum keyspaces left memory",
+          plan -> !plan.keyspaces().isEmpty());
   private static final Mark FETCHED =
       KIND.mark("tables fetched", "a snapshot came with tables", Needs.FETCHES);
 
@@ -71,7 +77,8 @@ public final class TableFeature implements Feature, WorldObserver {
   @Override
   public void traced(SimNode node, Trace event, long group, long first, long second) {
     if (event == Trace.SPILLED || event == Trace.MERGED) {
-      world.mark(event == Trace.SPILLED ? SPILLED : MERGED);
+      Mark spilled = group == Config.LOCAL_GROUP ? COPIES_SPILLED : SPILLED;
+      world.mark(event == Trace.SPILLED ? spilled : MERGED);
     } else if (event == Trace.SNAPSHOT_FETCHED && !tablesOnDisk(node).isEmpty()) {
       world.mark(FETCHED);
     }

@@ -1,12 +1,13 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.Limits;
+import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.wal.Sectors;
 import java.util.ArrayDeque;
 
 /** A group as spills and merges see it. A new engine begins a new one. */
-final class Partition {
+final class TieredGroup {
   /** The steps by which a group gets rid of the items that newer ones hide. */
   enum Cleaning {
     NONE,
@@ -23,22 +24,50 @@ final class Partition {
 
   Cleaning cleaning = Cleaning.NONE;
 
-  /** What the last spill has left although it does not expire: hidden keys. */
-  long unspillableBytes;
+  /** For an old client; null if none has asked. */
+  @Nullable FlatCopy flat;
 
-  Partition(TieredEngine engine) {
+  // What the last spill has left: keys that stay in memory.
+  private long unspillableBytes;
+  private long unspillableRenewableBytes;
+
+  TieredGroup(TieredEngine engine) {
     this.engine = engine;
     tables = engine.tables();
   }
 
-  /** About the memory that a spill would free. */
-  long spillableBytes() {
+  /** Whether it needs a spill for another reason than memory. */
+  boolean wantsSpill() {
+    return cleaning == Cleaning.SPILL || (flat != null && flat.wantsSpill());
+  }
+
+  /** About the memory that a spill of its plain keys would free. */
+  long plainBytes() {
     MemoryEngine memtable = engine.memtable();
-    unspillableBytes = Math.min(unspillableBytes, memtable.lastingBytes());
-    long bytes = memtable.lastingBytes() - unspillableBytes;
+    unspillableBytes = Math.min(unspillableBytes, memtable.plainBytes());
+    long bytes = memtable.plainBytes() - unspillableBytes;
     return bytes == 0 || tables.isVoid()
         ? 0
-        : MemoryShares.bytesInMemory(memtable.lastingItems(), bytes) + memtable.slackBytes();
+        : MemoryShares.bytesInMemory(memtable.plainItems(), bytes) + memtable.slackBytes();
+  }
+
+  /** The same for leased keys and locks. */
+  long renewableBytes() {
+    MemoryEngine memtable = engine.memtable();
+    long bytes = engine.memtableBytes() - memtable.plainBytes();
+    unspillableRenewableBytes = Math.min(unspillableRenewableBytes, bytes);
+    return bytes == unspillableRenewableBytes || tables.isVoid()
+        ? 0
+        : MemoryShares.bytesInMemory(
+            memtable.size() - memtable.plainItems(), bytes - unspillableRenewableBytes);
+  }
+
+  /** A spill has found nothing to take. */
+  void foundNothing(boolean withRenewables) {
+    unspillableBytes = engine.memtable().plainBytes();
+    if (withRenewables) {
+      unspillableRenewableBytes = engine.memtableBytes() - unspillableBytes;
+    }
   }
 
   long memoryBytes() {

@@ -1,0 +1,104 @@
+package io.apexkv.kernel.quorum;
+
+import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongMap;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.TierRules;
+import io.apexkv.kernel.store.ValueRef;
+import java.nio.ByteBuffer;
+
+/**
+ * The {@link Shelf} of each keyspace, and the rules for the tables of the local group. Only copies
+ * leave memory. Each table lists them in the order that clients know, for {@link SortedKeys}.
+ */
+final class Shelves implements TierRules {
+
+  /** By keyspace. */
+  private final LongMap<Shelf> shelves = new LongMap<>();
+
+  @Nullable
+  Shelf find(int keyspace) {
+    return shelves.get(keyspace);
+  }
+
+  /** Makes it, if there is none. */
+  Shelf of(int keyspace) {
+    Shelf shelf = shelves.get(keyspace);
+    if (shelf == null) {
+      shelf = new Shelf();
+      shelves.put(keyspace, shelf);
+    }
+    return shelf;
+  }
+
+  void removeIfEmpty(int keyspace) {
+    if (of(keyspace).isEmpty()) {
+      shelves.remove(keyspace);
+    }
+  }
+
+  void clear() {
+    shelves.clear();
+  }
+
+  long[] keyspaces() {
+    return shelves.keysAscending();
+  }
+
+  @Override
+  public boolean staysInMemory(ByteBuffer key, int keyOffset, int keyLength) {
+    return StoredKey.area(key, keyOffset) != StoredKey.COPY;
+  }
+
+  @Override
+  public boolean isListed(ValueRef item) {
+    return !item.isTombstone();
+  }
+
+  @Override
+  public int compareListed(ValueRef one, ValueRef other) {
+    int order =
+        StoredKey.keyspace(one.buffer(), one.keyOffset())
+            - StoredKey.keyspace(other.buffer(), other.keyOffset());
+    return order != 0
+        ? order
+        : Bytes.compare(
+            one.buffer(),
+            one.keyOffset() + StoredKey.PREFIX_BYTES,
+            one.keyLength() - StoredKey.PREFIX_BYTES,
+            other.buffer(),
+            other.keyOffset() + StoredKey.PREFIX_BYTES,
+            other.keyLength() - StoredKey.PREFIX_BYTES);
+  }
+
+  @Override
+  public int ownRows() {
+    int rows = 0;
+    for (int i = shelves.first(); i >= 0; i = shelves.next(i)) {
+      rows += shelves.valueAt(i).rows();
+    }
+    return rows;
+  }
+
+  @Override
+  public int ownRowsBytes() {
+    int bytes = 0;
+    for (int i = shelves.first(); i >= 0; i = shelves.next(i)) {
+      bytes += shelves.valueAt(i).rowsBytes();
+    }
+    return bytes;
+  }
+
+  @Override
+  public void putOwnRows(ByteBuffer rows) {
+    for (long keyspace : keyspaces()) {
+      of((int) keyspace).putRows(rows, (int) keyspace);
+    }
+  }
+
+  @Override
+  public void loadOwnRow(ByteBuffer buffer, int row) {
+    of((int) Items.created(buffer, row)).loadRow(buffer, row);
+  }
+}

@@ -1,0 +1,179 @@
+package io.apexkv.kernel.store.table;
+
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.ColdItems;
+import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.ValueRef;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Finds the key of a group that expires next, in memory or in tables. Between entries it passes
+ * outdated heads, so that no entry has to wait for many of them.
+ */
+final class ColdExpiry implements ColdItems.Reader {
+
+  /** Nobody tells it when a write outdates the first head. */
+  private static final long RECHECK_NANOS = 1_000_000_000;
+
+  private static final int HEADS_IN_FLUSH = 256;
+  private static final long ANY_TIME = Items.NEVER - 1;
+
+  private final TieredEngine engine;
+  private final ColdAccess cold;
+
+  private final Tickets tickets;
+  private final ListFronts fronts;
+  private final ValueRef item = new ValueRef();
+  private final Consumer<ValueRef> prefetch;
+
+  /** An entry waits with it for a piece of a list. */
+  private long ticket = Engine.READY;
+
+  /** The front whose key is being looked for between entries, and where it stood. */
+  private @Nullable ListFront checked;
+
+  private int checkedAt;
+  private boolean isBehindOutdated;
+  private boolean hasNews;
+  private long recheckAtNanos = Long.MIN_VALUE;
+
+  ColdExpiry(TieredEngine engine, ColdAccess cold, BlockReads reads, Tickets tickets) {
+    this.engine = engine;
+    this.cold = cold;
+    prefetch = cold::readAhead;
+
+    this.tickets = tickets;
+    fronts = new ListFronts(engine.tables(), reads, this::hasRead);
+  }
+
+  ListFronts fronts() {
+    return fronts;
+  }
+
+  /** As {@link ColdItems#dueKeys}. */
+  ColdItems.Walk walk(long dueMillis) {
+    return new ColdItems.Walk() {
+      @Override
+      public long pinNext() {
+        return pinFirstDue(dueMillis);
+      }
+
+      @Override
+      public boolean next(ValueRef first) {
+        return firstDue(dueMillis, first);
+      }
+
+      @Override
+      public void take() {
+        cold.unpin();
+      }
+    };
+  }
+
+  private long pinFirstDue(long dueMillis) {
+    for (ListFront front = fronts.first(dueMillis);
+        front != null;
+        front = fronts.first(dueMillis)) {
+      if (!front.hasHead()) {
+        return awaitPiece(front, dueMillis);
+      }
+      ValueRef head = front.head();
+      if (isMemoryFirst(head)) {
+        break;
+      }
+      long pinned = cold.pin(head);
+      if (pinned != Engine.READY) {
+        fronts.readAhead(dueMillis, prefetch);
+        return pinned;
+      }
+      if (front.standsFor(cold.get(head, item) ? item : null)) {
+        break;
+      }
+      fronts.pass(front);
+      cold.unpin();
+    }
+    return Engine.READY;
+  }
+
+  private long awaitPiece(ListFront front, long dueMillis) {
+    if (front.hasFailed) {
+      cold.block();
+    }
+    ticket = ticket == Engine.READY ? tickets.next() : ticket;
+    fronts.readAhead(dueMillis, prefetch);
+    return ticket;
+  }
+
+  private void hasRead() {
+    hasNews = true;
+    if (ticket != Engine.READY) {
+      tickets.complete(ticket);
+      ticket = Engine.READY;
+    }
+  }
+
+  private boolean firstDue(long dueMillis, ValueRef first) {
+    ListFront front = fronts.first(dueMillis);
+    boolean isFound =
+        front == null || isMemoryFirst(front.head())
+            ? engine.memtable().firstToExpire(item)
+            : cold.get(front.head(), item);
+    first.set(item);
+    return isFound && first.expiresAtMillis() <= dueMillis;
+  }
+
+  private boolean isMemoryFirst(ValueRef head) {
+    return engine.memtable().firstToExpire(item) && item.compareExpiry(head) <= 0;
+  }
+
+  // Between entries.
+
+  /** Passes outdated heads; returns whether it has more to do at once. */
+  boolean flush(long nowNanos) {
+    if (checked != null || (!hasNews && nowNanos < recheckAtNanos) || engine.tables().isVoid()) {
+      return false;
+    }
+    recheckAtNanos = nowNanos + RECHECK_NANOS;
+    hasNews = true;
+    for (int left = HEADS_IN_FLUSH; left > 0 && hasNews; left--) {
+      hasNews = false;
+      ListFront front = fronts.first(ANY_TIME);
+      if (front != null && front.hasHead()) {
+        check(front);
+      }
+    }
+    return hasNews;
+  }
+
+  private void check(ListFront front) {
+    checked = front;
+    checkedAt = front.at();
+    ValueRef head = front.head();
+    if (!cold.isCold(cold.hash(head), head.buffer(), head.keyOffset(), head.keyLength())) {
+      found(0, cold.get(head, item) ? item : null);
+      return;
+    }
+    cold.read(head.buffer(), head.keyOffset(), head.keyLength(), Long.MIN_VALUE, this, 0);
+    if (checked != null && isBehindOutdated) {
+      fronts.readAhead(ANY_TIME, prefetch);
+    }
+  }
+
+  @Override
+  public void found(int cookie, @Nullable ValueRef present) {
+    ListFront front = Objects.requireNonNull(checked);
+    checked = null;
+    isBehindOutdated = front.at() == checkedAt && !front.standsFor(present);
+    if (isBehindOutdated) {
+      fronts.pass(front);
+      hasNews = true;
+    }
+  }
+
+  @Override
+  public void failed(int cookie) {
+    checked = null;
+  }
+}
