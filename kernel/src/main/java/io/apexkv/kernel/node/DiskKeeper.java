@@ -27,6 +27,8 @@ import java.util.function.Supplier;
  */
 final class DiskKeeper implements FileRoom, TableRoom {
   /** The data is measured so often, and sooner if it may outgrow the disk. */
+  private static final long PEAK_NANOS = 600_000_000_000L;
+
   private static final long MEASURE_NANOS = 20_000_000;
 
   /** With less room for values, each flush fits the plan to the files. */
@@ -74,6 +76,11 @@ final class DiskKeeper implements FileRoom, TableRoom {
   private long mostTableBytes;
 
   private long workBytes;
+
+  /** The most that {@link #usualBytes} have been lately, and until when that counts. */
+  private long peakBytes;
+
+  private long peakUntilNanos;
 
   /** Bytes of work since the last measurement. The data has grown by no more than that. */
   private long unmeasuredBytes;
@@ -149,6 +156,18 @@ final class DiskKeeper implements FileRoom, TableRoom {
     snapshots.measure();
     workBytes = tiers.get().workBytes();
     mostTableBytes = tiers.get().liveBytes() + Math.max(workBytes, tiers.get().largestBytes());
+    if (!swings() || usualBytes() >= peakBytes || nowNanos >= peakUntilNanos) {
+      peakBytes = usualBytes();
+      peakUntilNanos = nowNanos + PEAK_NANOS;
+    }
+  }
+
+  /**
+   * With tables, the need rises and falls with each spill. Ballast that followed it would be most
+   * of what the node writes, so it follows the peaks while there is room.
+   */
+  private boolean swings() {
+    return workBytes > 0 && !plan.isScarce();
   }
 
   /** The room that snapshots, spills and merges should have for certain. */
@@ -230,9 +249,9 @@ final class DiskKeeper implements FileRoom, TableRoom {
     } else if (isInTheWay) {
       isBusy = ballast.release(done) || snapshots.deleteIdle(done);
     } else if (hasGranted && !space.isChanging()) {
-      isBusy = heldBytes() > usualBytes() && ballast.release(done);
+      isBusy = !swings() && heldBytes() > usualBytes() && ballast.release(done);
       hasGranted = isBusy;
-    } else if (heldBytes() > 2 * usualBytes()) {
+    } else if (heldBytes() > 2 * Math.max(peakBytes, usualBytes())) {
       isBusy = ballast.release(done);
     } else if (mayAddBallast()) {
       addBallast();

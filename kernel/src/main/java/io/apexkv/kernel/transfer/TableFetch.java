@@ -3,6 +3,7 @@ package io.apexkv.kernel.transfer;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
 import io.apexkv.kernel.store.snapshot.Pace;
+import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.table.Runs;
 import io.apexkv.kernel.store.table.SortedTable;
@@ -29,6 +30,7 @@ final class TableFetch {
   private final Pace pace;
   private final int source;
   private final long group;
+  private final long payloadBytes;
   private final Runs runs;
 
   /** The table at hand, and its download while there is one. */
@@ -41,12 +43,18 @@ final class TableFetch {
   private boolean hasFailed;
 
   TableFetch(
-      Download.Link link, TableExchange tables, Pace pace, int source, long group, Runs runs) {
+      Download.Link link,
+      TableExchange tables,
+      Pace pace,
+      int source,
+      SnapshotHeader of,
+      Runs runs) {
     this.link = link;
     this.tables = tables;
     this.pace = pace;
     this.source = source;
-    this.group = group;
+    group = of.group();
+    payloadBytes = of.payloadBytes();
     this.runs = runs;
     leftBytes = runs.fileBytes();
   }
@@ -86,6 +94,7 @@ final class TableFetch {
     isMakingFile = true;
     tables.begin(
         table(),
+        payloadBytes,
         exists -> {
           isMakingFile = false;
           hasFailed |= !exists;

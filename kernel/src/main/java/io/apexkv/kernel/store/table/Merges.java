@@ -12,9 +12,10 @@ import java.util.List;
  * first, so a long one never lets runs pile up.
  *
  * <ul>
- *   <li>A run is merged with all newer ones when these are three times its size. So an item is
- *       written again once for each fourfold growth of the data.
+ *   <li>A run is merged with all newer ones when these are seven times its size. So an item is
+ *       written again once for each eightfold growth of the data.
  *   <li>All runs are merged when a third of their bytes is garbage, or a sixteenth on a full disk.
+ *   <li>Each run takes room for the next merge, so a full disk keeps them few.
  * </ul>
  */
 final class Merges {
@@ -24,10 +25,11 @@ final class Merges {
   /**
    * From so many on the newest half is merged whatever their sizes, and with more of each flush.
    */
-  private static final int MANY_RUNS = 14;
+  private static final int MANY_RUNS = 20;
 
-  private static final int GROWTH = 3;
+  private static final int GROWTH = 7;
   private static final int FLUSH_BYTES = 512 << 10;
+  private static final long SAVE_NANOS = 5_000_000_000L;
   private static final long RETRY_NANOS = 100_000_000;
 
   private final List<TieredGroup> groups;
@@ -120,20 +122,25 @@ final class Merges {
       traces.add(Trace.MERGED, group.tables.group(), runs.list().size(), runs.fileBytes());
     }
     retryAtNanos = end == TableJob.End.NO_ROOM ? nowNanos + RETRY_NANOS : retryAtNanos;
-    saveIfWorthIt(group, end);
+    saveIfWorthIt(group, nowNanos);
     return true;
   }
 
-  /** The old tables go only when a new snapshot names them no more. That writes the memtable. */
-  private void saveIfWorthIt(TieredGroup of, TableJob.End end) {
+  /**
+   * The old tables go only when a new snapshot names them no more. That writes the memtable, which
+   * is smallest after a spill. So it waits a while for one.
+   */
+  private void saveIfWorthIt(TieredGroup of, long nowNanos) {
     long outlived = of.tables.outlivedBytes();
     long cost = of.engine.memtableBytes();
     long enough = of.merges.isEmpty() ? 4 * cost : 4 * Math.max(cost, of.tableBytes(limits));
-    boolean isNeeded = end == TableJob.End.NO_ROOM || tools.files().room().isScarce();
+    boolean isNeeded = tools.files().room().isScarce();
     if (of.merges.isEmpty() && outlived > of.tables.runs().fileBytes() + cost) {
       snapshots.wantSmaller(of.tables.group());
-    } else if (outlived > 0 && (isNeeded || outlived >= enough)) {
-      snapshots.wantAgain(of.tables.group());
+    } else if (outlived > 0 && (isNeeded || outlived >= 4 * enough)) {
+      of.saveAtNanos = nowNanos;
+    } else if (outlived > 0 && outlived >= enough) {
+      of.saveAtNanos = Math.min(of.saveAtNanos, nowNanos + SAVE_NANOS);
     }
   }
 
@@ -177,7 +184,7 @@ final class Merges {
       of.cleaning = TieredGroup.Cleaning.SPILL;
     }
     boolean cleans = mayClean && of.cleaning == TieredGroup.Cleaning.MERGE;
-    int end = cleans ? to : endOfDue(runs, from, to);
+    int end = cleans ? to : endOfDue(of, from, to);
     if (end > from) {
       of.merges.addFirst(new Merge(of.engine, from, end, reads, tools.chunkBytes()));
       of.cleaning = cleans ? TieredGroup.Cleaning.NONE : of.cleaning;
@@ -199,13 +206,18 @@ final class Merges {
   }
 
   /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
-  private static int endOfDue(List<SortedRun> runs, int from, int to) {
+  private int endOfDue(TieredGroup of, int from, int to) {
+    boolean isScarce = tools.files().room().isScarce();
     int end = to - from >= MANY_RUNS ? from + MANY_RUNS / 2 : from;
     long newerBytes = 0;
     for (int place = from; place < to; place++) {
-      long bytes = runs.get(place).itemBytes();
-      // Spills are of about one size, and four of them shall be merged.
-      end = newerBytes >= GROWTH * bytes - bytes / 2 ? Math.max(end, place + 1) : end;
+      long bytes = of.tables.runs().list().get(place).itemBytes();
+      // Spills are of about one size, and eight of them shall be merged.
+      boolean isDue =
+          isScarce
+              ? place > from && (2 * newerBytes >= bytes || bytes <= of.tableBytes(limits))
+              : newerBytes >= GROWTH * bytes - bytes / 2;
+      end = isDue ? Math.max(end, place + 1) : end;
       newerBytes += bytes;
     }
     return end;

@@ -10,7 +10,6 @@ import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.MemoryRelief;
 import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Sectors;
 import java.util.List;
 
@@ -33,7 +32,7 @@ final class Spills implements MemoryRelief {
   private final Slabs slabs;
   private final MemoryShares shares;
   private final Merges merges;
-  private final Snapshots snapshots;
+
   private final TraceQueue traces;
 
   /** Whether the mode and the cluster's level allow spills. */
@@ -78,7 +77,6 @@ final class Spills implements MemoryRelief {
       Slabs slabs,
       MemoryShares shares,
       Merges merges,
-      Snapshots snapshots,
       TraceQueue traces) {
     spilling = config.spilling();
     limits = config.limits();
@@ -88,7 +86,7 @@ final class Spills implements MemoryRelief {
     this.slabs = slabs;
     this.shares = shares;
     this.merges = merges;
-    this.snapshots = snapshots;
+
     this.traces = traces;
   }
 
@@ -154,14 +152,15 @@ final class Spills implements MemoryRelief {
     if (isWhole && spillBytes == 0) {
       of.foundNothing(ended.takesRenewables());
     }
-    if (cleans) {
+    if (cleans && (isWhole || of.tables.runs().list().size() > 1)) { // one run has no garbage
       of.cleaning = TieredGroup.Cleaning.MERGE;
     }
     if (spillBytes > 0) {
       traces.add(Trace.SPILLED, of.tables.group(), spillBytes, of.tables.runs().list().size());
     }
-    if (spillBytes > 0 && (of.engine.memtableBytes() < spillBytes / 4 || !isWhole)) {
-      snapshots.wantAgain(of.tables.group()); // it costs little now, and shortens a restart
+    boolean isCheap = of.engine.memtableBytes() < spillBytes / 4;
+    if (spillBytes > 0 && (isCheap || !isWhole || of.saveAtNanos != Long.MAX_VALUE)) {
+      of.saveAtNanos = clock.nowNanos(); // it costs least now, and shortens a restart
     }
   }
 

@@ -6,6 +6,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.snapshot.SnapshotFiles;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import java.nio.ByteBuffer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /** The tables of a node as transfers of snapshots use them. */
@@ -25,6 +26,7 @@ public final class TableExchange {
   private final KernelClock clock;
   private final TableFiles files;
   private final BlockReads reads;
+  private final LongUnaryOperator memtableBytes;
   private final Supplier<SnapshotWriter> writer;
   private final long holdNanos;
 
@@ -33,10 +35,12 @@ public final class TableExchange {
       KernelClock clock,
       TableFiles files,
       BlockReads reads,
+      LongUnaryOperator memtableBytes,
       Supplier<SnapshotWriter> writer) {
     this.clock = clock;
     this.files = files;
     this.reads = reads;
+    this.memtableBytes = memtableBytes;
     this.writer = writer;
     holdNanos = HOLD_TIMEOUTS * timing.electionTimeoutNanos();
   }
@@ -91,9 +95,14 @@ public final class TableExchange {
     return of(table).has(table);
   }
 
-  /** Makes its file, and begins to write it. {@link #end} has to follow in any case. */
-  public void begin(SortedTable table, SnapshotFiles.Made then) {
-    long growthBytes = of(table).growthBytes();
+  /**
+   * Makes its file, and begins to write it. {@link #end} has to follow in any case.
+   *
+   * @param payloadBytes of the snapshot, which takes the place of the memtable
+   */
+  public void begin(SortedTable table, long payloadBytes, SnapshotFiles.Made then) {
+    long freedBytes = memtableBytes.applyAsLong(SortedTable.group(table.file())) - payloadBytes;
+    long growthBytes = of(table).growthBytes() - Math.max(0, freedBytes);
     boolean mayFit =
         growthBytes <= 0
             || (files.room().mayGrow(growthBytes) && files.room().canSpare(table.fileBytes()));

@@ -39,6 +39,7 @@ final class TableJob {
       TableFiles files,
       Supplier<SnapshotWriter> writer,
       LongPredicate mayChange,
+      Runnable lacksRoom,
       Prng names,
       int chunkBytes) {}
 
@@ -233,6 +234,9 @@ final class TableJob {
   }
 
   private void leave(End why) {
+    if (why == End.NO_ROOM) {
+      tools.lacksRoom().run();
+    }
     end = why;
     phase = Phase.LEAVING;
     table = null;

@@ -24,6 +24,9 @@ final class TieredGroup {
 
   Cleaning cleaning = Cleaning.NONE;
 
+  /** When it needs a snapshot that lets old tables go, unless it spills before. */
+  long saveAtNanos = Long.MAX_VALUE;
+
   /** For an old client; null if none has asked. */
   @Nullable FlatCopy flat;
 

@@ -98,17 +98,31 @@ public final class Tiers implements TableKeeper {
     readers = new Readers(reads);
     Prng names = new Prng(Streams.draw(seed, PURPOSE_NAMES, config.node(), 0, 0));
     merges = new Merges(groups, tools(1, names), reads, config.limits(), snapshots, traces);
-    spills =
-        new Spills(
-            config, clock, groups, tools(0, names), slabs, shares, merges, snapshots, traces);
-    exchange = new TableExchange(config.timing(), clock, files, reads, () -> writer(2));
+    spills = new Spills(config, clock, groups, tools(0, names), slabs, shares, merges, traces);
+    exchange =
+        new TableExchange(
+            config.timing(), clock, files, reads, this::memtableBytes, () -> writer(2));
     flatCopies = new FlatCopies(config, clock, this::find, reads, names);
     slabs.getReliefFrom(spills);
   }
 
   private TableJob.Tools tools(int writer, Prng names) {
     return new TableJob.Tools(
-        files, () -> writer(writer), snapshots::mayChange, names, config.memory().chunkBytes());
+        files,
+        () -> writer(writer),
+        snapshots::mayChange,
+        this::freeOutlived,
+        names,
+        config.memory().chunkBytes());
+  }
+
+  /** Tables that only snapshots name must go, even if a peer still asks for those. */
+  private void freeOutlived() {
+    for (TieredGroup each : groups) {
+      if (!each.tables.isVoid() && each.tables.outlivedBytes() > 0) {
+        snapshots.wantSmaller(each.tables.group());
+      }
+    }
   }
 
   private SnapshotWriter writer(int number) {
@@ -146,6 +160,11 @@ public final class Tiers implements TableKeeper {
       }
     }
     return null;
+  }
+
+  private long memtableBytes(long group) {
+    TieredGroup found = find(group);
+    return found == null ? 0 : found.engine.memtableBytes();
   }
 
   public TableExchange exchange() {
@@ -186,6 +205,10 @@ public final class Tiers implements TableKeeper {
     for (int i = 0; i < groups.size(); i++) {
       TieredGroup each = groups.get(i);
       hasNews |= each.engine.passOutdatedExpiries(nowNanos);
+      if (nowNanos >= each.saveAtNanos) {
+        each.saveAtNanos = Long.MAX_VALUE;
+        snapshots.wantAgain(each.tables.group());
+      }
       if (each.tables.mayHaveGarbage(nowNanos)) {
         files.collect(each.tables);
         each.engine.leaveTablesIf(snapshots.mayChange(each.tables.group()));

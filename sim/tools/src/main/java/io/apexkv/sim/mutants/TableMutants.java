@@ -7,6 +7,7 @@ import java.util.Set;
 final class TableMutants {
 
   private static final String STORE = "io.apexkv.kernel.store.";
+  private static final String QUORUM = "io.apexkv.kernel.quorum.";
   private static final String TABLE = STORE + "table.";
 
   private static final Mutant CHANGE_KEEPS_MARK =
@@ -119,6 +120,67 @@ final class TableMutants {
           Set.of(FaultFamily.values()),
           Checker.TABLES);
 
+  private static final Mutant OUTDATED_HEAD_COUNTS =
+      new Mutant(
+          249,
+          "outdated-head-counts",
+          "A tick ends at a head whose key has got another time to live since.",
+          "A head counts only if its key still has that time (tables.md, Expiry, leases and"
+              + " locks).",
+          List.of(
+              new Edit(TABLE + "ListFront", "present.expiresAtMillis() == millis", "true"),
+              new Edit(TABLE + "ListFront", "present.changed() == head.changed()", "true")),
+          Set.of(),
+          Checker.STATE_DIGEST);
+
+  private static final Mutant LEASE_MISSES_COLD_KEYS =
+      new Mutant(
+          250,
+          "lease-misses-cold-keys",
+          "Only the keys in memory are renewed or revoked with their lease.",
+          "A lease finds its keys in the lists (tables.md, Expiry, leases and locks).",
+          List.of(
+              new Edit(
+                  "io.apexkv.kernel.state.LeaseKeys",
+                  "return cold == null ? null",
+                  "return true ? null")),
+          Set.of(),
+          Checker.STATE_DIGEST);
+
+  private static final Mutant COPIES_NOT_LISTED =
+      new Mutant(
+          251,
+          "copies-not-listed",
+          "A scan of a quorum keyspace misses the copies that are in tables.",
+          "Each table lists its copies (tables.md, Quorum keyspaces).",
+          List.of(new Edit(QUORUM + "Shelves", "return !item.isTombstone();", "return false;")),
+          Set.of(),
+          Checker.SCANNED_KEYS);
+
+  private static final Mutant COLD_COPY_ABSENT =
+      new Mutant(
+          252,
+          "cold-copy-absent",
+          "A server says that it lacks a key whose block is not in its cache.",
+          "A read of a cold copy is answered later (tables.md, Quorum keyspaces).",
+          List.of(
+              new Edit(
+                  QUORUM + "Copies",
+                  "-> readCold(server, id, forgotten, RegisterOp.copyHead(buffer, op));",
+                  "-> tell(server, id, forgotten, buffer, op, null);")),
+          Set.of(),
+          Checker.NEWEST);
+
+  private static final Mutant COUNTS_NOT_LOADED =
+      new Mutant(
+          253,
+          "counts-not-loaded",
+          "A restart forgets the counts and digests of the copies in tables.",
+          "A snapshot keeps them (tables.md, Quorum keyspaces).",
+          List.of(new Edit(QUORUM + "Shelves", ".loadRow(buffer, row);", ";")),
+          Set.of(FaultFamily.values()),
+          Checker.FORGOTTEN);
+
   static final List<Mutant> ALL =
       List.of(
           CHANGE_KEEPS_MARK,
@@ -129,7 +191,12 @@ final class TableMutants {
           TABLE_NOT_SYNCED,
           ITEM_NOT_PINNED,
           NO_TOMBSTONE,
-          TABLES_LEAK);
+          TABLES_LEAK,
+          OUTDATED_HEAD_COUNTS,
+          LEASE_MISSES_COLD_KEYS,
+          COPIES_NOT_LISTED,
+          COLD_COPY_ABSENT,
+          COUNTS_NOT_LOADED);
 
   private TableMutants() {}
 }

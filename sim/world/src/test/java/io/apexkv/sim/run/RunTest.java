@@ -89,7 +89,14 @@ class RunTest {
   @Tag("full")
   @ParameterizedTest
   @ValueSource(
-      strings = {"snapshot-of-deleted-tables", "table-half-fetched-again", "cold-reads-of-one-key"})
+      strings = {
+        "snapshot-of-deleted-tables",
+        "table-half-fetched-again",
+        "cold-reads-of-one-key",
+        "small-state-has-more-tables",
+        "many-runs-fill-a-disk",
+        "fetch-keeps-merged-tables"
+      })
   void tablesKeepEveryPromise(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }
