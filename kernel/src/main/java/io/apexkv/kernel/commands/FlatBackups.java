@@ -1,6 +1,9 @@
 package io.apexkv.kernel.commands;
 
+import io.apexkv.kernel.KernelClock;
+import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
+import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -20,22 +23,39 @@ public final class FlatBackups {
 
   private static final String FAILED =
       "BUSY: this node could not copy the group's tables, as it must for an older 'apex backup'."
-          + " Ask again; on a full disk, use the 'apex backup' of the nodes' version";
+          + " Ask again; if the disk is full, use the 'apex backup' of the nodes' version";
+
+  /** A copy is read in order, so it serves one client. Its turn ends after such a silence. */
+  private static final int TURN_TIMEOUTS = 8;
 
   private final Answers answers;
   private final FlatCopies copies;
+  private final KernelClock clock;
+  private final long turnNanos;
 
-  public FlatBackups(Answers answers, FlatCopies copies) {
+  /** By group: the connection that was offered its copy last, and until when others wait for it. */
+  private final LongLongMap owners = new LongLongMap(0);
+
+  private final LongLongMap ownedUntilNanos = new LongLongMap(Long.MIN_VALUE);
+
+  public FlatBackups(Timing timing, KernelClock clock, Answers answers, FlatCopies copies) {
+    this.clock = clock;
+    turnNanos = TURN_TIMEOUTS * timing.electionTimeoutNanos();
     this.answers = answers;
     this.copies = copies;
   }
 
-  /** Answers SAVE_SNAPSHOT. The group has applied the version. Earlier clients finish first. */
+  /** Answers SAVE_SNAPSHOT. The group has applied the version. */
   void save(Request request, GroupService service, long version) {
     FlatCopy copy = copies.find(service.number());
     SnapshotHeader header = copy == null ? null : copy.header();
-    if (copy != null && header != null && header.version() >= version) {
-      copies.keep(copy);
+    boolean isTaken =
+        copy != null
+            && header != null
+            && !copy.isDelivered()
+            && isOfAnother(request, service.number());
+    if (copy != null && header != null && header.version() >= version && !isTaken) {
+      give(request, service.number(), copy);
       answers.encoded(
           request,
           ClientAnswer.SNAPSHOT,
@@ -48,12 +68,23 @@ public final class FlatBackups {
       answers.error(request, FAILED);
       return;
     }
-    if (copy == null || copy.hasEnded() || copy.isFetched()) {
+    if (copy == null || copy.hasEnded() || (header != null && !isTaken)) {
       copies.begin(service.number(), () -> emptyHeader(service));
+      ownedUntilNanos.remove(service.number());
     } else if (header == null) {
       copies.keep(copy);
     }
     answers.empty(request, ClientAnswer.NOT_FOUND);
+  }
+
+  private boolean isOfAnother(Request request, long group) {
+    return owners.get(group) != request.origin && clock.nowNanos() < ownedUntilNanos.get(group);
+  }
+
+  private void give(Request request, long group, FlatCopy copy) {
+    copies.keep(copy);
+    owners.put(group, request.origin);
+    ownedUntilNanos.put(group, clock.nowNanos() + turnNanos);
   }
 
   private static @Nullable SnapshotHeader emptyHeader(GroupService service) {
@@ -80,13 +111,16 @@ public final class FlatBackups {
   /** Answers a FETCH_SNAPSHOT that names a copy. */
   void fetch(Request request, ByteBuffer frame, int body) {
     FlatCopy copy = copies.find(Fetch.group(frame, body));
-    if (copy == null || copy.header() == null || copy.sequence() != Fetch.sequence(frame, body)) {
+    if (copy == null
+        || copy.header() == null
+        || copy.sequence() != Fetch.sequence(frame, body)
+        || isOfAnother(request, Fetch.group(frame, body))) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
       return;
     }
     Request waiting = new Request();
     request.copyTo(waiting);
-    copies.keep(copy);
+    give(request, Fetch.group(frame, body), copy);
     copy.fetch(
         Fetch.offset(frame, body),
         Fetch.bytes(frame, body),

@@ -155,7 +155,10 @@ final class DiskKeeper implements FileRoom, TableRoom {
     }
     snapshots.measure();
     workBytes = tiers.get().workBytes();
-    mostTableBytes = tiers.get().liveBytes() + Math.max(workBytes, tiers.get().largestBytes());
+    mostTableBytes =
+        tiers.get().liveBytes()
+            + tiers.get().holeBytes()
+            + Math.max(workBytes, tiers.get().largestBytes());
     if (!swings() || usualBytes() >= peakBytes || nowNanos >= peakUntilNanos) {
       peakBytes = usualBytes();
       peakUntilNanos = nowNanos + PEAK_NANOS;

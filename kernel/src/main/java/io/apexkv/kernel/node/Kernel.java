@@ -291,7 +291,7 @@ public final class Kernel implements Inputs {
                 routes,
                 snapshots,
                 tiers.exchange(),
-                new FlatBackups(answers, tiers.flatCopies()),
+                new FlatBackups(config.timing(), clock, answers, tiers.flatCopies()),
                 transfers),
             new ClusterRequests(
                 clock,

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Config;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -184,7 +185,9 @@ final class Copies {
     return switch (registers.find(buffer, op, item)) {
       case PRESENT -> tell(server, id, forgotten, buffer, op, item);
       case ABSENT -> tell(server, id, forgotten, buffer, op, null);
-      case UNKNOWN -> readCold(server, id, forgotten, RegisterOp.copyHead(buffer, op));
+      case UNKNOWN ->
+          readCold(
+              server, id, forgotten, KeySpan.copyOf(buffer, op, RegisterOp.headBytes(buffer, op)));
     };
   }
 

@@ -6,6 +6,7 @@ import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
 import io.apexkv.kernel.store.ColdItems.Presence;
+import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.PeerFrame;
 import java.nio.ByteBuffer;
@@ -165,7 +166,7 @@ final class Pull {
     for (int op = heads; op < end; op += RegisterOp.bytes(buffer, op)) {
       Presence presence = registers.find(buffer, op, item);
       if (presence == Presence.UNKNOWN) {
-        chooseLater(lists, shelf, RegisterOp.copyHead(buffer, op));
+        chooseLater(lists, shelf, KeySpan.copyOf(buffer, op, RegisterOp.bytes(buffer, op)));
       } else if (presence == Presence.ABSENT || RegisterOp.compare(buffer, op, item) > 0) {
         want(lists, shelf, buffer, op);
       }

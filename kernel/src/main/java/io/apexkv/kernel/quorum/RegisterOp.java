@@ -3,7 +3,6 @@ package io.apexkv.kernel.quorum;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Bytes;
 import io.apexkv.kernel.map.Keyspace;
-import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -165,11 +164,6 @@ public final class RegisterOp {
   /** Sets the stamp of an operation that has its lengths. */
   static void putStamp(ByteBuffer buffer, int op, long time, int origin) {
     buffer.putLong(op + TIME, time).putInt(value(buffer, op), origin);
-  }
-
-  /** The head of an operation, in a new buffer. */
-  static ByteBuffer copyHead(ByteBuffer buffer, int op) {
-    return KeySpan.copyOf(buffer, op, headBytes(buffer, op));
   }
 
   /** Writes the READ of a client's key, at the beginning of a buffer. */

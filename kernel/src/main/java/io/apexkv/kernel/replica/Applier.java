@@ -150,10 +150,11 @@ final class Applier implements SnapshotRoom {
         awaitedTicket = reads.prefetchFirst();
         usedBytes += awaitedTicket == Engine.READY ? reads.serveFirst() : 0;
       } else if (findEntry(lastIndex, reads)) {
+        boolean wasChanging = machine.isChanging();
         boolean isApplied = applyEntry(budgetBytes - usedBytes, writes);
         usedBytes +=
             machine.workBytes() + (machine.engine().cold() == null ? 0 : ColdItems.WORK_BYTES);
-        if (!isApplied) {
+        if (!isApplied || wasChanging) { // a snapshot can begin only between such entries
           break;
         }
       } else {

@@ -29,6 +29,7 @@ final class DoubtfulNumbers {
   private @Nullable ColdItems cold;
   private @Nullable PageWalk walk;
   private int workBytes;
+  private long ticket = Engine.READY;
 
   /**
    * @param sureVersion all numbers above it are doubtful
@@ -44,6 +45,7 @@ final class DoubtfulNumbers {
   EntryMachine.Outcome takeBackCold(int budgetBytes) {
     cold = cold == null ? engine.cold() : cold;
     workBytes = 0;
+    ticket = Engine.READY;
     if (cold == null) {
       return EntryMachine.Outcome.READY;
     }
@@ -51,7 +53,8 @@ final class DoubtfulNumbers {
     for (; walk.peek() == Next.ITEM && workBytes < budgetBytes; walk.take()) {
       ValueRef item = walk.item();
       if (isDoubtful(item)) {
-        if (cold.pin(item.buffer(), item.keyOffset(), item.keyLength()) != Engine.READY) {
+        ticket = cold.pin(item.buffer(), item.keyOffset(), item.keyLength());
+        if (ticket != Engine.READY) {
           return EntryMachine.Outcome.WAITS;
         }
         if (!cold.hasRoom(item.slotBytes(), 0)) {
@@ -62,10 +65,16 @@ final class DoubtfulNumbers {
       }
       workBytes += item.itemBytes() + PageDigest.KEY_WORK_BYTES;
     }
+    ticket = walk.peek() == Next.WAIT ? walk.ticket() : Engine.READY;
     if (walk.peek() == Next.FAILED) {
       cold.block();
     }
     return walk.peek() == Next.END ? EntryMachine.Outcome.READY : EntryMachine.Outcome.WAITS;
+  }
+
+  /** What the last such call waits for, or {@link Engine#READY}. */
+  long ticket() {
+    return ticket;
   }
 
   /** The work of the last such call, in bytes of entries that would take as long. */

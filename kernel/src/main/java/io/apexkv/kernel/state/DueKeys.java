@@ -33,7 +33,7 @@ final class DueKeys {
       if (!snapshot.mayChange()) {
         return false;
       }
-      engine.giveToSweep(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+      engine.giveToSweep(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
       isFound = engine.nextToExpire(item);
     }
     return true;
@@ -45,7 +45,7 @@ final class DueKeys {
     for (int i = 0; i < MOST_PER_ENTRY && engine.firstExpiryMillis() <= logTimeMillis; i++) {
       engine.firstToExpire(item);
       workBytes += REMOVAL_BYTES + item.keyLength();
-      engine.delete(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+      engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return workBytes;
   }
@@ -66,9 +66,5 @@ final class DueKeys {
         && item.expiresAtMillis() <= logTimeMillis) {
       engine.delete(hash, key, keyOffset, keyLength);
     }
-  }
-
-  private long hash() {
-    return engine.hash(item.buffer(), item.keyOffset(), item.keyLength());
   }
 }

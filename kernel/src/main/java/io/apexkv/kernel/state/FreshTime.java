@@ -45,7 +45,7 @@ public final class FreshTime {
       if (!snapshot.mayChange()) {
         return false;
       }
-      engine.giveToSweep(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+      engine.giveToSweep(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return true;
   }
@@ -109,7 +109,8 @@ public final class FreshTime {
     long rounded = LeaseEnd.timeToLiveMillis(LeaseEnd.of(0, millis));
     if (nowMillis + rounded > item.expiresAtMillis()) {
       long end = LeaseEnd.of(nowMillis + rounded, rounded);
-      engine.replaceExpiry(hash(), item.buffer(), item.keyOffset(), item.keyLength(), end);
+      engine.replaceExpiry(
+          engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength(), end);
     }
   }
 
@@ -125,7 +126,7 @@ public final class FreshTime {
     Items.setHistory(renewed, 0, item.created(), version);
     Items.setExpiry(renewed, 0, queue.expiresAtMillis());
     queue.write(renewed, Items.valueOffset(renewed, 0));
-    engine.overwrite(hash(), renewed, 0);
+    engine.overwrite(engine.hash(item), renewed, 0);
   }
 
   public long longOutageIndex() {
@@ -134,9 +135,5 @@ public final class FreshTime {
 
   public long longOutageMillis() {
     return longOutageMillis;
-  }
-
-  private long hash() {
-    return engine.hash(item.buffer(), item.keyOffset(), item.keyLength());
   }
 }

@@ -48,11 +48,7 @@ final class KeySteps {
         Use.REMOVAL,
         mostKeys,
         item ->
-            engine.delete(hash(engine, item), item.buffer(), item.keyOffset(), item.keyLength()));
-  }
-
-  static long hash(Engine engine, ValueRef item) {
-    return engine.hash(item.buffer(), item.keyOffset(), item.keyLength());
+            engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength()));
   }
 
   /** Goes on; READY at the end. */
@@ -81,7 +77,7 @@ final class KeySteps {
 
   private boolean hasRoom() {
     return use == Use.READ
-        || !engine.isCold(hash(engine, item), item.buffer(), item.keyOffset(), item.keyLength())
+        || !engine.isCold(item)
         || cold.hasRoom(use == Use.CHANGE ? item.slotBytes() : Items.bytes(item.keyLength(), 0), 0);
   }
 

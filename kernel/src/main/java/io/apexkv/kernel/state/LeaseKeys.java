@@ -43,7 +43,7 @@ final class LeaseKeys {
       if (!snapshot.mayChange()) {
         return false;
       }
-      engine.giveToSweep(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+      engine.giveToSweep(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return true;
   }
@@ -55,7 +55,8 @@ final class LeaseKeys {
     for (; isFound; isFound = engine.nextOfLease(item)) {
       workBytes += WORK_BYTES + item.keyLength();
       ByteBuffer key = item.buffer();
-      engine.replaceExpiry(hash(), key, item.keyOffset(), item.keyLength(), expiresAtMillis);
+      engine.replaceExpiry(
+          engine.hash(item), key, item.keyOffset(), item.keyLength(), expiresAtMillis);
     }
     return workBytes;
   }
@@ -65,7 +66,7 @@ final class LeaseKeys {
     int workBytes = 0;
     while (engine.firstOfLease(lease, item)) {
       workBytes += WORK_BYTES + item.keyLength();
-      engine.delete(hash(), item.buffer(), item.keyOffset(), item.keyLength());
+      engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength());
     }
     return workBytes;
   }
@@ -85,7 +86,7 @@ final class LeaseKeys {
     Consumer<ValueRef> renew =
         key ->
             engine.replaceExpiry(
-                KeySteps.hash(engine, key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
+                engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
     return new KeySteps(engine, walk, KeySteps.Use.CHANGE, Integer.MAX_VALUE, renew);
   }
 
@@ -101,9 +102,5 @@ final class LeaseKeys {
   private ColdItems.@Nullable Walk coldWalk(long lease, long expiresAtMillis) {
     ColdItems cold = engine.cold();
     return cold == null ? null : cold.renewables(lease, expiresAtMillis, expiresAtMillis);
-  }
-
-  private long hash() {
-    return engine.hash(item.buffer(), item.keyOffset(), item.keyLength());
   }
 }

@@ -4,8 +4,8 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.ColdPage;
-import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -25,10 +25,11 @@ final class PageWalk implements ColdItems.PageReader {
   private boolean isAtEnd;
   private boolean isReading;
   private boolean hasFailed;
-  private long ticket = Engine.READY;
+  private final LazyTicket ticket;
 
   PageWalk(ColdItems cold, ByteBuffer firstKey) {
     this.cold = cold;
+    ticket = cold.newTicket();
     page = new ColdPage(KeySpan.OPEN, firstKey);
   }
 
@@ -48,11 +49,7 @@ final class PageWalk implements ColdItems.PageReader {
 
   /** What to wait for if {@link #peek} says so. */
   long ticket() {
-    if (!isReading) {
-      return cold.prefetchPage();
-    }
-    ticket = ticket == Engine.READY ? cold.newTicket() : ticket;
-    return ticket;
+    return isReading ? ticket.take() : cold.prefetchPage();
   }
 
   ValueRef item() {
@@ -67,10 +64,7 @@ final class PageWalk implements ColdItems.PageReader {
   public void read(@Nullable ColdPage next) {
     isReading = false;
     hasFailed = next == null;
-    if (ticket != Engine.READY) {
-      cold.complete(ticket);
-      ticket = Engine.READY;
-    }
+    ticket.complete();
     if (next != null) {
       page = next;
       hasItem = next.first(item);

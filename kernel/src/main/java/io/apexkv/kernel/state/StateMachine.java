@@ -215,6 +215,7 @@ public final class StateMachine implements EntryMachine {
     doubtful = doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion) : doubtful;
     Outcome outcome = doubtful.takeBackCold(budgetBytes);
     workBytes = doubtful.workBytes();
+    ticket = doubtful.ticket();
     return outcome;
   }
 

@@ -148,10 +148,8 @@ public interface ColdItems {
    */
   void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader);
 
-  /** A ticket for an entry that waits for a page, until it {@linkplain #complete completes} it. */
-  long newTicket();
-
-  void complete(long ticket);
+  /** For an entry that may wait for a page. */
+  LazyTicket newTicket();
 
   /** Whether entries have to wait for a moment, because all keys are being copied into tables. */
   boolean isFrozen();

@@ -61,8 +61,18 @@ public interface Engine {
     return cold != null && cold.isCold(hash, key, keyOffset, keyLength);
   }
 
+  /** The same for the key of an item. */
+  default boolean isCold(ValueRef item) {
+    return isCold(hash(item), item.buffer(), item.keyOffset(), item.keyLength());
+  }
+
   /** The hash of a key, which the operations on it want. */
   long hash(ByteBuffer key, int keyOffset, int keyLength);
+
+  /** The same for the key of an item. */
+  default long hash(ValueRef item) {
+    return hash(item.buffer(), item.keyOffset(), item.keyLength());
+  }
 
   /**
    * Reads the memory that operations on some keys will need soon. It changes nothing but the time

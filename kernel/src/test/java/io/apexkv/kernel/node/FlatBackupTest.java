@@ -138,6 +138,41 @@ final class FlatBackupTest {
   }
 
   @Test
+  void aSecondClientWaitsForItsTurn() {
+    Offer offer = save();
+    MiniClient other = MiniClient.ordered(cluster, cluster.server(1), 2);
+    Payload wish = new Payload().u64(1).u64(version());
+    assertEquals("NOT_FOUND", other.ask(ClientCommand.SAVE_SNAPSHOT, wish));
+    assertEquals("NOT_FOUND", other.ask(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1)));
+    assertIsTheStateOfItsIndex(offer.header(), fetch(offer));
+    other.send(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(1));
+    assertEquals(ClientAnswer.SNAPSHOT, ClientFrame.command(other.frame(), 0));
+  }
+
+  /** The failed spill has marked the leased keys, which the next one leaves out. */
+  @Test
+  void aCopyThatFindsNoRoomLosesNoLeasedKey() {
+    MiniServer server = cluster.server(1);
+    cluster.run(100);
+    for (int refused = 0; refused < 6; refused++) {
+      MiniClient.assertBegins(
+          "THEN", MiniTransaction.run(client, "GRANT a-lease" + refused + " - #3600000"));
+      client.write("a-plain", "v");
+      server.tableSyncsUntilFull = refused % 3;
+      String answer = "NOT_FOUND";
+      for (int i = 0; i < 200 && answer.equals("NOT_FOUND"); i++) {
+        answer = client.ask(ClientCommand.SAVE_SNAPSHOT, new Payload().u64(1).u64(version()));
+      }
+      server.tableSyncsUntilFull = Integer.MAX_VALUE;
+      for (int i = 0; i < 40; i++) {
+        write();
+      }
+      cluster.run(200);
+      assertEquals("-", client.read("a-lease" + refused));
+    }
+  }
+
+  @Test
   void itsTablesGoWhenItsClientHasGone() {
     Offer offer = save();
     for (int key = 0; key < 300; key++) {

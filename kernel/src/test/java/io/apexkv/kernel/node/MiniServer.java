@@ -39,6 +39,9 @@ final class MiniServer extends BareHost {
   /** While set, no disk operation ends. */
   boolean diskHeld;
 
+  /** So many more tables find room. */
+  int tableSyncsUntilFull = Integer.MAX_VALUE;
+
   /** A larger file can't be made. */
   long largestFileBytes = Long.MAX_VALUE;
 
@@ -203,8 +206,7 @@ final class MiniServer extends BareHost {
   @Override
   public void diskCreate(long ticket, FileId file, long sizeBytes, FileContent content) {
     if (sizeBytes > Math.min(largestFileBytes, diskBytes - usedBytes())) {
-      Kernel owner = kernel;
-      diskDone.add(() -> owner.diskDone(cluster.now, ticket, DiskStatus.NO_SPACE, null, 0));
+      refuse(ticket);
     } else {
       done(ticket, null, 0, () -> files.put(file, filled(content, (int) sizeBytes)));
     }
@@ -235,7 +237,16 @@ final class MiniServer extends BareHost {
 
   @Override
   public void diskSync(long ticket, FileId file) {
-    done(ticket, null, 0, () -> {});
+    if (file.kind() == FileId.Kind.TABLE && tableSyncsUntilFull-- <= 0) {
+      refuse(ticket);
+    } else {
+      done(ticket, null, 0, () -> {});
+    }
+  }
+
+  private void refuse(long ticket) {
+    Kernel owner = kernel;
+    diskDone.add(() -> owner.diskDone(cluster.now, ticket, DiskStatus.NO_SPACE, null, 0));
   }
 
   @Override

@@ -150,16 +150,17 @@ final class SnapshotDemand {
       if (files.isLost(group.group())) {
         continue;
       }
+
       if (wantedIndexes.get(group.group()) <= savedIndex) {
         wantedIndexes.remove(group.group());
       }
       if (group.appliedIndex() > savedIndex) {
         furthestOfNew = Math.max(furthestOfNew, neededBytes);
       }
+      boolean mayBegin = group.group() != reservedGroup && !group.isChanging();
       boolean isKept = isKept(nowNanos, group.group()) && neededBytes < mostKeptBytes;
-      boolean isFree =
-          (!isKept || outdated.containsKey(group.group())) && group.group() != reservedGroup;
-      boolean isDamaged = files.isDamaged(group.group()) && group.group() != reservedGroup;
+      boolean isFree = (!isKept || outdated.containsKey(group.group())) && mayBegin;
+      boolean isDamaged = files.isDamaged(group.group()) && mayBegin;
       boolean isWanted =
           wantedIndexes.containsKey(group.group())
               || (wantedAgain.containsKey(group.group())

@@ -238,18 +238,25 @@ public final class SnapshotWriter {
   }
 
   private void sliceWritten(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (status == DiskStatus.NO_SPACE && file.kind() == FileId.Kind.TABLE) {
-      isWriting = false;
-      lacksRoom = true;
-      giveUp();
-    } else if (succeeded(status, "writing")) {
+    if (!endsForRoom(status) && succeeded(status, "writing")) {
       isWriting = false;
       writtenSlices++;
     }
   }
 
+  /** The creation of a table has not taken its room. */
+  private boolean endsForRoom(DiskStatus status) {
+    boolean ends = status == DiskStatus.NO_SPACE && file.kind() == FileId.Kind.TABLE;
+    if (ends) {
+      isWriting = false;
+      lacksRoom = true;
+      giveUp();
+    }
+    return ends;
+  }
+
   private void synced(DiskStatus status, @Nullable ByteBuffer ignored, int length) {
-    if (!succeeded(status, "syncing")) {
+    if (endsForRoom(status) || !succeeded(status, "syncing")) {
       return;
     }
     if (header == null) {

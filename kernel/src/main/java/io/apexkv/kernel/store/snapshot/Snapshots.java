@@ -425,6 +425,16 @@ public final class Snapshots {
     wantAgain(group);
   }
 
+  /** Whether no snapshot of a group can begin, because an entry is applied in part. */
+  public boolean isChanging(long group) {
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).group() == group) {
+        return groups.get(i).isChanging();
+      }
+    }
+    return false;
+  }
+
   private boolean beginDeleting() {
     isDeleting =
         files.isAnySpoiled() && files.deleteSpoiled(reservedGroup, () -> isDeleting = false);

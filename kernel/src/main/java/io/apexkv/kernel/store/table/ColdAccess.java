@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
+import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.Slabs;
@@ -76,7 +77,7 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   /** As {@link Engine#get}, for the key of a head. */
   boolean get(ValueRef head, ValueRef value) {
-    return engine.get(hash(head), head.buffer(), head.keyOffset(), head.keyLength(), value);
+    return engine.get(engine.hash(head), head.buffer(), head.keyOffset(), head.keyLength(), value);
   }
 
   long pin(ValueRef head) {
@@ -85,11 +86,7 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   /** Begins to fetch the key of a head, unless many reads wait. */
   void readAhead(ValueRef head) {
-    peek(hash(head), head.buffer(), head.keyOffset(), head.keyLength(), item);
-  }
-
-  long hash(ValueRef head) {
-    return memtable.hash(head.buffer(), head.keyOffset(), head.keyLength());
+    peek(engine.hash(head), head.buffer(), head.keyOffset(), head.keyLength(), item);
   }
 
   @Override
@@ -215,13 +212,8 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public long newTicket() {
-    return tickets.next();
-  }
-
-  @Override
-  public void complete(long ticket) {
-    tickets.complete(ticket);
+  public LazyTicket newTicket() {
+    return tickets.lazy();
   }
 
   @Override

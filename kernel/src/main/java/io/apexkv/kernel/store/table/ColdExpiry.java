@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,13 +24,12 @@ final class ColdExpiry implements ColdItems.Reader {
   private final TieredEngine engine;
   private final ColdAccess cold;
 
-  private final Tickets tickets;
   private final ListFronts fronts;
   private final ValueRef item = new ValueRef();
   private final Consumer<ValueRef> prefetch;
 
   /** An entry waits with it for a piece of a list. */
-  private long ticket = Engine.READY;
+  private final LazyTicket ticket;
 
   /** The front whose key is being looked for between entries, and where it stood. */
   private @Nullable ListFront checked;
@@ -44,7 +44,7 @@ final class ColdExpiry implements ColdItems.Reader {
     this.cold = cold;
     prefetch = cold::readAhead;
 
-    this.tickets = tickets;
+    ticket = tickets.lazy();
     fronts = new ListFronts(engine.tables(), reads, this::hasRead);
   }
 
@@ -101,17 +101,13 @@ final class ColdExpiry implements ColdItems.Reader {
     if (front.hasFailed) {
       cold.block();
     }
-    ticket = ticket == Engine.READY ? tickets.next() : ticket;
     fronts.readAhead(dueMillis, prefetch);
-    return ticket;
+    return ticket.take();
   }
 
   private void hasRead() {
     hasNews = true;
-    if (ticket != Engine.READY) {
-      tickets.complete(ticket);
-      ticket = Engine.READY;
-    }
+    ticket.complete();
   }
 
   private boolean firstDue(long dueMillis, ValueRef first) {
@@ -151,7 +147,7 @@ final class ColdExpiry implements ColdItems.Reader {
     checked = front;
     checkedAt = front.at();
     ValueRef head = front.head();
-    if (!cold.isCold(cold.hash(head), head.buffer(), head.keyOffset(), head.keyLength())) {
+    if (!engine.isCold(head)) {
       found(0, cold.get(head, item) ? item : null);
       return;
     }

@@ -66,7 +66,7 @@ public final class FlatCopy {
   private @Nullable Receiver receiver;
   private long wantedOffset;
   private int wantedBytes;
-  private boolean isFetched;
+  private boolean isDelivered;
   private boolean hasFailed;
   private long untilNanos;
 
@@ -100,16 +100,16 @@ public final class FlatCopy {
     return step == Step.SERVES ? header : null;
   }
 
-  /** Whether its last piece was asked for. */
-  public boolean isFetched() {
-    return isFetched;
+  /** Whether its last piece was given. */
+  public boolean isDelivered() {
+    return isDelivered;
   }
 
   public boolean hasEnded() {
     return step == Step.ENDED;
   }
 
-  /** Whether it has ended because a spill could not be finished. */
+  /** Whether it has ended because of a full disk, or a damaged table. */
   public boolean hasFailed() {
     return hasFailed;
   }
@@ -125,13 +125,13 @@ public final class FlatCopy {
   }
 
   /** That spill begins. */
-  Spill.Residents beginSpill() {
+  Spill.Renewables beginSpill() {
     if (step == Step.THINS) {
-      return Spill.Residents.LEFT_OUT;
+      return Spill.Renewables.LEFT_OUT;
     }
     header = present.get();
     engine.setFrozen(true);
-    return Spill.Residents.COPIED;
+    return Spill.Renewables.COPIED;
   }
 
   void endSpill(boolean isWhole) {
@@ -159,8 +159,9 @@ public final class FlatCopy {
     answer(0);
     receiver = newReceiver;
     wantedOffset = offset;
+    isDelivered = false;
     wantedBytes = (int) Math.min(leftBytes, Math.min(bytes, MOST_PIECE_BYTES));
-    isFetched |= wantedBytes == leftBytes;
+
     if (wantedBytes == 0) {
       answer(0);
     } else if (offset < madeOffset) {
@@ -177,7 +178,8 @@ public final class FlatCopy {
   /** Returns whether it has more to do at once. */
   boolean flush(long nowNanos) {
     boolean isVoid = generation != engine.tables().generation();
-    if (nowNanos >= untilNanos || isVoid || (items != null && items.hasFailed())) {
+    hasFailed |= items != null && items.hasFailed();
+    if (nowNanos >= untilNanos || isVoid || hasFailed) {
       end();
     }
     for (int left = FLUSH_BYTES; items != null && isWanted(); left -= item.itemBytes()) {
@@ -195,6 +197,7 @@ public final class FlatCopy {
       items.take();
     }
     if (receiver != null) {
+      isDelivered = wantedOffset + wantedBytes == Objects.requireNonNull(header).itemBytes();
       answer(wantedBytes);
     }
     return false;
@@ -225,6 +228,7 @@ public final class FlatCopy {
     Check.that(step == Step.SUMS, "runs give the same items twice");
     header = Objects.requireNonNull(header).withItems(count, madeOffset, digest, crc.value());
     step = Step.SERVES;
+    isDelivered = count == 0;
     rewind();
   }
 

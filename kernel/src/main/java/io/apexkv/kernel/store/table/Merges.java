@@ -84,7 +84,7 @@ final class Merges {
   private int mergeableRuns(TieredGroup of) {
     int runs = 0;
     for (SortedRun run : of.tables.runs().list()) {
-      runs += isFrozen(of, run) ? 0 : 1;
+      runs += isHeldBack(of, run) ? 0 : 1;
     }
     return runs;
   }
@@ -154,7 +154,7 @@ final class Merges {
     for (int i = 0; i < groups.size(); i++) {
       TieredGroup each = groups.get(i);
       Merge next = each.tables.runs().isEmpty() && each.merges.isEmpty() ? null : next(each);
-      if (next != null && next.leftBytes() < leastBytes) {
+      if (next != null && next.leftBytes() < leastBytes && !takesLastRoom(each)) {
         best = each;
         leastBytes = next.leftBytes();
       }
@@ -168,6 +168,13 @@ final class Merges {
     if (best != null && chosen != null) {
       job = new TableJob(tools, chosen, best.tableBytes(limits), 0);
     }
+  }
+
+  /** Inside an entry no snapshot gives a merge's room back, and that entry may need a spill. */
+  private boolean takesLastRoom(TieredGroup of) {
+    return tools.files().room().isScarce()
+        && !holdsSpill(of)
+        && snapshots.isChanging(of.tables.group());
   }
 
   /** The merge with which a group would go on; null if there is none. */
@@ -191,7 +198,7 @@ final class Merges {
     }
     Merge first = of.merges.peekFirst();
     for (SortedRun run : first == null ? List.<SortedRun>of() : first.inputs()) {
-      if (isFrozen(of, run)) {
+      if (isHeldBack(of, run)) {
         return null;
       }
     }
@@ -199,10 +206,12 @@ final class Merges {
   }
 
   private boolean hasGarbage(TieredGroup of) {
+    long leastBytes =
+        Math.max(TieredGroup.leastBytes(limits) / groups.size(), 4 * SortedTable.PAGE_BYTES);
     long bytes = of.tables.runs().itemBytes() + of.engine.memtable().plainBytes();
     return tools.files().room().isScarce()
         ? of.garbageBytes() > Math.max(bytes / 16, SortedTable.PAGE_BYTES)
-        : of.garbageBytes() > Math.max(bytes / 3, TieredGroup.leastBytes(limits));
+        : of.garbageBytes() > Math.max(bytes / 3, leastBytes);
   }
 
   /** Where the runs end that are to be merged for their sizes; {@code from} if none are. */
@@ -231,12 +240,12 @@ final class Merges {
     return grows ? 1 : 0;
   }
 
-  /** The place of the newest run that is frozen or being merged, or behind the oldest. */
+  /** The place of the newest run that is held back or being merged, or behind the oldest. */
   private int endOfFree(TieredGroup of) {
     List<SortedRun> runs = of.tables.runs().list();
     int place = firstFree(of);
     while (place < runs.size()
-        && !isFrozen(of, runs.get(place))
+        && !isHeldBack(of, runs.get(place))
         && !isMerged(of, runs.get(place))) {
       place++;
     }
@@ -252,7 +261,7 @@ final class Merges {
     return false;
   }
 
-  private boolean isFrozen(TieredGroup of, SortedRun run) {
+  private boolean isHeldBack(TieredGroup of, SortedRun run) {
     return of.tables.isDamaged(run)
         || (of.tables.isFetched(run) && !tools.files().room().isScarce());
   }

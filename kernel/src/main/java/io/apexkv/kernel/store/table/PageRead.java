@@ -13,10 +13,11 @@ import java.util.function.Consumer;
  * Reads one page of a span. It copies the memtable's part at once, and then lays the runs over each
  * other, the oldest first. That one has most keys, so it shortens the span for all others. Only one
  * run is read at a time. If newer runs have deleted too many of these keys, another such
- * <em>pass</em> follows.
+ * <em>pass</em> follows. After many of them the page ends short, so that others get their turn.
  */
 final class PageRead extends TableDescent {
   private static final int MOST_KEYS_OF_PASS = 4096;
+  private static final int MOST_PASSES = 32;
 
   private final KeySpan whole;
   private final Runs runs;
@@ -27,6 +28,7 @@ final class PageRead extends TableDescent {
   private final Consumer<Runnable> later;
   private final ValueRef item = new ValueRef();
   private int mostKeys;
+  private int passes;
 
   /** What the runs before the present one have made, and what that one has. */
   private PageList result;
@@ -153,12 +155,13 @@ final class PageRead extends TableDescent {
     end();
     result = list(result.span()).merge(result, newest);
     ByteBuffer passed = result.span().end();
-    if (page.takeAll(result) && !passed.equals(newest.span().end())) {
+    boolean wantsMore = page.takeAll(result) && !passed.equals(newest.span().end());
+    if (wantsMore && ++passes < MOST_PASSES) {
       mostKeys = Math.min(2 * mostKeys, MOST_KEYS_OF_PASS);
       result = list(newest.span().from(passed));
       later.accept(this::pass);
     } else {
-      ByteBuffer rest = page.span().end();
+      ByteBuffer rest = wantsMore ? passed : page.span().end();
       runs.endRead();
       reader.read(page.page(rest.equals(whole.end()) ? KeySpan.OPEN : rest));
     }

@@ -5,6 +5,8 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
 
@@ -13,8 +15,6 @@ import java.nio.ByteBuffer;
  * step, whatever the cache has lost while it waited for its other keys.
  */
 final class Pins implements ColdItems.Reader {
-  /** A transaction may need 64 long values. Only one group at a time copies more than this. */
-  private static final int LIGHT_BYTES = 1 << 20;
 
   private static final int ABSENT = -1;
 
@@ -35,7 +35,10 @@ final class Pins implements ColdItems.Reader {
   private int asked;
 
   private boolean isLooking;
-  private long ticket = Engine.READY;
+  private final LazyTicket ticket;
+
+  /** What it has copied, and what its lookup may add. */
+  private long bytes;
 
   /**
    * @param blocked hears that an entry can't have its key, because a table is damaged
@@ -44,6 +47,7 @@ final class Pins implements ColdItems.Reader {
     this.tables = tables;
     this.readers = readers;
     this.tickets = tickets;
+    ticket = tickets.lazy();
     this.blocked = blocked;
   }
 
@@ -52,19 +56,20 @@ final class Pins implements ColdItems.Reader {
     if (placeOf(key, keyOffset, keyLength) >= 0) {
       return Engine.READY;
     }
-    if (!isLooking && items.length() > LIGHT_BYTES && !readers.beginHeavy(this)) {
+    long mostBytes = items.length() + Items.longestBytes(tables.runs().mostValueBytes());
+    if (!isLooking && !readers.mayPin(this, mostBytes - bytes)) {
       return tickets.after(readers::await);
     }
     if (!isLooking) {
       isLooking = true;
+      hold(mostBytes);
       wanted.clear();
       wanted.add(key, keyOffset, keyLength);
       readers
           .lookup(key, keyOffset, keyLength)
           .begin(tables.runs(), Lookup.Effort.DISK, this, ++asked);
     }
-    ticket = isLooking && ticket == Engine.READY ? tickets.next() : ticket;
-    return ticket;
+    return isLooking ? ticket.take() : Engine.READY;
   }
 
   @Override
@@ -89,12 +94,15 @@ final class Pins implements ColdItems.Reader {
     }
   }
 
+  private void hold(long newBytes) {
+    readers.pinned(newBytes - bytes);
+    bytes = newBytes;
+  }
+
   private void endLookup() {
     isLooking = false;
-    if (ticket != Engine.READY) {
-      tickets.complete(ticket);
-      ticket = Engine.READY;
-    }
+    hold(items.length());
+    ticket.complete();
   }
 
   /** As {@link Engine#get}, for a key that is pinned. */
@@ -121,9 +129,9 @@ final class Pins implements ColdItems.Reader {
 
   void clear() {
     asked++;
-    endLookup();
     keys.clear();
     items.clear();
+    endLookup();
     readers.endHeavy(this);
   }
 }

@@ -10,6 +10,10 @@ import java.util.ArrayDeque;
 /** The lookups, pages and pins of all groups of a node. Their bounds keep the heap small. */
 final class Readers {
   private static final int MOST_PAGES = 8;
+
+  /** Of all groups. A transaction may need 64 long values, so one group at a time may pin more. */
+  private static final int MOST_PINNED_BYTES = 16 << 20;
+
   private static final int KEPT_LOOKUPS = 1024;
 
   /** Of the items that lookups which are due find in one flush. */
@@ -32,6 +36,7 @@ final class Readers {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
   private int pages;
+  private long pinnedBytes;
   private boolean hasRoomAgain;
 
   /** The one group whose entry may pin any number of bytes. */
@@ -104,10 +109,17 @@ final class Readers {
     unfinished.addLast(then);
   }
 
-  /** False if another group has that turn. */
-  boolean beginHeavy(Pins pins) {
+  /** Whether a group may pin so many bytes more. If not, another one has the turn to pin much. */
+  boolean mayPin(Pins pins, long bytes) {
+    if (pinnedBytes + bytes <= MOST_PINNED_BYTES) {
+      return true;
+    }
     heavy = heavy == null ? pins : heavy;
     return pins.equals(heavy);
+  }
+
+  void pinned(long moreBytes) {
+    pinnedBytes += moreBytes;
   }
 
   void endHeavy(Pins pins) {

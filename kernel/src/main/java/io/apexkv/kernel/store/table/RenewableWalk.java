@@ -4,6 +4,7 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
+import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
 import io.apexkv.kernel.store.ValueRef;
 import java.util.Iterator;
@@ -28,7 +29,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   private final TieredEngine engine;
   private final ColdAccess cold;
   private final Readers readers;
-  private final Tickets tickets;
+  private final LazyTicket ticket;
   private final Wanted wanted;
   private final ValueRef item = new ValueRef();
   private final TreeSet<ValueRef> heads = new TreeSet<>(ValueRef::compareExpiry);
@@ -40,7 +41,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
   private boolean isCut = true;
 
   private boolean isReading;
-  private long ticket = Engine.READY;
+
   private int keysAhead;
 
   RenewableWalk(
@@ -48,7 +49,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
     this.engine = engine;
     this.cold = cold;
     this.readers = readers;
-    this.tickets = tickets;
+    ticket = tickets.lazy();
     this.wanted = wanted;
   }
 
@@ -69,8 +70,7 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
       }
       take();
     }
-    ticket = isReading && ticket == Engine.READY ? tickets.next() : ticket;
-    return ticket;
+    return isReading ? ticket.take() : Engine.READY;
   }
 
   private boolean isPresent(ValueRef head) {
@@ -163,9 +163,8 @@ final class RenewableWalk implements ColdItems.Walk, ColdItems.ListReader {
     isReading = !isWhole;
     if (!isWhole) {
       cold.block();
-    } else if (ticket != Engine.READY) {
-      tickets.complete(ticket);
-      ticket = Engine.READY;
+    } else {
+      ticket.complete();
     }
   }
 }

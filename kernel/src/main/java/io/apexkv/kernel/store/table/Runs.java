@@ -12,6 +12,7 @@ public final class Runs {
   private final List<SortedTable> tables = new ArrayList<>();
   private long itemBytes;
   private long fileBytes;
+  private int mostValueBytes;
 
   /** Those whose lists have renewable keys. */
   private final List<TableList> withRenewables = new ArrayList<>();
@@ -37,6 +38,7 @@ public final class Runs {
     }
     for (SortedTable table : tables) {
       fileBytes += table.fileBytes();
+      mostValueBytes = Math.max(mostValueBytes, table.mostValueBytes());
       rowsBytes += TableRows.bytes(table);
       if (table.list().mayHaveRenewables(0, Items.NEVER)) {
         withRenewables.add(table.list());
@@ -82,6 +84,10 @@ public final class Runs {
       }
     }
     return false;
+  }
+
+  int mostValueBytes() {
+    return mostValueBytes;
   }
 
   int rowsBytes() {

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Spill implements TableSource {
   /** What the run gets of renewable keys. They change often, so they leave memory last. */
-  enum Residents {
+  enum Renewables {
     LEFT_OUT,
     /** Tombstones. Their older values in tables are hidden anyway, but so a merge can drop them. */
     BURIED,
@@ -30,7 +30,7 @@ final class Spill implements TableSource {
   private final GroupTables tables;
   private final long generation;
   private final long run;
-  private final Residents residents;
+  private final Renewables renewables;
   private final ValueRef next = new ValueRef();
   private final Tombstone tombstone = new Tombstone();
 
@@ -50,14 +50,18 @@ final class Spill implements TableSource {
   private boolean isInstalled;
   private long leftBytes;
 
-  Spill(TieredEngine engine, Residents residents) {
+  // Of the keys that never leave memory.
+  private long passedPlainBytes;
+  private long passedRenewableBytes;
+
+  Spill(TieredEngine engine, Renewables renewables) {
     this.engine = engine;
-    this.residents = residents;
+    this.renewables = renewables;
     memtable = engine.memtable();
     tables = engine.tables();
     generation = tables.generation();
     run = tables.newRun();
-    leftBytes = residents == Residents.LEFT_OUT ? memtable.plainBytes() : engine.memtableBytes();
+    leftBytes = renewables == Renewables.LEFT_OUT ? memtable.plainBytes() : engine.memtableBytes();
     lastKey = memtable.lastBefore(KeySpan.OPEN, 0, 0, next) ? KeySpan.keyOf(next) : KeySpan.OPEN;
     engine.beginSpill();
   }
@@ -67,8 +71,12 @@ final class Spill implements TableSource {
     return engine;
   }
 
-  boolean takesRenewables() {
-    return residents == Residents.COPIED;
+  long passedPlainBytes() {
+    return passedPlainBytes;
+  }
+
+  long passedRenewableBytes() {
+    return passedRenewableBytes;
   }
 
   long run() {
@@ -93,7 +101,7 @@ final class Spill implements TableSource {
   }
 
   private long takenBytes() {
-    return residents == Residents.COPIED ? engine.memtableBytes() : memtable.plainBytes();
+    return renewables == Renewables.COPIED ? engine.memtableBytes() : memtable.plainBytes();
   }
 
   @Override
@@ -110,26 +118,30 @@ final class Spill implements TableSource {
     if (!hasNext || next.compareKey(lastKey, 0, lastKey.capacity()) > 0) {
       return Next.END;
     }
-    if (engine.rules().staysInMemory(next.buffer(), next.keyOffset(), next.keyLength())
-        || (isResident() && residents == Residents.LEFT_OUT)) {
+    boolean stays = engine.rules().staysInMemory(next.buffer(), next.keyOffset(), next.keyLength());
+    if (stays) {
+      passedPlainBytes += next.isRenewable() ? 0 : next.itemBytes();
+      passedRenewableBytes += next.isRenewable() ? next.itemBytes() : 0;
+    }
+    if (stays || (staysRenewable() && renewables == Renewables.LEFT_OUT)) {
       advance();
       return Next.PASSED;
     }
-    item.set(isResident() ? tombstone.of(next) : next);
+    item.set(staysRenewable() ? tombstone.of(next) : next);
     return Next.ITEM;
   }
 
   @Override
   public void take(ValueRef item) {
     leftBytes -= item.itemBytes();
-    if (!isResident()) {
+    if (!staysRenewable()) {
       memtable.mark(next);
     }
     advance();
   }
 
-  private boolean isResident() {
-    return residents != Residents.COPIED && next.isRenewable();
+  private boolean staysRenewable() {
+    return renewables != Renewables.COPIED && next.isRenewable();
   }
 
   private void advance() {
@@ -159,7 +171,9 @@ final class Spill implements TableSource {
         return true;
       }
       note(freed);
-      memtable.removeIfMarked(next);
+      if (!staysRenewable()) { // an earlier spill that failed may have marked it
+        memtable.removeIfMarked(next);
+      }
     }
     return false;
   }

@@ -149,8 +149,8 @@ final class Spills implements MemoryRelief {
       return;
     }
     of.engine.endSpill();
-    if (isWhole && spillBytes == 0) {
-      of.foundNothing(ended.takesRenewables());
+    if (isWhole) {
+      of.spilled(ended);
     }
     if (cleans && (isWhole || of.tables.runs().list().size() > 1)) { // one run has no garbage
       of.cleaning = TieredGroup.Cleaning.MERGE;
@@ -236,9 +236,9 @@ final class Spills implements MemoryRelief {
     group = of;
     cleans = of.cleaning == TieredGroup.Cleaning.SPILL;
     flat = !cleans && of.flat != null && of.flat.wantsSpill() ? of.flat : null;
-    Spill.Residents staying = cleans ? Spill.Residents.BURIED : Spill.Residents.LEFT_OUT;
+    Spill.Renewables staying = cleans ? Spill.Renewables.BURIED : Spill.Renewables.LEFT_OUT;
 
-    Spill.Residents usual = takesRenewables && isForMemory ? Spill.Residents.COPIED : staying;
+    Spill.Renewables usual = takesRenewables && isForMemory ? Spill.Renewables.COPIED : staying;
     spill = new Spill(of.engine, flat == null ? usual : flat.beginSpill());
     dueMergedBytes = 0;
     spillBytes = 0;

@@ -1,6 +1,7 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.LazyTicket;
 import java.util.function.Consumer;
 
 /** The tickets of one engine; see {@link Engine#prefetch}. */
@@ -14,12 +15,16 @@ final class Tickets {
     listener = newListener;
   }
 
-  long next() {
+  private long next() {
     return ++last;
   }
 
-  void complete(long ticket) {
+  private void complete(long ticket) {
     listener.ready(ticket);
+  }
+
+  LazyTicket lazy() {
+    return new LazyTicket(this::next, this::complete);
   }
 
   /** A ticket that completes when the queue runs what it is given here. */

@@ -51,26 +51,29 @@ final class TieredGroup {
     long bytes = memtable.plainBytes() - unspillableBytes;
     return bytes == 0 || tables.isVoid()
         ? 0
-        : MemoryShares.bytesInMemory(memtable.plainItems(), bytes) + memtable.slackBytes();
+        : share(memtable.plainItems(), memtable.plainBytes(), bytes) + memtable.slackBytes();
   }
 
   /** The same for leased keys and locks. */
   long renewableBytes() {
     MemoryEngine memtable = engine.memtable();
-    long bytes = engine.memtableBytes() - memtable.plainBytes();
-    unspillableRenewableBytes = Math.min(unspillableRenewableBytes, bytes);
-    return bytes == unspillableRenewableBytes || tables.isVoid()
+    long all = engine.memtableBytes() - memtable.plainBytes();
+    unspillableRenewableBytes = Math.min(unspillableRenewableBytes, all);
+    long bytes = all - unspillableRenewableBytes;
+    return bytes == 0 || tables.isVoid()
         ? 0
-        : MemoryShares.bytesInMemory(
-            memtable.size() - memtable.plainItems(), bytes - unspillableRenewableBytes);
+        : share(memtable.size() - memtable.plainItems(), all, bytes);
   }
 
-  /** A spill has found nothing to take. */
-  void foundNothing(boolean withRenewables) {
-    unspillableBytes = engine.memtable().plainBytes();
-    if (withRenewables) {
-      unspillableRenewableBytes = engine.memtableBytes() - unspillableBytes;
-    }
+  /** The memory of a part of some items. */
+  private static long share(long items, long allBytes, long bytes) {
+    return MemoryShares.bytesInMemory(items * bytes / allBytes, bytes);
+  }
+
+  /** A spill has seen all keys. */
+  void spilled(Spill whole) {
+    unspillableBytes = whole.passedPlainBytes();
+    unspillableRenewableBytes = whole.passedRenewableBytes();
   }
 
   long memoryBytes() {

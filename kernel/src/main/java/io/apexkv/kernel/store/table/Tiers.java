@@ -306,7 +306,22 @@ public final class Tiers implements TableKeeper {
     return bytes;
   }
 
-  /** The same of the group with the most. A peer's state may have to fit beside it. */
+  /** What their files claim beyond that and beyond a small table: holes, which are no room. */
+  public long holeBytes() {
+    long bytes = 0;
+    long leastBytes = TieredGroup.leastBytes(config.limits());
+    for (int i = 0; i < groups.size(); i++) {
+      List<SortedTable> tables = groups.get(i).tables.runs().tables();
+      for (int place = 0; place < tables.size(); place++) {
+        SortedTable table = tables.get(place);
+        bytes +=
+            Math.max(0, disk.space().bytes(table.file()) - Math.max(leastBytes, table.fileBytes()));
+      }
+    }
+    return bytes;
+  }
+
+  /** Bytes of the tables of the group with the most. A peer's state may have to fit beside it. */
   public long largestBytes() {
     long bytes = 0;
     for (int i = 0; i < groups.size(); i++) {
@@ -338,7 +353,7 @@ public final class Tiers implements TableKeeper {
     }
     return new TableReport(
         tables,
-        disk.space().bytes(FileId.Kind.TABLE),
+        disk.space().bytes(FileId.Kind.TABLE) - holeBytes(),
         mostRuns,
         spills.writtenBytes(),
         merges.writtenBytes(),

@@ -36,6 +36,8 @@ final class OpenTables {
   /** The one that was not used for longest comes first. */
   private final Map<FileId, Opened> open = new LinkedHashMap<>(16, 0.75f, true);
 
+  private long forgotten;
+
   OpenTables(Path directory, DiskMode mode, DiskMode.Opener opener, int most) {
     this.directory = directory;
     this.mode = mode;
@@ -43,19 +45,32 @@ final class OpenTables {
     this.most = most;
   }
 
-  /** {@link #release} has to follow. */
-  synchronized Opened take(FileId file) throws IOException {
-    Opened opened = open.get(file);
-    if (opened == null) {
-      if (open.size() >= most) {
-        forget(open.keySet().iterator().next());
+  /** {@link #release} has to follow. An opening may wait for the loop, so it holds no lock. */
+  Opened take(FileId file) throws IOException {
+    long forgottenBefore;
+    synchronized (this) {
+      Opened known = open.get(file);
+      if (known != null) {
+        known.users++;
+        return known;
       }
-      Path path = directory.resolve(FileNames.of(file));
-      opened = new Opened(opener.open(path, mode.options(StandardOpenOption.READ)));
+      forgottenBefore = forgotten;
+    }
+    Path path = directory.resolve(FileNames.of(file));
+    Opened opened = new Opened(opener.open(path, mode.options(StandardOpenOption.READ)));
+    keep(file, opened, forgottenBefore);
+    return opened;
+  }
+
+  /** If any file was deleted meanwhile, it may have been this one. */
+  private synchronized void keep(FileId file, Opened opened, long forgottenBefore) {
+    if (forgotten == forgottenBefore && !open.containsKey(file)) {
+      if (open.size() >= most) {
+        release(open.remove(open.keySet().iterator().next()));
+      }
+      opened.users++;
       open.put(file, opened);
     }
-    opened.users++;
-    return opened;
   }
 
   synchronized void release(Opened opened) {
@@ -70,6 +85,7 @@ final class OpenTables {
 
   /** A file is deleted. Its room is free only when nobody has it open. */
   synchronized void forget(FileId file) {
+    forgotten++;
     Opened opened = open.remove(file);
     if (opened != null) {
       release(opened);
@@ -77,6 +93,7 @@ final class OpenTables {
   }
 
   synchronized void forgetAll() {
+    forgotten++;
     List.copyOf(open.keySet()).forEach(this::forget);
   }
 }

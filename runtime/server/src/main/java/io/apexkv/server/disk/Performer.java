@@ -118,6 +118,9 @@ class Performer {
   private boolean isFull(Exception failed, DiskOperation operation) {
     boolean writing =
         operation.kind == DiskOperation.Kind.CREATE || operation.kind == DiskOperation.Kind.WRITE;
+    // Tables are sparse, and some file systems find their room only at the sync.
+    writing |=
+        operation.kind == DiskOperation.Kind.SYNC && file(operation).kind() == FileId.Kind.TABLE;
     String words = String.valueOf(failed.getMessage());
     if (!writing || words.contains("No space left") || words.contains("quota exceeded")) {
       return writing;

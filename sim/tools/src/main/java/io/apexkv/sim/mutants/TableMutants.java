@@ -92,7 +92,7 @@ final class TableMutants {
           "An entry does not wait for its cold key, and takes it for absent.",
           "An entry is applied only when its keys are pinned (tables.md, Reads and writes).",
           List.of(
-              new Edit(TABLE + "Pins", "    return ticket;", "    return Engine.READY;"),
+              new Edit(TABLE + "Pins", "isLooking ? ticket.take() : Engine.READY", "Engine.READY"),
               new Edit(
                   TABLE + "Pins",
                   "Check.that(place >= 0, \"a cold key is pinned before it is used\");",
@@ -166,8 +166,9 @@ final class TableMutants {
           List.of(
               new Edit(
                   QUORUM + "Copies",
-                  "-> readCold(server, id, forgotten, RegisterOp.copyHead(buffer, op));",
-                  "-> tell(server, id, forgotten, buffer, op, null);")),
+                  "if (coldReads == MOST_COLD_READS) {",
+                  "if (op != null) { return tell(server, id, forgotten, op, 0, null); } if (false)"
+                      + " {")),
           Set.of(),
           Checker.NEWEST);
 

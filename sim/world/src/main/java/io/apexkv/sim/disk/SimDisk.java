@@ -491,6 +491,10 @@ public final class SimDisk implements DurableImage {
     if (file == null) {
       return DiskStatus.NO_SUCH_FILE;
     }
+    if (full && operation.file.kind() == FileId.Kind.TABLE) {
+      resolve(operation);
+      return DiskStatus.NO_SPACE; // some file systems find the room only now
+    }
     if (errors.strikes(operation.kind)) {
       return failed(operation);
     }

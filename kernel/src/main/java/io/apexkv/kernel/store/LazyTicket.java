@@ -1,0 +1,31 @@
+package io.apexkv.kernel.store;
+
+import java.util.function.LongSupplier;
+
+/** The ticket of one who may have to wait; see {@link Engine#prefetch}. */
+public final class LazyTicket {
+
+  private final LongSupplier next;
+  private final Engine.ReadyListener listener;
+  private long ticket = Engine.READY;
+
+  public LazyTicket(LongSupplier next, Engine.ReadyListener listener) {
+    this.next = next;
+    this.listener = listener;
+  }
+
+  /** The same one until {@link #complete}. */
+  public long take() {
+    ticket = ticket == Engine.READY ? next.getAsLong() : ticket;
+    return ticket;
+  }
+
+  /** Ends the wait, if there is one. */
+  public void complete() {
+    long taken = ticket;
+    ticket = Engine.READY;
+    if (taken != Engine.READY) {
+      listener.ready(taken);
+    }
+  }
+}
