@@ -111,10 +111,7 @@ public final class FlatBackups {
   /** Answers a FETCH_SNAPSHOT that names a copy. */
   void fetch(Request request, ByteBuffer frame, int body) {
     FlatCopy copy = copies.find(Fetch.group(frame, body));
-    if (copy == null
-        || copy.header() == null
-        || copy.sequence() != Fetch.sequence(frame, body)
-        || isOfAnother(request, Fetch.group(frame, body))) {
+    if (copy == null || copy.header() == null || copy.sequence() != Fetch.sequence(frame, body)) {
       answers.empty(request, ClientAnswer.NOT_FOUND);
       return;
     }
