@@ -94,10 +94,10 @@ final class Spill implements TableSource {
     return engine.itemBytes() - engine.memtableBytes() + takenBytes() > tables.runs().itemBytes();
   }
 
-  /** Keys come while it runs. */
+  /** Keys come while it runs. If its last tables were small, it might never overtake those. */
   @Override
   public long leftBytes() {
-    return Math.max(leftBytes, takenBytes() / 4);
+    return leftBytes > takenBytes() / 4 ? leftBytes : takenBytes();
   }
 
   private long takenBytes() {
