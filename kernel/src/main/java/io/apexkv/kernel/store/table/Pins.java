@@ -56,7 +56,7 @@ final class Pins implements ColdItems.Reader {
     if (placeOf(key, keyOffset, keyLength) >= 0) {
       return Engine.READY;
     }
-    long mostBytes = items.length() + Items.longestBytes(tables.runs().mostValueBytes());
+    long mostBytes = (long) items.length() + Items.longestBytes(tables.runs().mostValueBytes());
     if (!isLooking && !readers.mayPin(this, mostBytes - bytes)) {
       return tickets.after(readers::await);
     }

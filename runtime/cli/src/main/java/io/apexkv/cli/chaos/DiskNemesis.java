@@ -120,8 +120,7 @@ final class DiskNemesis implements Callable<Void> {
   private Optional<Strike> damage(int node, boolean wasKilled) throws IOException {
     Path directory = cluster.data(node);
     FileHarm harm = FileHarm.values()[random.nextInt(FileHarm.values().length)];
-    WrittenSectors sectors =
-        WrittenSectors.read(directory, KINDS.get(random.nextInt(KINDS.size())));
+    WrittenSectors sectors = WrittenSectors.read(directory, kind(directory));
     Stamped sector = sectors.choose(random).orElse(null);
     Stamped other = sector == null ? null : sectors.besides(sector, random).orElse(null);
     if (sector == null || other == null) {
@@ -131,6 +130,16 @@ final class DiskNemesis implements Callable<Void> {
     int bit = random.nextInt(Sectors.SECTOR_BYTES * Byte.SIZE);
     harm.apply(file, sector.offset(), other.offset(), bit);
     return Optional.of(new Strike(node, wasKilled, harm, sector.file(), sector.offset(), 0, 0));
+  }
+
+  /** A node that has tables gets half of its damage there. */
+  private FileId.Kind kind(Path directory) throws IOException {
+    boolean hasTables =
+        FileNames.sizes(directory).keySet().stream()
+            .anyMatch(file -> file.kind() == FileId.Kind.TABLE);
+    return hasTables && random.nextBoolean()
+        ? FileId.Kind.TABLE
+        : KINDS.get(random.nextInt(KINDS.size()));
   }
 
   /** The damages that have healed. */
