@@ -13,6 +13,7 @@ import io.apexkv.kernel.store.wal.Sectors;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ScanRange;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,7 +95,8 @@ final class ColdCopiesTest {
   void theyMoveToAServerThatJoins() {
     cluster.levelOfNewcomers = 2;
     operator.join(1);
-    cluster.await(() -> operator.map(1).server(4).isMember(), "it is a member");
+    cluster.await(
+        () -> Objects.requireNonNull(operator.map(1).server(4)).isMember(), "it is a member");
     operator.settle(1);
     assertAllHave();
     assertTrue(carts.holding(4).keys() > KEYS / 2);

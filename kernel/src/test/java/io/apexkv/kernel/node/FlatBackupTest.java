@@ -116,7 +116,7 @@ final class FlatBackupTest {
   }
 
   private static String text(ByteBuffer buffer, int offset, int length) {
-    return new String(buffer.array(), offset, length, StandardCharsets.US_ASCII);
+    return StandardCharsets.US_ASCII.decode(buffer.slice(offset, length)).toString();
   }
 
   @Test

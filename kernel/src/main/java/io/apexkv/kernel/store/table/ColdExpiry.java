@@ -113,9 +113,9 @@ final class ColdExpiry implements ColdItems.Reader {
   private boolean firstDue(long dueMillis, ValueRef first) {
     ListFront front = fronts.first(dueMillis);
     boolean isFound =
-        front == null || isMemoryFirst(front.head())
-            ? engine.memtable().firstToExpire(item)
-            : cold.get(front.head(), item);
+        (front != null && !isMemoryFirst(front.head()))
+            ? cold.get(front.head(), item)
+            : engine.memtable().firstToExpire(item);
     first.set(item);
     return isFound && first.expiresAtMillis() <= dueMillis;
   }

@@ -207,7 +207,7 @@ final class Merges {
 
   private boolean hasGarbage(TieredGroup of) {
     long leastBytes =
-        Math.max(TieredGroup.leastBytes(limits) / groups.size(), 4 * SortedTable.PAGE_BYTES);
+        Math.max(TieredGroup.leastBytes(limits) / groups.size(), 4L * SortedTable.PAGE_BYTES);
     long bytes = of.tables.runs().itemBytes() + of.engine.memtable().plainBytes();
     return tools.files().room().isScarce()
         ? of.garbageBytes() > Math.max(bytes / 16, SortedTable.PAGE_BYTES)
