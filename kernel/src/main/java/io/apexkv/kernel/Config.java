@@ -223,40 +223,20 @@ public record Config(
 
   /** The same with other help for the programs of earlier releases. */
   public Config with(Compatibility other) {
-    return new Config(
-        cluster,
-        node,
-        members,
-        groups,
-        timing,
-        limits,
-        memory,
-        durability,
-        diskMode,
-        joined,
-        other,
-        spilling);
+    return with(memory, other, spilling);
   }
 
   /** The same with another rule for when keys leave memory. */
   public Config with(Spilling other) {
-    return new Config(
-        cluster,
-        node,
-        members,
-        groups,
-        timing,
-        limits,
-        memory,
-        durability,
-        diskMode,
-        joined,
-        compatibility,
-        other);
+    return with(memory, compatibility, other);
   }
 
   /** The same with another view of its memory. */
   public Config with(Memory other) {
+    return with(other, compatibility, spilling);
+  }
+
+  private Config with(Memory newMemory, Compatibility newCompatibility, Spilling newSpilling) {
     return new Config(
         cluster,
         node,
@@ -264,11 +244,11 @@ public record Config(
         groups,
         timing,
         limits,
-        other,
+        newMemory,
         durability,
         diskMode,
         joined,
-        compatibility,
-        spilling);
+        newCompatibility,
+        newSpilling);
   }
 }

@@ -1,7 +1,6 @@
 package io.apexkv.kernel.store.table;
 
 import io.apexkv.kernel.FileId;
-import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.wal.DiskSpace;
 import java.util.ArrayList;
@@ -15,23 +14,6 @@ import java.util.TreeSet;
  * its newest snapshot, a snapshot under way, a read or a transfer names it.
  */
 final class GroupTables {
-  /** Keeps the tables of a snapshot for a transfer, which may outlast that snapshot. */
-  private static final class Hold {
-    final Runs runs;
-    long untilNanos;
-
-    /** Whether a peer has fetched any of them lately, and until when that counts. */
-    boolean isForPeer;
-
-    long peerUntilNanos;
-
-    /** By peer and table: the highest offset that was asked for. */
-    final LongLongMap asked = new LongLongMap(-1);
-
-    Hold(Runs runs) {
-      this.runs = runs;
-    }
-  }
 
   private final long group;
   private final DiskSpace space;
@@ -49,7 +31,7 @@ final class GroupTables {
   private final TreeSet<FileId> partial = new TreeSet<>();
 
   private final List<Runs> read = new ArrayList<>();
-  private final List<Hold> holds = new ArrayList<>();
+  private final TableHolds holds = new TableHolds();
 
   private final Runs none = Runs.none();
   private Runs runs = none;
@@ -57,8 +39,10 @@ final class GroupTables {
   private Runs swept = runs;
   private boolean isSavedKnown;
 
-  /** Those of a peer's snapshot, and the ones of them that are whole here. */
-  private Hold incoming = new Hold(runs);
+  /** Those of a peer's snapshot, until when they are expected, and the ones that are whole here. */
+  private Runs incoming = runs;
+
+  private long incomingUntilNanos;
 
   private final TreeSet<Long> arrived = new TreeSet<>();
 
@@ -178,67 +162,25 @@ final class GroupTables {
 
   /** Somebody fetches the newest snapshot. */
   void holdSaved(long untilNanos) {
-    if (saved.isEmpty()) {
-      return;
-    }
-    if (holds.isEmpty() || !holds.getLast().runs.equals(saved)) {
-      holds.add(new Hold(saved));
-    }
-    holds.getLast().untilNanos = untilNanos;
-    holds.getLast().asked.clear();
+    holds.hold(saved, untilNanos);
+  }
+
+  TableHolds holds() {
+    return holds;
   }
 
   /** A table that may be fetched; null if it is gone. */
   @Nullable
   SortedTable held(long sequence) {
-    Hold hold = holdOf(sequence);
-    SortedTable table = hold == null ? null : hold.runs.find(sequence);
+    SortedTable table = holds.find(sequence);
     return table == null || damaged.contains(table.file()) ? null : table;
-  }
-
-  /** A client fetches a table. It may need any other of its snapshot next. */
-  void holdForClient(long sequence, long untilNanos) {
-    for (Hold hold : holds) {
-      hold.untilNanos = hold.runs.find(sequence) == null ? hold.untilNanos : untilNanos;
-    }
-  }
-
-  /** A peer does. One that never hears the answers would ask for the same pieces for ever. */
-  void holdForPeer(int peer, long sequence, long offset, long untilNanos) {
-    for (Hold hold : holds) {
-      if (offset > hold.asked.get(sequence + peer) && hold.runs.find(sequence) != null) {
-        hold.asked.put(sequence + peer, offset);
-        hold.isForPeer = true;
-        hold.peerUntilNanos = untilNanos;
-        hold.untilNanos = untilNanos;
-      }
-    }
-  }
-
-  private @Nullable Hold holdOf(long sequence) {
-    for (Hold hold : holds) {
-      if (hold.runs.find(sequence) != null) {
-        return hold;
-      }
-    }
-    return null;
-  }
-
-  /** Whether a peer fetches a run. If that were merged, its next fetch would bring it again. */
-  boolean isFetched(SortedRun run) {
-    for (Hold hold : holds) {
-      if (hold.isForPeer && hold.runs.find(run.tables().getFirst().sequence()) != null) {
-        return true;
-      }
-    }
-    return false;
   }
 
   // Getting tables.
 
   /** A peer's snapshot names these. Those stay that have come for an earlier one. */
   void expect(Runs named, long untilNanos) {
-    if (!named.equals(incoming.runs)) {
+    if (!named.equals(incoming)) {
       TreeSet<Long> whole = new TreeSet<>(arrived);
       runs.tables().forEach(table -> whole.add(table.sequence()));
       saved.tables().forEach(table -> whole.add(table.sequence()));
@@ -248,10 +190,10 @@ final class GroupTables {
           arrived.add(table.sequence());
         }
       }
-      incoming = new Hold(named);
+      incoming = named;
       mayHaveGarbage = true;
     }
-    incoming.untilNanos = untilNanos;
+    incomingUntilNanos = untilNanos;
   }
 
   /** Whether a table that is expected is whole here. */
@@ -332,21 +274,14 @@ final class GroupTables {
 
   /** By how much its tables will have grown when those that it expects have come. */
   long growthBytes() {
-    return incoming.runs.fileBytes() - Math.max(saved.fileBytes(), runs.fileBytes());
+    return incoming.fileBytes() - Math.max(saved.fileBytes(), runs.fileBytes());
   }
 
   /** Whether {@link #garbage} may have news. */
   boolean mayHaveGarbage(long nowNanos) {
     mayHaveGarbage |= read.removeIf(old -> !old.isRead());
-    for (int i = holds.size() - 1; i >= 0; i--) {
-      Hold hold = holds.get(i);
-      hold.isForPeer &= nowNanos < hold.peerUntilNanos;
-      if (nowNanos >= hold.untilNanos) {
-        holds.remove(i);
-        mayHaveGarbage = true;
-      }
-    }
-    if (nowNanos >= incoming.untilNanos && !incoming.runs.isEmpty()) {
+    mayHaveGarbage |= holds.expire(nowNanos);
+    if (nowNanos >= incomingUntilNanos && !incoming.isEmpty()) {
       expect(none, 0);
     }
     return mayHaveGarbage;
@@ -360,11 +295,11 @@ final class GroupTables {
     }
     TreeSet<FileId> needed = new TreeSet<>(found);
     needed.addAll(written);
-    for (Runs named : List.of(runs, saved, swept, incoming.runs)) {
+    for (Runs named : List.of(runs, saved, swept, incoming)) {
       addFiles(named, needed);
     }
     read.forEach(old -> addFiles(old, needed));
-    holds.forEach(hold -> addFiles(hold.runs, needed));
+    holds.forEach(held -> addFiles(held, needed));
     TreeSet<FileId> garbage = new TreeSet<>(files);
     garbage.removeAll(needed);
     return garbage;

@@ -263,7 +263,7 @@ final class Merges {
 
   private boolean isHeldBack(TieredGroup of, SortedRun run) {
     return of.tables.isDamaged(run)
-        || (of.tables.isFetched(run) && !tools.files().room().isScarce());
+        || (of.tables.holds().isFetched(run) && !tools.files().room().isScarce());
   }
 
   boolean hasMore() {

@@ -65,12 +65,12 @@ public final class TableExchange {
 
   /** A peer asks for a table. */
   public void servesPeer(int peer, long group, long sequence, long offset) {
-    files.of(group).holdForPeer(peer, sequence, offset, untilNanos());
+    files.of(group).holds().holdForPeer(peer, sequence, offset, untilNanos());
   }
 
   /** A client does. */
   public void servesClient(long group, long sequence) {
-    files.of(group).holdForClient(sequence, untilNanos());
+    files.of(group).holds().holdForClient(sequence, untilNanos());
   }
 
   /** A table that somebody asks for; null if it is gone. */

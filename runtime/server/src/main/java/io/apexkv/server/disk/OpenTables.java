@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * The tables that are open for reading, for many threads. Those stay open that were used last. Each
@@ -34,7 +34,7 @@ final class OpenTables {
   private final int most;
 
   /** The one that was not used for longest comes first. */
-  private final Map<FileId, Opened> open = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<FileId, Opened> open = new LinkedHashMap<>(16, 0.75f, true);
 
   private long forgotten;
 
@@ -66,7 +66,7 @@ final class OpenTables {
   private synchronized void keep(FileId file, Opened opened, long forgottenBefore) {
     if (forgotten == forgottenBefore && !open.containsKey(file)) {
       if (open.size() >= most) {
-        release(open.remove(open.keySet().iterator().next()));
+        release(open.pollFirstEntry().getValue());
       }
       opened.users++;
       open.put(file, opened);
