@@ -32,7 +32,6 @@ final class Spills implements MemoryRelief {
   private final Slabs slabs;
   private final MemoryShares shares;
   private final Merges merges;
-
   private final TraceQueue traces;
 
   /** Whether the mode and the cluster's level allow spills. */
@@ -86,7 +85,6 @@ final class Spills implements MemoryRelief {
     this.slabs = slabs;
     this.shares = shares;
     this.merges = merges;
-
     this.traces = traces;
   }
 
@@ -237,7 +235,6 @@ final class Spills implements MemoryRelief {
     cleans = of.cleaning == TieredGroup.Cleaning.SPILL;
     flat = !cleans && of.flat != null && of.flat.wantsSpill() ? of.flat : null;
     Spill.Renewables staying = cleans ? Spill.Renewables.BURIED : Spill.Renewables.LEFT_OUT;
-
     Spill.Renewables usual = takesRenewables && isForMemory ? Spill.Renewables.COPIED : staying;
     spill = new Spill(of.engine, flat == null ? usual : flat.beginSpill());
     dueMergedBytes = 0;

@@ -67,7 +67,9 @@ final class TieredGroup {
 
   /** The memory of a part of some items. */
   private static long share(long items, long allBytes, long bytes) {
-    return MemoryShares.bytesInMemory(items * bytes / allBytes, bytes);
+    boolean mayOverflow = bytes > Integer.MAX_VALUE;
+    return MemoryShares.bytesInMemory(
+        mayOverflow ? bytes / (allBytes / items) : items * bytes / allBytes, bytes);
   }
 
   /** A spill has seen all keys. */
