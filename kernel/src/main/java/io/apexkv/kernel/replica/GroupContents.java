@@ -79,6 +79,11 @@ final class GroupContents implements GroupState {
   }
 
   @Override
+  public boolean isInDoubt() {
+    return raft.view().isInDoubt();
+  }
+
+  @Override
   public long durableIndex() {
     return raft.view().isStartDurable() ? raft.view().durableIndex() : 0;
   }

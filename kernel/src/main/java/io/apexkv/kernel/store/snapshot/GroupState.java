@@ -40,6 +40,11 @@ public interface GroupState {
     return false;
   }
 
+  /** Whether the log may lack entries that this replica had acknowledged. */
+  default boolean isInDoubt() {
+    return false;
+  }
+
   /** The last entry that this node's disk has. */
   long durableIndex();
 

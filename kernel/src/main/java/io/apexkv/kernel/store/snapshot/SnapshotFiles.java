@@ -17,6 +17,7 @@ import io.apexkv.kernel.store.wal.Sectors;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The snapshot files of a node: two a group, used in turn. The newest one with a header counts; the
@@ -286,15 +287,15 @@ public final class SnapshotFiles {
   /**
    * Deletes a spoiled file that is needed no more. All groups are loaded, or lost.
    *
-   * @param reservedGroup keeps its files
+   * @param keepsFiles whether a group does, though they are spoiled
    * @return false if there is none
    */
-  boolean deleteSpoiled(long reservedGroup, Runnable then) {
+  boolean deleteSpoiled(LongPredicate keepsFiles, Runnable then) {
     for (int i = 0; i < spoiled.size() && !isDeleting; i++) {
       FileId file = spoiled.get(i);
       Pair pair = pair(group(file));
       boolean counts = pair.newest != null && pair.newestPlace == place(file);
-      if (!counts && !pair.isLost && group(file) != reservedGroup) {
+      if (!counts && !pair.isLost && !keepsFiles.test(group(file))) {
         delete(file, then);
         return true;
       }

@@ -437,8 +437,18 @@ public final class Snapshots {
 
   private boolean beginDeleting() {
     isDeleting =
-        files.isAnySpoiled() && files.deleteSpoiled(reservedGroup, () -> isDeleting = false);
+        files.isAnySpoiled() && files.deleteSpoiled(this::keepsFiles, () -> isDeleting = false);
     return isDeleting;
+  }
+
+  /** A log that may have lost entries cannot show that a damaged snapshot is needed no more. */
+  private boolean keepsFiles(long group) {
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).group() == group && groups.get(i).isInDoubt()) {
+        return true;
+      }
+    }
+    return group == reservedGroup;
   }
 
   /** The older snapshot takes the place of a damaged one, or the whole log, or a peer's. */

@@ -13,6 +13,7 @@ import io.apexkv.kernel.Repairs;
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.store.wal.Superblock;
 import io.apexkv.sim.plan.Harm;
+import io.apexkv.sim.plan.Plan;
 import io.apexkv.sim.plan.PlannedDamage;
 import io.apexkv.sim.plan.Site;
 import io.apexkv.sim.scenario.ScenarioReader;
@@ -70,6 +71,12 @@ class HealedTest {
   @ValueSource(strings = {"lost-log-file-on-a-full-disk", "first-batch-damaged"})
   void whatOnceHaltedANodeHeals(String name) {
     assertNull(new Run(SavedPlans.read(name), KernelSubject.FACTORY, Set.of()).run().failure());
+  }
+
+  @Test
+  void aReplicaInDoubtKeepsItsDamagedSnapshot() {
+    Plan plan = SavedPlans.read("last-snapshot-in-doubt");
+    assertNull(new Run(plan, KernelSubject.FACTORY, Set.of()).run().failure());
   }
 
   @Test
