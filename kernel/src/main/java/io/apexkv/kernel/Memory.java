@@ -5,7 +5,7 @@ import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * Where a kernel's large and I/O memory comes from: chunks of one fixed size under a hard budget.
+ * Where a kernel's large and I/O memory comes from: chunks of one fixed size under a budget.
  *
  * <p>Every chunk is a big-endian {@link ByteBuffer} whose address is a multiple of 4,096 and whose
  * capacity is {@link #chunkBytes()}, so that a disk may transfer it directly. The runtime hands out
@@ -29,6 +29,17 @@ public interface Memory {
 
   /** Gives back a chunk that {@link #take} returned; it must not be used afterwards. */
   void give(ByteBuffer chunk);
+
+  /**
+   * Takes a chunk beyond the budget, for committed data that neither fits nor can be spilled. It
+   * never fails. It may be slower than others, and no disk transfers it.
+   */
+  default ByteBuffer takeOverflow() {
+    return ByteBuffer.allocate(chunkBytes());
+  }
+
+  /** Gives back a chunk that {@link #takeOverflow} returned. */
+  default void giveOverflow(ByteBuffer chunk) {}
 
   /**
    * Raises the budget, for a server that has joined. A host whose cluster can grow must implement

@@ -48,6 +48,16 @@ public final class SpareMemory implements Memory {
   }
 
   @Override
+  public ByteBuffer takeOverflow() {
+    return memory.takeOverflow();
+  }
+
+  @Override
+  public void giveOverflow(ByteBuffer chunk) {
+    memory.giveOverflow(chunk);
+  }
+
+  @Override
   public void extend(int chunks) {
     memory.extend(chunks);
   }

@@ -10,7 +10,7 @@ package io.apexkv.kernel;
 public record Spilling(Mode mode, long memtableBytes) {
   /** For whom a node frees memory. */
   public enum Mode {
-    /** For nobody. A replica stalls if a committed entry does not fit. */
+    /** For nobody. What does not fit overflows. */
     NEVER,
     /** For committed entries, and to join scattered memory. Leaders refuse what would not fit. */
     MEMORY_ONLY,

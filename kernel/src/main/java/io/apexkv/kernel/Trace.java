@@ -39,7 +39,7 @@ public enum Trace {
   FRAME_DROPPED,
   /** Nothing is pending after {@link AdminOrder#DRAIN}, and the log has ended. */
   DRAINED,
-  /** A write was refused since no room can be promised for it: bytes of key and value, pending. */
+  /** A write was refused for want of memory: bytes of key and value, pending. */
   MEMORY_FULL,
   /** The disk has no room for more data or log, so values are refused: log bytes, missing bytes. */
   DISK_FULL,
@@ -49,10 +49,10 @@ public enum Trace {
   DISK_HANGS,
   /** That write has ended: log bytes, milliseconds that it took. */
   DISK_GOES_ON,
-  /** There is no memory for the next committed entry, so none is applied: last index applied, 0. */
-  REPLICA_STALLED,
-  /** There is memory again, and entries are applied: last index applied, 0. */
-  REPLICA_GOES_ON,
+  /** The node holds more than its memory, and no spill can help: bytes of overflow, 0. */
+  MEMORY_OVERFLOWS,
+  /** It fits again: bytes of overflow that are still held, 0. */
+  MEMORY_FITS,
   /** A new session was refused: open sessions, index of its entry or 0 if it never had one. */
   SESSION_REFUSED,
   /** A snapshot of a group counts from now on: index of its last entry, bytes of the state. */

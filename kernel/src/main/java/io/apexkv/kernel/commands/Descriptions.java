@@ -199,7 +199,7 @@ public final class Descriptions implements CommandHandler {
     for (int number = 1; number <= config.groups(); number++) {
       GroupService group = groups.get(number);
       Group raft = group.raft();
-      int memory = (raft.view().isStalled() ? 1 : 0) | (group.gate().isRefusing() ? 2 : 0);
+      int memory = group.gate().isRefusing() ? 2 : 0;
       int doubt = raft.view().isInDoubt() ? 1 : 0;
       int row = beginRow();
       u64(buffer, group.number());

@@ -16,8 +16,8 @@ import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
 import io.apexkv.kernel.state.LongTransaction;
-import io.apexkv.kernel.state.Room;
 import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -52,6 +52,7 @@ public final class KeyRequests implements CommandHandler {
   private final ByteBuffer head = ByteBuffer.allocate(LogEntry.OPERATION_PARTS);
 
   private final Proposal proposal = new Proposal();
+  private final Growth growth = new Growth();
 
   public KeyRequests(
       Config config,
@@ -115,10 +116,10 @@ public final class KeyRequests implements CommandHandler {
     LogEntry.putSessionless(head, 0, code);
     if (code != ClientCommand.TXN) {
       proposal.set(EntryCodec.COMMAND, head, frame, offset + PAYLOAD, length - PAYLOAD);
-      group.writes().add(request, proposal, room(0), null);
+      group.writes().add(request, proposal, growthOfOperation());
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), false))) {
       transaction.propose(head, 0, proposal);
-      group.writes().add(request, proposal, transaction.room(0), transaction);
+      group.writes().add(request, proposal, transaction.growth(growth));
     }
   }
 
@@ -144,10 +145,10 @@ public final class KeyRequests implements CommandHandler {
     int sessionBytes = group.state().sessions().growthBytes(session, number, lowest);
     if (code != ClientCommand.TXN) {
       proposal.set(EntryCodec.COMMAND, frame, entry, offset + length - entry);
-      group.writes().add(request, proposal, room(sessionBytes), null);
+      group.writes().add(request, proposal, growthOfOperation().andSession(sessionBytes));
     } else if (!answers.refuses(request, transaction.bound(group.state().engine(), true))) {
       transaction.propose(frame, entry, proposal);
-      group.writes().add(request, proposal, transaction.room(sessionBytes), transaction);
+      group.writes().add(request, proposal, transaction.growth(growth).andSession(sessionBytes));
     }
   }
 
@@ -182,7 +183,7 @@ public final class KeyRequests implements CommandHandler {
     if (group != null) {
       ByteBuffer entry = LongTransaction.payloadOf(frame, payload, maxValueBytes);
       proposal.set(EntryCodec.COMMAND, entry, 0, entry.capacity());
-      group.writes().add(request, proposal, Room.NONE, null);
+      group.writes().add(request, proposal, growth.none());
     }
   }
 
@@ -251,10 +252,9 @@ public final class KeyRequests implements CommandHandler {
     return placement.groupOf(request.keyHash);
   }
 
-  /** The {@link Room} that the parsed operation may need, in a session that has to grow. */
-  private long room(int sessionBytes) {
+  private Growth growthOfOperation() {
     return operation.stores()
-        ? Room.of(operation.keyLength(), operation.valueLength(), sessionBytes)
-        : Room.of(0, 0, sessionBytes);
+        ? growth.item(Growth.Kind.VALUE, operation.keyLength(), operation.valueLength())
+        : growth.none();
   }
 }

@@ -9,7 +9,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.replica.GroupService;
 import io.apexkv.kernel.route.Routes;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -70,7 +70,7 @@ public final class SessionRequests implements CommandHandler {
       long salt = id == 0 ? group.newSessions().salt() : group.newSessions().saltOf(id);
       LogEntry.putOpen(head, 0, granted, atMost, limits.sessionMillis(), salt);
       proposal.set(EntryCodec.OPEN_SESSION, head, 0, LogEntry.OPEN_BYTES);
-      group.writes().add(request, proposal, group.newSessions().room(), null);
+      group.writes().add(request, proposal, group.newSessions().growth());
     }
   }
 
@@ -100,7 +100,7 @@ public final class SessionRequests implements CommandHandler {
     GroupService group = routes.leadNamed(request, false, frame, offset, length);
     if (group != null) {
       proposal.set(EntryCodec.CLOSE_SESSION, frame, offset + PAYLOAD + 8, LogEntry.CLOSE_BYTES);
-      group.writes().add(request, proposal, Room.NONE, null);
+      group.writes().add(request, proposal, new Growth());
     }
   }
 }

@@ -210,7 +210,7 @@ final class DiskKeeper implements FileRoom, TableRoom {
   }
 
   private static boolean isApplying(GroupView group) {
-    return group.appliedIndex() < group.commitIndex() && !group.isStalled();
+    return group.appliedIndex() < group.commitIndex();
   }
 
   /** While the log is replayed it gets a new file only if all of it could be data. */

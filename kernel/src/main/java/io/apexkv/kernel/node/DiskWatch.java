@@ -28,9 +28,9 @@ import java.util.function.Supplier;
  * the last eighth   votes and the first entries of terms, so that reads go on
  * </pre>
  *
- * <p>Below level 2, the log can forget nothing while a replica is stalled or waits for a snapshot.
- * When it has used up its budget, it takes only what a new leader needs to serve reads, overdue
- * entries, and changes of the cluster.
+ * <p>Below level 2, the log can forget nothing while a replica waits for a snapshot. When it has
+ * used up its budget, it takes only what a new leader needs to serve reads, overdue entries, and
+ * changes of the cluster.
  */
 final class DiskWatch implements DiskRoom {
 
@@ -53,9 +53,6 @@ final class DiskWatch implements DiskRoom {
 
   /** The same, unless a snapshot advances; or the data must wait for the log to give files back. */
   private boolean isOverBudget;
-
-  /** Whether no snapshot will end that soon. Only then are leaders told, and clients refused. */
-  private boolean staysOverBudget;
 
   /**
    * The last moment at which the log did not wait; a write begins in a flush, behind {@link #time}.
@@ -85,7 +82,7 @@ final class DiskWatch implements DiskRoom {
 
   @Override
   public int level() {
-    return staysOverBudget ? RoomLevel.NONE : diskLevel();
+    return diskLevel();
   }
 
   /** The room on the disk, whatever the log's budget says. */
@@ -133,12 +130,12 @@ final class DiskWatch implements DiskRoom {
   @Override
   public boolean takesOverdue() {
 
-    return !staysOverBudget && wal.usedBytes() < plan.fullLogBytes() + limits.tailBytes();
+    return wal.usedBytes() < plan.fullLogBytes() + limits.tailBytes();
   }
 
   /**
    * The log's budget does not bound parked entries. So a replica takes none while it has committed
-   * ones to apply, and once the node has parked any, no stalled replica does.
+   * ones to apply.
    */
   @Override
   public boolean takesMoreOf(long group) {
@@ -147,7 +144,7 @@ final class DiskWatch implements DiskRoom {
     }
     GroupView view = groups.get().group(group).view();
     long owed = Math.min(view.commitIndex(), wal.parked().lastIndex(group));
-    return !view.isStalled() && (view.appliedIndex() >= owed || !wal.parked().holds(group, owed));
+    return view.appliedIndex() >= owed || !wal.parked().holds(group, owed);
   }
 
   private long leftBytes() {
@@ -208,10 +205,6 @@ final class DiskWatch implements DiskRoom {
         isStuck
             || wal.usedBytes() - plan.graceBytes() >= plan.fullLogBytes()
             || (plan.isLogInTheWay() && snapshots.isSaving());
-    if ((isStuck && groups.get().isAny(GroupView::isStalled)) != staysOverBudget) {
-      staysOverBudget = !staysOverBudget;
-      tellGroups(nowNanos);
-    }
   }
 
   /** When {@link #time} has something to notice though nothing happens until then. */

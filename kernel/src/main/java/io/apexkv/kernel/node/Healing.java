@@ -107,13 +107,11 @@ final class Healing implements PeerReceiver {
       return true;
     }
     SnapshotHeader newest = snapshots.newest(group);
-    boolean holdsMemory = replica.view().appliedIndex() > 0;
-    long bytes = newest == null || holdsMemory ? 0 : newest.payloadBytes();
     if (group == Config.LOCAL_GROUP) {
       refill.begin(replica, newest == null ? 0 : newest.index());
     }
     states.add(part, replica);
-    replica.stateLoss().begin(clock.nowNanos(), index, bytes);
+    replica.stateLoss().begin(clock.nowNanos(), index);
     snapshots.lose(group, replica.view().firstIndex());
     return true;
   }

@@ -58,7 +58,6 @@ import io.apexkv.kernel.replica.Histories;
 import io.apexkv.kernel.replica.KeyspaceService;
 import io.apexkv.kernel.replica.LogPace;
 import io.apexkv.kernel.replica.MapService;
-import io.apexkv.kernel.replica.ReplayOrder;
 import io.apexkv.kernel.route.Forwards;
 import io.apexkv.kernel.route.HeldRequests;
 import io.apexkv.kernel.route.Intake;
@@ -94,7 +93,7 @@ import java.util.List;
  *   stage     when          where           what
  *   parse     request       KeyRequests     refuses what is malformed, and finds the group
  *   route     request       Routes          forwards, redirects or holds it, unless it is led here
- *   admit     request       Gate            refuses it, or promises memory and appends its entry
+ *   admit     request       Gate            refuses it, or appends its entry
  *   store     a flush       Groups, Wal     sends the entry to followers, and writes it to disk
  *   commit    disk, peers   Groups          a majority has it
  *   apply     a flush       Applier         lets the StateMachine prepare and apply it
@@ -140,7 +139,6 @@ public final class Kernel implements Inputs {
   private final Admission admission;
   private final AnswerOrder order;
   private final LogPace pace;
-  private final ReplayOrder replayOrder;
   private final Appliers appliers;
   private final GroupServices services;
   private final MapService maps;
@@ -233,8 +231,7 @@ public final class Kernel implements Inputs {
     Budgets budgets = new Budgets(limits, pools, traces, log, snapshots, lags);
     pace = budgets.pace();
     Gate.Maker gates = new Gate.Maker(config, clock, life, slabs, budgets);
-    replayOrder = new ReplayOrder(slabs, config.timing());
-    appliers = new Appliers(clock, life, traces, groups, log, snapshots, slabs, replayOrder);
+    appliers = new Appliers(clock, groups, log, snapshots, slabs);
     Histories histories = new Histories(config.placement(), clock, pools.memory(), link, outbox);
     services =
         new GroupServices(
@@ -345,17 +342,7 @@ public final class Kernel implements Inputs {
     life.booted(nowNanos);
     wal.recover(
         new LogRecovery(
-            config,
-            seed,
-            clock,
-            groups,
-            maker,
-            snapshots,
-            replayOrder,
-            healing,
-            wal,
-            parking,
-            news));
+            config, seed, clock, groups, maker, snapshots, healing, wal, parking, news));
   }
 
   @Override
@@ -503,10 +490,10 @@ public final class Kernel implements Inputs {
     lags.flush(nowNanos, groups, wal.mostKeptBytes());
     hasMore = serve();
     diskKeeper.flush(nowNanos);
-    slabs.expect(
-        groups.unpromisedBytes(), groups.knownUnpromisedBytes() + snapshots.unloadedBytes());
+    slabs.setUnloadedBytes(snapshots.unloadedBytes());
     wal.dataBytes((long) slabs.heldChunks() * config.memory().chunkBytes());
     groups.setMemoryIsShort(tiers.isShort());
+    noteOverflow(nowNanos);
     clocks.flush(nowNanos);
     boolean isDrained =
         life.state() == NodeState.STOPPING && admission.isIdle() && forwardAnswers.isIdle();
@@ -537,6 +524,14 @@ public final class Kernel implements Inputs {
     transfers.flush(nowNanos);
   }
 
+  private void noteOverflow(long nowNanos) {
+    boolean overflows = tiers.overflows();
+    if (groups.setOverflows(nowNanos, overflows)) {
+      traces.add(
+          overflows ? Trace.MEMORY_OVERFLOWS : Trace.MEMORY_FITS, 0, slabs.overflowBytes(), 0);
+    }
+  }
+
   /** Applies, answers and gives up what is due; returns whether there is more to do at once. */
   private boolean serve() {
     replies.beginFlush(host);
@@ -546,9 +541,9 @@ public final class Kernel implements Inputs {
     held.flush(requests);
     replicaReads.flush(requests);
     forwards.flush(requests);
-    int usedBytes = appliers.run();
+    int usedBytes = appliers.run(Appliers.FLUSH_BUDGET_BYTES);
     if (replicaReads.release()) {
-      usedBytes += appliers.round(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
+      usedBytes += appliers.run(Appliers.FLUSH_BUDGET_BYTES - usedBytes);
     }
     diskKeeper.applied(usedBytes);
     watches.flush();
@@ -795,7 +790,6 @@ public final class Kernel implements Inputs {
       clocks.recovered(clock.nowNanos());
       serveIfReady();
       link.booted(bootCounter);
-      replayOrder.recovered();
       maps.recovered();
       keyspaces.recovered();
       membership.recovered(clock.nowNanos(), bootCounter);

@@ -11,7 +11,6 @@ import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.GroupView;
 import io.apexkv.kernel.raft.Groups;
 import io.apexkv.kernel.raft.LogStart;
-import io.apexkv.kernel.replica.ReplayOrder;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.Snapshots;
 import io.apexkv.kernel.store.wal.Damage;
@@ -38,7 +37,6 @@ final class LogRecovery implements RecoverySink {
   private final KernelClock clock;
   private final GroupMaker maker;
   private final Snapshots snapshots;
-  private final ReplayOrder replayOrder;
   private final Healing healing;
   private final Wal wal;
   private final Parking parking;
@@ -53,7 +51,6 @@ final class LogRecovery implements RecoverySink {
       Groups groups,
       GroupMaker maker,
       Snapshots snapshots,
-      ReplayOrder replayOrder,
       Healing healing,
       Wal wal,
       Parking parking,
@@ -64,7 +61,6 @@ final class LogRecovery implements RecoverySink {
     this.groups = groups;
     this.maker = maker;
     this.snapshots = snapshots;
-    this.replayOrder = replayOrder;
     this.healing = healing;
     this.wal = wal;
     this.parking = parking;
@@ -76,10 +72,6 @@ final class LogRecovery implements RecoverySink {
     return BootId.first(bootCounter, seed);
   }
 
-  private int place(long group) {
-    return maker.group(group).place();
-  }
-
   @Override
   public void files(ByteBuffer rows, int length, Runnable then) {
     snapshots.find(
@@ -87,10 +79,7 @@ final class LogRecovery implements RecoverySink {
         length,
         () -> {
           for (SnapshotHeader newest : snapshots.found()) {
-            int place = place(newest.group());
-            long bytes = newest.payloadBytes();
-            replayOrder.snapshot(place, newest.index(), bytes);
-            groups.at(place).recovery().expectSnapshot(newest.index());
+            maker.group(newest.group()).recovery().expectSnapshot(newest.index());
           }
           then.run();
         });
@@ -120,14 +109,12 @@ final class LogRecovery implements RecoverySink {
 
   @Override
   public void start(long group, long firstIndex, long termBefore) {
-    replayOrder.begins(place(group), firstIndex);
-    groups.group(group).recovery().start(firstIndex, termBefore);
+    maker.group(group).recovery().start(firstIndex, termBefore);
   }
 
   @Override
   public void truncate(long group, long fromIndex) {
     groups.group(group).recovery().truncate(fromIndex);
-    replayOrder.truncate(place(group), fromIndex);
   }
 
   @Override
@@ -138,7 +125,6 @@ final class LogRecovery implements RecoverySink {
           HaltReason.OUT_OF_MEMORY,
           "the log's tail does not fit into memory; give the node more memory");
     }
-    replayOrder.entries(place(group), firstIndex + count - 1, length);
     if (EntryCodec.kind(buffer, offset) == EntryCodec.PLACEHOLDER) {
       healing.holes().hadEntriesOf(group);
     }
@@ -167,7 +153,6 @@ final class LogRecovery implements RecoverySink {
     for (ParkedRun.Notable notable : run.notables().reversed()) {
       recovery.parkedEntry(notable.index(), notable.entry());
     }
-    replayOrder.parked(place(group), run.lastIndex(), run.header().bytes());
   }
 
   @Override
@@ -180,7 +165,6 @@ final class LogRecovery implements RecoverySink {
     for (int group = 1; group <= config.groups(); group++) {
       if (groups.group(group).view().replica() == 0) {
         snapshots.forget(group); // a crash came before the files were deleted
-        replayOrder.remove(place(group));
       }
     }
     healing.recovered();
@@ -222,7 +206,6 @@ final class LogRecovery implements RecoverySink {
       groups.group(group).recovery().beginningLost(); // it may begin behind a replaced entry
       groups.snapshotArrived(
           clock.nowNanos(), group, index, term, newest.logTimeMillis(), newest.configuration());
-      replayOrder.begins(place(group), index + 1);
     } else if (start == LogStart.GAP) {
       lostBeginning(group, groups.group(group).view().firstIndex());
     } else if (start != LogStart.STAYS) {

@@ -20,9 +20,9 @@ import io.apexkv.kernel.store.wal.WalListener;
 /**
  * Decides whose entries are parked, so that no group holds up the log that all groups share.
  *
- * <p>A snapshot covers only entries that are applied. A group without a majority, a stalled replica
- * and one that waits for a snapshot apply nothing. When the next entry of such a group lies half
- * the log's budget back, its entries are copied into {@link ParkedFiles}. Raft notices nothing.
+ * <p>A snapshot covers only entries that are applied. A group without a majority and one that waits
+ * for a snapshot apply nothing. When the next entry of such a group lies half the log's budget
+ * back, its entries are copied into {@link ParkedFiles}. Raft notices nothing.
  *
  * <p>A snapshot ends the files. The group is saved when it has applied their entries. If a file is
  * damaged before that, the snapshot has to come from a peer.
@@ -107,8 +107,7 @@ final class Parking implements ParkedFiles.Listener {
     GroupSet all = groups.all();
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       GroupView view = groups.at(place).view();
-      // A replica that has stalled within an entry can't be saved either.
-      long bytes = wal.pinnedBytes(view.group(), view.isStalled() ? 0 : view.appliedIndex());
+      long bytes = wal.pinnedBytes(view.group(), view.appliedIndex());
       if (bytes > mostBytes) {
         furthest = view.group();
         mostBytes = bytes;
@@ -180,7 +179,7 @@ final class Parking implements ParkedFiles.Listener {
     lookAtNanos = clock.nowNanos() + FULL_PAUSE_NANOS;
     lookAtBytes = Long.MAX_VALUE;
     GroupView view = groups.group(group).view();
-    boolean isUndecided = view.commitIndex() < view.lastIndex() && !view.isStalled();
+    boolean isUndecided = view.commitIndex() < view.lastIndex();
     if (wal.isFull() && isUndecided && group != Config.LOCAL_GROUP) {
       healing.askPast(view);
     }

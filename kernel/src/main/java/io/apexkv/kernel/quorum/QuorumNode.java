@@ -17,6 +17,7 @@ import io.apexkv.kernel.map.Liveness;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.ring.CopyMoves;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClusterLevel;
@@ -128,24 +129,24 @@ public final class QuorumNode {
     return engine().prefetch(buffer, RegisterOp.key(op), RegisterOp.keyLength(buffer, op));
   }
 
-  /** Whether there is memory to apply an entry now. */
-  public boolean hasRoom(ByteBuffer buffer, int op) {
-    return registers.hasRoom(buffer, op);
-  }
-
-  /** Whether an entry, applied now, would remove an item or replace one of the same size. */
-  public boolean needsNoRoom(ByteBuffer buffer, int op) {
-    return registers.needsNoRoom(buffer, op);
-  }
-
-  /** See {@link ReserveUse}. */
-  public int reserveParts(ByteBuffer buffer, int op) {
+  /**
+   * How much memory must be left for an operation. Tombstones free memory only when hints are
+   * delivered and copies are equal, so what helps with that comes before new values.
+   */
+  public Growth.Kind growthKind(ByteBuffer buffer, int op) {
     boolean isTombstone = Stamp.isTombstone(RegisterOp.origin(buffer, op));
-    boolean deletesValue = isTombstone && registers.mayHaveValue(buffer, op);
-    return ReserveUse.parts(RegisterOp.kind(buffer, op), isTombstone, deletesValue);
+    return switch (RegisterOp.kind(buffer, op)) {
+      case NOTE, REMOVE -> Growth.Kind.UPKEEP;
+      case DELIVERY, REPAIR -> isTombstone ? Growth.Kind.UPKEEP : Growth.Kind.HELP;
+      case WRITE ->
+          !isTombstone
+              ? Growth.Kind.VALUE
+              : registers.mayHaveValue(buffer, op) ? Growth.Kind.UPKEEP : Growth.Kind.HELP;
+      default -> Growth.Kind.VALUE;
+    };
   }
 
-  /** Applies an entry that is on disk, and that {@link #hasRoom}. */
+  /** Applies an entry that is on disk. */
   public void apply(long index, ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     coordinator.local().applied(index, kind, registers.apply(buffer, op));

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.quorum;
 
-import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Ahead;
 import io.apexkv.kernel.store.ColdItems;
@@ -8,7 +7,6 @@ import io.apexkv.kernel.store.ColdItems.Presence;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -56,14 +54,13 @@ final class Registers {
     engine =
         new ForwardingEngine(empty.apply(shelves)) {
           @Override
-          public PutStatus load(ByteBuffer buffer, int offset, int length) {
-            PutStatus status = super.load(buffer, offset, length);
+          public void load(ByteBuffer buffer, int offset, int length) {
+            super.load(buffer, offset, length);
             item.set(buffer, offset);
             areCopiesCounted |= Items.isRow(buffer, offset);
-            if (status == PutStatus.OK && !isCounted(item)) {
+            if (!isCounted(item)) {
               countIn(item);
             }
-            return status;
           }
 
           @Override
@@ -215,22 +212,7 @@ final class Registers {
         && RegisterOp.compare(buffer, op, item) <= 0;
   }
 
-  /** Whether there is memory to {@link #apply} an operation now. A cold key has no slot. */
-  boolean hasRoom(ByteBuffer buffer, int op) {
-    int keyLength = RegisterOp.keyLength(buffer, op);
-    return engine.hasRoom(keyLength, RegisterOp.valueLength(buffer, op))
-        || (!engine.isCold(hash(buffer, op), buffer, RegisterOp.key(op), keyLength)
-            && needsNoRoom(buffer, op));
-  }
-
-  /** Whether an operation, applied now, would remove an item or replace one of the same size. */
-  boolean needsNoRoom(ByteBuffer buffer, int op) {
-    return RegisterOp.kind(buffer, op) == RegisterOp.Kind.REMOVE
-        || (find(buffer, op, item) == Presence.PRESENT
-            && item.length() == RegisterOp.valueLength(buffer, op));
-  }
-
-  /** Applies an entry that {@link #hasRoom}. */
+  /** Applies an entry. */
   CopyAnswer apply(ByteBuffer buffer, int op) {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     Note note = note(StoredKey.keyspace(buffer, RegisterOp.key(op)));
@@ -276,8 +258,7 @@ final class Registers {
     long time = RegisterOp.time(buffer, op);
     int value = RegisterOp.value(buffer, op);
     int valueLength = RegisterOp.valueLength(buffer, op);
-    PutStatus status = engine.put(hash, buffer, key, keyLength, buffer, value, valueLength, time);
-    Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
+    engine.put(hash, buffer, key, keyLength, buffer, value, valueLength, time);
     countIn(buffer, key, keyLength, valueLength, time);
     return CopyAnswer.HAS;
   }

@@ -202,11 +202,6 @@ public final class Group {
     return true;
   }
 
-  /** See {@link Leadership#unpromisedBytes}. A lost state must not stop the other groups. */
-  long unpromisedBytes() {
-    return stateLoss().isOn() ? stateLoss().stateBytes() : leadership.unpromisedBytes();
-  }
-
   /**
    * While leading: the nodes with full disks, if a client's entry must be refused for their sake;
    * none if it may be appended. One must if this node's own disk is full, or if too few others that
@@ -253,26 +248,14 @@ public final class Group {
     log.appliedTo(index);
   }
 
-  /** The same for the next entry, whose bytes then no longer count as waiting for memory. */
+  /** The same for the next entry, whose bytes then no longer count as waiting. */
   public void applied(long index, int entryBytes) {
     log.applied(index, entryBytes);
   }
 
-  /**
-   * Tells whether there is memory for the next committed entry. A replica without it is
-   * <em>stalled</em>: it votes and keeps the log, but leads no more, since it can answer nobody.
-   */
-  public void setStalled(long nowNanos, boolean stalled) {
-    standing.reluctance().setStalled(stalled);
-    onDisk(nowNanos);
-  }
-
-  /** This node's disk has become full or hangs, or works again. */
+  /** This node's disk has become full or hangs, its memory overflows, or that has ended. */
   void onDisk(long nowNanos) {
     standing.reconsider(nowNanos);
-    if (standing.isLeader() && standing.reluctance().isStalled()) {
-      transfer.giveUp(nowNanos);
-    }
     heartbeats.oweLeaderAnAnswer();
     stepped();
   }
@@ -280,6 +263,11 @@ public final class Group {
   /** Whether a majority of the replicas, as far as this leader knows, wants no more values. */
   public boolean majorityIsShort() {
     return replication.majorityIsShortOfMemory();
+  }
+
+  /** Whether the log has a CHECK behind an index. */
+  public boolean hasCheckBehind(long index) {
+    return log.lastCheckIndex() > index;
   }
 
   public boolean isLeader() {
@@ -524,7 +512,7 @@ public final class Group {
       boolean canTakeOver) {
     if (isAnswerToLeader(nowNanos, from, term)) {
       readIndex.answered(from, readRound);
-      replication.heardMemory(nowNanos, from, memoryLevel);
+      from.memoryLevel = memoryLevel;
       from.diskLevel = diskLevel;
       from.canTakeOver = canTakeOver;
     }

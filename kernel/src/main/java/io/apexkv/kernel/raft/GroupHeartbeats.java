@@ -103,8 +103,6 @@ final class GroupHeartbeats {
 
   /** What an answer says of this replica's memory: a {@link RoomLevel}. */
   int memoryLevel(boolean nodeIsShort) {
-    return standing.reluctance().isStalled()
-        ? RoomLevel.NONE
-        : nodeIsShort ? RoomLevel.SHORT : RoomLevel.ENOUGH;
+    return nodeIsShort ? RoomLevel.SHORT : RoomLevel.ENOUGH;
   }
 }

@@ -22,8 +22,7 @@ public final class GroupRescue {
   public GroupReport report(long nowNanos) {
     GroupView view = group.view();
     int troubles =
-        (view.isStalled() ? GroupReport.STALLED : 0)
-            | (view.isLoading() ? GroupReport.LOADING : 0)
+        (view.isLoading() ? GroupReport.LOADING : 0)
             | (view.isInDoubt() ? GroupReport.IN_DOUBT : 0)
             | (standing.doubt().abstains() || view.firstHole() != 0 ? GroupReport.DAMAGED : 0)
             | (group.stateLoss().isStuck() ? GroupReport.STATE_LOST : 0)

@@ -68,14 +68,7 @@ final class GroupSnapshots {
 
   /** Whether a snapshot of an entry that is committed gets this replica further than its log. */
   boolean needs(long index, long term) {
-    return lacks(index, term) || closesHole(index) || passesStall(index);
-  }
-
-  /** See {@link Stall}. The replica may also be stalled in the load of its newest snapshot. */
-  private boolean passesStall(long index) {
-    return standing.reluctance().isStalled()
-        && !loss.isOn()
-        && index > Math.max(log.appliedIndex(), transfer.newestIndex(group));
+    return lacks(index, term) || closesHole(index);
   }
 
   /** Whether the state after an entry that is committed would close a hole. */

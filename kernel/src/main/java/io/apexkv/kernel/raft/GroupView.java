@@ -48,9 +48,6 @@ public interface GroupView {
   /** The last index that the service has applied. */
   long appliedIndex();
 
-  /** Whether there is no memory for the entry behind that one, so that it waits. */
-  boolean isStalled();
-
   /** Whether the state is being loaded from a snapshot, so that nothing is applied or read. */
   boolean isLoading();
 

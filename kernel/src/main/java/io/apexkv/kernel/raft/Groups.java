@@ -35,7 +35,6 @@ public final class Groups implements PeerReceiver {
   /** Those of which the log batch under way has something. */
   private final GroupSet staged = new GroupSet();
 
-  private final Unpromised unpromised = new Unpromised();
   private final Heartbeats heartbeats;
   private final Outbox outbox;
   private final RaftMessages messages;
@@ -81,7 +80,8 @@ public final class Groups implements PeerReceiver {
             new GroupSet(),
             new GroupSet(),
             timers,
-            new NodeClock());
+            new NodeClock(),
+            new NodeMemory());
     tail.pins(this::lowestPinned);
     this.outbox = outbox;
     heartbeats = new Heartbeats(groups, node);
@@ -117,6 +117,16 @@ public final class Groups implements PeerReceiver {
   /** The groups that this node leads, without its local one; not to be changed. */
   public GroupSet led() {
     return node.led();
+  }
+
+  /** Tells whether the node holds more than its memory; returns whether that is news. */
+  public boolean setOverflows(long nowNanos, boolean overflows) {
+    boolean isNews = overflows != node.memory().overflows;
+    node.memory().overflows = overflows;
+    if (isNews) {
+      onDisk(nowNanos);
+    }
+    return isNews;
   }
 
   public NodeClock clock() {
@@ -299,24 +309,6 @@ public final class Groups implements PeerReceiver {
     for (int place = all.first(); place >= 0; place = all.next(place)) {
       groups.at(place).drain(nowNanos);
     }
-  }
-
-  /**
-   * Bytes of all entries that will be applied on this node, although nobody here promised them
-   * room; {@link Long#MAX_VALUE} if nobody knows how many.
-   */
-  public long unpromisedBytes() {
-    GroupSet waiting = unpromised.waiting();
-    waiting.addAll(active);
-    for (int place = waiting.first(); place >= 0; place = waiting.next(place)) {
-      unpromised.set(place, groups.at(place).unpromisedBytes());
-    }
-    return unpromised.sumBytes();
-  }
-
-  /** The part of the last {@link #unpromisedBytes} that was known. */
-  public long knownUnpromisedBytes() {
-    return unpromised.knownBytes();
   }
 
   /** Bytes of all entries that no log batch has taken. */

@@ -9,9 +9,6 @@ import io.apexkv.kernel.wire.LastCampaign;
 /** What a leader has of its own term: how it begins, and what it has committed. */
 final class Leadership {
 
-  /** What a new key takes in the order of keys. The bytes of a short entry do not cover that. */
-  private static final int ORDER_BYTES = 28;
-
   private final DurabilityMode durability;
   private final long electionTimeoutNanos;
   private final Replicas replicas;
@@ -153,23 +150,9 @@ final class Leadership {
 
   /**
    * Whether this replica leads and answers soon: it has applied what earlier terms left, which may
-   * be a long log after a restart. One that is stalled does too, since it refuses everything.
+   * be a long log after a restart.
    */
   boolean isUpToDate() {
-    return standing.isLeader()
-        && (log.appliedIndex() >= firstIndexOfTerm || standing.reluctance().isStalled());
-  }
-
-  /**
-   * Bytes of the entries that will be applied here, as far as can be known, without this leader
-   * having appended them: all that a follower has not applied, and of a leader those of earlier
-   * terms. Each counts {@link #ORDER_BYTES} more. {@link Long#MAX_VALUE} if nobody knows.
-   */
-  long unpromisedBytes() {
-    long lastIndex = standing.isLeader() ? firstIndexOfTerm - 1 : log.lastIndex();
-    long bytes = log.unappliedBytes(lastIndex);
-    return bytes == 0 || bytes == Long.MAX_VALUE
-        ? bytes
-        : bytes + (lastIndex - log.appliedIndex()) * ORDER_BYTES;
+    return standing.isLeader() && log.appliedIndex() >= firstIndexOfTerm;
   }
 }

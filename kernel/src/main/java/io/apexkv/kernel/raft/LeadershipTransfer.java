@@ -46,7 +46,6 @@ public final class LeadershipTransfer {
   private boolean holdsRequests;
   private boolean isSent;
   private boolean hasAgreed;
-  private boolean stepsDownOnFailure;
   private long failsAtNanos;
   private long failedNanos = Long.MIN_VALUE;
 
@@ -157,7 +156,6 @@ public final class LeadershipTransfer {
       holdsRequests = !standing.reluctance().diskHangs() || successors.areMajority(nowNanos);
       isSent = false;
       hasAgreed = false;
-      stepsDownOnFailure = false;
       failsAtNanos = nowNanos + timeoutNanos;
     }
   }
@@ -166,15 +164,6 @@ public final class LeadershipTransfer {
   void leave(long nowNanos) {
     leavesSinceNanos = nowNanos;
     consider(nowNanos);
-  }
-
-  /** This leader can answer nobody. It hands over if it can, and steps down otherwise. */
-  void giveUp(long nowNanos) {
-    leave(nowNanos);
-    stepsDownOnFailure = true;
-    if (target == null && !replicas.isAlone()) {
-      standing.becomeFollower(nowNanos, null);
-    }
   }
 
   /** The leader's part of a flush. */
@@ -200,7 +189,7 @@ public final class LeadershipTransfer {
 
   /** A leader that is stuck waits half of the time. Answers to heartbeats wake it after that. */
   private boolean cannotFinish(long nowNanos) {
-    return standing.reluctance().isStuck() && nowNanos >= failsAtNanos - timeoutNanos / 2;
+    return standing.reluctance().diskHangs() && nowNanos >= failsAtNanos - timeoutNanos / 2;
   }
 
   /**
@@ -237,9 +226,6 @@ public final class LeadershipTransfer {
       failedNanos = nowNanos;
       to.takeoverFailedNanos = nowNanos;
       end();
-      if (stepsDownOnFailure && standing.isLeader() && standing.reluctance().isStalled()) {
-        standing.becomeFollower(nowNanos, null);
-      }
       consider(nowNanos);
     }
   }

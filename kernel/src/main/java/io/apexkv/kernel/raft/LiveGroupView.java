@@ -79,11 +79,6 @@ record LiveGroupView(
   }
 
   @Override
-  public boolean isStalled() {
-    return standing.reluctance().isStalled();
-  }
-
-  @Override
   public boolean isLoading() {
     return standing.reluctance().isLoading();
   }

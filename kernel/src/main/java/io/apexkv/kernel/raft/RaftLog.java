@@ -53,6 +53,8 @@ final class RaftLog {
   /** No JUMP stands behind this index. */
   private long lastJumpIndex;
 
+  private long lastCheckIndex;
+
   /** Entries at and above this index that the disk has are void, which it is still to be told. */
   private long voidFrom = NOTHING;
 
@@ -234,6 +236,11 @@ final class RaftLog {
     return lastJumpIndex > appliedIndex;
   }
 
+  /** The newest CHECK that it got in this process; 0 if none, or if that was dropped. */
+  long lastCheckIndex() {
+    return lastCheckIndex;
+  }
+
   /** Appends an encoded entry; false if memory has no room. */
   boolean appendEncoded(ByteBuffer source, int offset) {
     int bytes = EntryCodec.bytes(source, offset);
@@ -264,6 +271,7 @@ final class RaftLog {
     durableIndex = Math.min(durableIndex, fromIndex - 1);
     holes.close(fromIndex, lastIndex);
     lastIndex = fromIndex - 1;
+    lastCheckIndex = lastCheckIndex > lastIndex ? 0 : lastCheckIndex;
     lastJumpIndex = Math.min(lastJumpIndex, lastIndex);
     terms.truncateFrom(fromIndex);
     index.truncateFrom(fromIndex);
@@ -488,6 +496,7 @@ final class RaftLog {
     commitIndex = lastIndex;
     holes.close(1, Long.MAX_VALUE);
     lastJumpIndex = 0;
+    lastCheckIndex = 0;
     lastLogTimeMillis = 0;
     configurations.clear();
   }
@@ -558,6 +567,8 @@ final class RaftLog {
     lastLogTimeMillis = logTimeMillis;
     if (EntryCodec.kind(buffer, at) == EntryCodec.JUMP) {
       lastJumpIndex = lastIndex;
+    } else if (EntryCodec.kind(buffer, at) == EntryCodec.CHECK) {
+      lastCheckIndex = lastIndex;
     } else if (EntryCodec.kind(buffer, at) == EntryCodec.CONFIGURATION) {
       configurations.appended(configuration(lastIndex, buffer, at));
     }

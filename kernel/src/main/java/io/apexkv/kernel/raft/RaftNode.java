@@ -20,6 +20,7 @@ import io.apexkv.kernel.peer.Outbox;
  * @param led the groups that this node leads
  * @param timers by group: when it next needs time
  * @param clock what the groups know of time
+ * @param memory what they know of memory
  */
 record RaftNode(
     Config config,
@@ -34,4 +35,5 @@ record RaftNode(
     GroupSet answering,
     GroupSet led,
     TimerQueue timers,
-    NodeClock clock) {}
+    NodeClock clock,
+    NodeMemory memory) {}

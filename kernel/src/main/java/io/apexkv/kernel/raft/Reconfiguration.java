@@ -61,8 +61,7 @@ public final class Reconfiguration {
 
   /**
    * Whether the disks have room for an entry without a value. Elections keep their last room. The
-   * log's budget does not count: a change may be what lets the log forget again. But a node whose
-   * log is full of a stalled replica's entries counts as one with a full disk.
+   * log's budget does not count: a change may be what lets the log forget again.
    */
   public boolean hasDiskRoom(long nowNanos) {
     return group.fullDisks(nowNanos, false).isEmpty();

@@ -5,7 +5,7 @@ package io.apexkv.kernel.raft;
  * serve clients badly or not at all:
  *
  * <ul>
- *   <li>it is <em>stalled</em>: there is no memory for its next entry, so it can answer nobody;
+ *   <li>its node's memory overflows, so it refuses values;
  *   <li>its state is still being <em>loaded</em>;
  *   <li>the disk is full, so it refuses writes;
  *   <li>the disk hangs, so its log takes nothing more.
@@ -21,21 +21,14 @@ final class Reluctance {
   private static final int MORE_TIMEOUTS = 7;
 
   private final DiskRoom disk;
-  private boolean stalled;
+  private final NodeMemory memory;
   private boolean loading;
   private boolean stopping;
   private boolean stateLost;
 
-  Reluctance(DiskRoom disk) {
+  Reluctance(DiskRoom disk, NodeMemory memory) {
+    this.memory = memory;
     this.disk = disk;
-  }
-
-  boolean isStalled() {
-    return stalled;
-  }
-
-  void setStalled(boolean isStalled) {
-    stalled = isStalled;
   }
 
   boolean isLoading() {
@@ -65,7 +58,7 @@ final class Reluctance {
   }
 
   boolean isReluctant() {
-    return stalled || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
+    return memory.overflows || loading || disk.level() != RoomLevel.ENOUGH || disk.hangs();
   }
 
   boolean isStopping() {
@@ -79,18 +72,16 @@ final class Reluctance {
 
   /** Whether a leader may hand over to it. With a full disk it may still be the better one. */
   boolean canTakeOver() {
-    return !stalled && !loading && !stopping && !disk.hangs();
-  }
-
-  /** Whether it may be unable to finish the requests that it has accepted. */
-  boolean isStuck() {
-    return stalled || disk.hangs();
+    return !memory.overflows && !loading && !stopping && !disk.hangs();
   }
 
   /**
    * A follower that can take over leads better if the {@link RoomLevel} of its disk is below this.
    */
   int betterBelow() {
-    return stopping || isStuck() ? RoomLevel.NONE + 1 : disk.level();
+    if (stopping || disk.hangs()) {
+      return RoomLevel.NONE + 1;
+    }
+    return Math.max(disk.level(), memory.overflows ? RoomLevel.SHORT : RoomLevel.ENOUGH);
   }
 }

@@ -49,8 +49,6 @@ final class Replica {
   /** The same of the disk under its log. */
   int diskLevel;
 
-  final Stall stall = new Stall();
-
   /** Whether it has no disk or no memory for entries, and a snapshot could take their place. */
   boolean isOfferOwed;
 

@@ -53,7 +53,6 @@ final class Replication {
       follower.takeoverFailedNanos = Long.MIN_VALUE;
       follower.diskLevel = RoomLevel.ENOUGH;
       follower.memoryLevel = RoomLevel.ENOUGH;
-      follower.stall.end();
       follower.heardNanos = nowNanos; // an elected leader has just been heard by a majority
     }
   }
@@ -79,17 +78,6 @@ final class Replication {
   long majorityHeardNanos(long nowNanos) {
     replicas.self().heardNanos = nowNanos;
     return replicas.voters().reachedByMajority(voter -> voter.heardNanos);
-  }
-
-  /** A follower has told the {@link RoomLevel} of its memory. */
-  void heardMemory(long nowNanos, Replica follower, int level) {
-    follower.memoryLevel = level;
-    if (level != RoomLevel.NONE) {
-      follower.stall.end();
-      return;
-    }
-    long index = follower.stall.heard(nowNanos, electionTimeoutNanos, log.appliedIndex());
-    follower.isOfferOwed |= index > 0 && transfer.hasBeyond(group, index - 1);
   }
 
   /** Whether a majority, as far as this leader was told, has less memory than enough. */

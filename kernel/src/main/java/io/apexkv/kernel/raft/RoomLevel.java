@@ -12,7 +12,7 @@ public final class RoomLevel {
   /** Clients may add no more values, but delete some. */
   public static final int SHORT = 1;
 
-  /** There is no room for the next entry (memory), or for any that a client asks for (disk). */
+  /** The disk takes no entry of a client. Older programs also say it of memory that is used up. */
   public static final int NONE = 2;
 
   private RoomLevel() {}

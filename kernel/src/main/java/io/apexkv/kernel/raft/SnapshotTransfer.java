@@ -13,11 +13,6 @@ public interface SnapshotTransfer {
     return false;
   }
 
-  /** The last entry in this node's newest snapshot of a group; 0 if there is none. */
-  default long newestIndex(long group) {
-    return 0;
-  }
-
   /** Bytes that {@link #putOffer} writes, with the commit index. */
   int offerBytes(long group);
 

@@ -70,7 +70,7 @@ final class Standing {
     seed = node.seed();
     electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
     listener = node.listener();
-    reluctance = new Reluctance(node.room());
+    reluctance = new Reluctance(node.room(), node.memory());
     doubt = new Doubt(group, hardState, log, listener);
     failover = new QuickFailover(group, replicas, electionTimeoutNanos);
   }

@@ -21,7 +21,6 @@ public final class StateLoss {
   /** Entries up to this one cannot be read from the log. */
   private long damagedIndex;
 
-  private long stateBytes;
   private boolean isStuck;
 
   StateLoss(
@@ -45,11 +44,9 @@ public final class StateLoss {
    * The state is lost. A leader steps down.
    *
    * @param index the last entry that the log cannot give; 0 if it can give all
-   * @param bytes of memory that the next state will need besides what the present one holds
    */
-  public void begin(long nowNanos, long index, long bytes) {
+  public void begin(long nowNanos, long index) {
     damagedIndex = Math.max(damagedIndex, index);
-    stateBytes = bytes;
     standing.reluctance().setStateLost(true);
     standing.reluctance().setLoading(true);
     if (standing.role() != Role.FOLLOWER) {
@@ -69,11 +66,6 @@ public final class StateLoss {
 
   public void setStuck(boolean stuck) {
     isStuck = stuck;
-  }
-
-  /** What other groups of this node must leave free. */
-  long stateBytes() {
-    return stateBytes;
   }
 
   /** The entry that a snapshot has to cover. */

@@ -1,8 +1,5 @@
 package io.apexkv.kernel.replica;
 
-import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.Trace;
-import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.raft.EntryRef;
@@ -31,11 +28,9 @@ final class Applier implements SnapshotRoom {
 
   /** Who waits for entries. */
   interface Writes {
-    /** An entry is applied next: what was promised to it is needed now, and not before. */
-    void applying(long index);
 
     /** An entry was applied. It begins at an offset, with its header. */
-    default void applied(long index, Outcome outcome, ByteBuffer buffer, int entry) {}
+    void applied(long index, Outcome outcome, ByteBuffer buffer, int entry);
   }
 
   /** The reads that wait, the one with the lowest index first. */
@@ -55,8 +50,6 @@ final class Applier implements SnapshotRoom {
 
   private final Group group;
   private final EntryMachine machine;
-  private final KernelClock clock;
-  private final TraceQueue traces;
   private final Snapshots snapshots;
   private final Slabs slabs;
   private final long number;
@@ -72,22 +65,10 @@ final class Applier implements SnapshotRoom {
 
   private long awaitedTicket = Engine.READY;
 
-  /** Whether there is no memory for the next entry; {@link #run} tries it again. */
-  private boolean stalled;
-
-  Applier(
-      Group group,
-      EntryMachine machine,
-      KernelClock clock,
-      TraceQueue traces,
-      LogView log,
-      Snapshots snapshots,
-      Slabs slabs) {
+  Applier(Group group, EntryMachine machine, LogView log, Snapshots snapshots, Slabs slabs) {
     this.slabs = slabs;
     this.group = group;
     this.machine = machine;
-    this.clock = clock;
-    this.traces = traces;
     this.snapshots = snapshots;
     number = group.view().group();
     entryRun = new EntryRun(log);
@@ -118,7 +99,6 @@ final class Applier implements SnapshotRoom {
     applied = index;
     touched = index;
     awaitedTicket = Engine.READY;
-    stalled = false;
   }
 
   /** The state is given up, or a snapshot is loaded in its place. Others need the log meanwhile. */
@@ -139,17 +119,16 @@ final class Applier implements SnapshotRoom {
    * #endFlush} has to follow.
    *
    * @param budgetBytes entries and answers at most, counted before each
-   * @param lastIndex the last entry whose turn has come; see {@link ReplayOrder}
    * @param reads null if the group has none
    * @return the bytes used; at least the budget if it stopped for that, and so wants to run again
    */
-  int run(int budgetBytes, long lastIndex, Writes writes, @Nullable Reads reads) {
+  int run(int budgetBytes, Writes writes, @Nullable Reads reads) {
     int usedBytes = 0;
     while (awaitedTicket == Engine.READY && usedBytes < budgetBytes) {
       if (reads != null && reads.firstIndex() <= applied && !machine.isChanging()) {
         awaitedTicket = reads.prefetchFirst();
         usedBytes += awaitedTicket == Engine.READY ? reads.serveFirst() : 0;
-      } else if (findEntry(lastIndex, reads)) {
+      } else if (findEntry(reads)) {
         boolean wasChanging = machine.isChanging();
         boolean isApplied = applyEntry(budgetBytes - usedBytes, writes);
         usedBytes +=
@@ -165,8 +144,8 @@ final class Applier implements SnapshotRoom {
     return usedBytes;
   }
 
-  /** Points {@link #entry} at the next one, if its turn has come and it is in memory. */
-  private boolean findEntry(long lastIndex, @Nullable Reads reads) {
+  /** Points {@link #entry} at the next one, if it may be applied and is in memory. */
+  private boolean findEntry(@Nullable Reads reads) {
     ColdItems cold = machine.engine().cold();
     if (cold != null && cold.isFrozen()) {
       return false;
@@ -177,16 +156,14 @@ final class Applier implements SnapshotRoom {
       return true;
     }
     return applied != group.view().commitIndex()
-        && applied < lastIndex
         && (reads == null || !reads.holdUp(applied + 1))
-        && (!stalled || machine.mayHaveRoom())
         && mayChange()
         && entryRun.find(group, applied + 1, entry);
   }
 
   @Override
   public boolean mayChange() {
-    return snapshots.mayChange(number);
+    return snapshots.mayChange(number) && !slabs.awaitsRelief();
   }
 
   /** Applies the entry that was found; false if it has to wait. */
@@ -197,15 +174,13 @@ final class Applier implements SnapshotRoom {
     Outcome outcome = machine.prepare(index, entry.buffer(), entry.offset(), budgetBytes, this);
     awaitedTicket = machine.ticket();
     if (outcome == Outcome.READY) {
-      writes.applying(index);
       outcome = machine.apply(index, entry.buffer(), entry.offset());
     }
-    stalled = outcome == Outcome.NO_ROOM;
     ColdItems cold = machine.engine().cold();
     if (cold != null && outcome != Outcome.WAITS) {
       cold.unpin();
     }
-    if (stalled || outcome == Outcome.WAITS) {
+    if (outcome == Outcome.WAITS) {
       if (machine.begun() != null) {
         entryRun.release(); // the machine has a copy
       }
@@ -243,30 +218,12 @@ final class Applier implements SnapshotRoom {
     return true;
   }
 
-  /**
-   * Asks for another flush if work is left, and tells Raft whether this replica is stalled.
-   *
-   * @return whether that has changed
-   */
-  boolean endFlush(@Nullable Reads reads) {
+  /** Asks for another flush if work is left. */
+  void endFlush(@Nullable Reads reads) {
     boolean hasWork =
         applied < group.view().commitIndex() || (reads != null && reads.firstIndex() <= applied);
     if (hasWork && awaitedTicket == Engine.READY && !entryRun.asked()) {
       group.visitAgain();
     }
-    if (stalled) {
-      entryRun.release();
-    }
-    return tellStall(stalled && !slabs.relief().comes(), applied);
-  }
-
-  /** Tells Raft and the host of a stall behind an index, or of its end; false if they know. */
-  boolean tellStall(boolean isStalled, long index) {
-    if (isStalled == group.view().isStalled()) {
-      return false;
-    }
-    traces.add(isStalled ? Trace.REPLICA_STALLED : Trace.REPLICA_GOES_ON, number, index, 0);
-    group.setStalled(clock.nowNanos(), isStalled);
-    return true;
   }
 }

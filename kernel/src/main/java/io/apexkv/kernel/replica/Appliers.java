@@ -1,10 +1,7 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.KernelClock;
-import io.apexkv.kernel.Lifecycle;
-import io.apexkv.kernel.TraceQueue;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.GroupSet;
 import io.apexkv.kernel.raft.Groups;
@@ -23,14 +20,14 @@ public final class Appliers {
 
   /** A group around its {@link Applier}. */
   interface Hosted {
-    /** Has the parameters and the result of {@link Applier#run}. No snapshot is being loaded. */
-    int flush(int budgetBytes, long lastIndex);
+    /** Has the budget and the result of {@link Applier#run}. No snapshot is being loaded. */
+    int flush(int budgetBytes);
 
     /** Takes the place of a flush while a snapshot is loaded. */
     default void loading() {}
 
     /** The state is that of a snapshot now. */
-    void loaded();
+    default void loaded() {}
 
     /** This node led the group and does no more. */
     default void leadershipLost() {}
@@ -42,13 +39,10 @@ public final class Appliers {
   private record Place(Applier applier, Hosted group) {}
 
   private final KernelClock clock;
-  private final Lifecycle life;
-  private final TraceQueue traces;
   private final Groups groups;
   private final LogView log;
   private final Snapshots snapshots;
   private final Slabs slabs;
-  private final ReplayOrder replayOrder;
   private final ArrayList<Place> places = new ArrayList<>();
 
   /** By place: when a group wants a turn though nothing happens. */
@@ -60,28 +54,17 @@ public final class Appliers {
   /** The group that comes first in the next flush. */
   private int flushFrom;
 
-  public Appliers(
-      KernelClock clock,
-      Lifecycle life,
-      TraceQueue traces,
-      Groups groups,
-      LogView log,
-      Snapshots snapshots,
-      Slabs slabs,
-      ReplayOrder replayOrder) {
+  public Appliers(KernelClock clock, Groups groups, LogView log, Snapshots snapshots, Slabs slabs) {
     this.slabs = slabs;
     this.clock = clock;
-    this.life = life;
-    this.traces = traces;
     this.groups = groups;
     this.log = log;
     this.snapshots = snapshots;
-    this.replayOrder = replayOrder;
   }
 
   /** Makes the applier of a new group, for {@link #add}. */
   Applier create(Group raft, EntryMachine machine) {
-    return new Applier(raft, machine, clock, traces, log, snapshots, slabs);
+    return new Applier(raft, machine, log, snapshots, slabs);
   }
 
   /** The group takes part in flushes and snapshots from now on. */
@@ -92,10 +75,7 @@ public final class Appliers {
     } else {
       places.set(raft.place(), new Place(applier, group));
     }
-    if (!life.isRecovered() && raft.view().group() != ClusterMap.GROUP) {
-      replayOrder.add(raft.place(), raft.view());
-    }
-    snapshots.add(new GroupContents(clock, applier, replayOrder, group));
+    snapshots.add(new GroupContents(clock, applier, group));
   }
 
   /** The node drops its replica of a group. Another one has to be added at its place. */
@@ -104,7 +84,6 @@ public final class Appliers {
     snapshots.remove(raft.view().group());
     applier.letGo();
     leaving.addLast(applier.machine().engine());
-    replayOrder.remove(raft.place());
   }
 
   TimerQueue timers() {
@@ -127,20 +106,8 @@ public final class Appliers {
     }
   }
 
-  /** Gives turns, as many rounds as the {@link ReplayOrder} asks for; returns the bytes used. */
-  public int run() {
-    int usedBytes = 0;
-    int roundBytes;
-    do {
-      roundBytes = round(FLUSH_BUDGET_BYTES - usedBytes);
-      usedBytes += roundBytes;
-    } while (usedBytes < FLUSH_BUDGET_BYTES
-        && replayOrder.goesOn(roundBytes > 0, clock.nowNanos()));
-    return usedBytes;
-  }
-
   /** Gives each active group one turn; returns the bytes used. */
-  public int round(int budgetBytes) {
+  public int run(int budgetBytes) {
     GroupSet active = groups.active();
     int usedBytes = 0;
     int begin = flushFrom;
@@ -152,7 +119,7 @@ public final class Appliers {
         next.applier.letGo();
         next.group.loading();
       } else {
-        usedBytes += next.group.flush(budgetBytes - usedBytes, replayOrder.lastIndex(place));
+        usedBytes += next.group.flush(budgetBytes - usedBytes);
       }
     }
     return usedBytes;

@@ -6,18 +6,16 @@ import io.apexkv.kernel.Lifecycle;
 import io.apexkv.kernel.Limits;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
-import io.apexkv.kernel.quorum.ReserveUse;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
-import io.apexkv.kernel.state.EntryMachine;
-import io.apexkv.kernel.state.Room;
-import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Growth;
+import io.apexkv.kernel.store.MemoryRelief;
 import io.apexkv.kernel.store.Slabs;
 import java.util.List;
 
 /**
  * Decides whether an entry may enter the log of a group that this node leads, and appends it. All
- * limits act here, so that applying need not wait for room. Only Raft's own entries go past it.
+ * limits act here, because a committed entry cannot be refused. Only Raft's own entries go past it.
  *
  * <p>Some room comes back soon: when disks and followers have caught up, or when a snapshot or a
  * table is written. The gate {@linkplain #holds holds} a client's write for that. Waiting does not
@@ -28,8 +26,6 @@ public final class Gate {
   /** What became of an entry. The refusals stand in the order of their tests. */
   enum Verdict {
     APPENDED,
-    /** This replica has no memory for a committed entry. */
-    STALLED,
     LOG_FULL,
     DISKS_FULL,
     /** Most replicas have little memory left. */
@@ -45,9 +41,8 @@ public final class Gate {
   public record Maker(
       Config config, KernelClock clock, Lifecycle life, Slabs slabs, Budgets budgets) {
 
-    Gate of(Group raft, EntryMachine machine) {
-      return new Gate(
-          config, clock, life, raft, budgets, slabs, new Promises(machine, slabs, budgets));
+    Gate of(Group raft) {
+      return new Gate(config, clock, life, raft, budgets, slabs);
     }
   }
 
@@ -62,7 +57,6 @@ public final class Gate {
   private final Group raft;
   private final Budgets budgets;
   private final Slabs slabs;
-  private final Promises promises;
   private final long group;
 
   /** Shorter than the time for which a peer waits for an answer, so that it hears of a refusal. */
@@ -71,24 +65,16 @@ public final class Gate {
   /** Until when writes wait for the room that is lacking now. */
   private long holdsUntilNanos = HAS_ROOM;
 
-  /** The {@link Room} that was last refused for want of memory. */
-  private long refusedRoom = Room.NONE;
+  /** What was last refused for want of memory. */
+  private final Growth refused = new Growth();
 
-  Gate(
-      Config config,
-      KernelClock clock,
-      Lifecycle life,
-      Group raft,
-      Budgets budgets,
-      Slabs slabs,
-      Promises promises) {
+  Gate(Config config, KernelClock clock, Lifecycle life, Group raft, Budgets budgets, Slabs slabs) {
     this.slabs = slabs;
     this.config = config;
     this.clock = clock;
     this.life = life;
     this.raft = raft;
     this.budgets = budgets;
-    this.promises = promises;
     group = raft.view().group();
     patienceNanos = config.timing().patienceNanos() / 4 * 3;
   }
@@ -117,7 +103,7 @@ public final class Gate {
       return isPaced && budgets.pace().isAhead(clock.nowNanos());
     }
     holdsUntilNanos = Math.min(holdsUntilNanos, clock.nowNanos() + patienceNanos);
-    return clock.nowNanos() < holdsUntilNanos && !raft.view().isStalled() && !budgets.staysFull();
+    return clock.nowNanos() < holdsUntilNanos && !budgets.staysFull();
   }
 
   /** Followers that spill are short of memory only while they lag. */
@@ -126,41 +112,31 @@ public final class Gate {
   }
 
   /**
-   * Appends a client's entry. Its room is promised until {@link #release}.
+   * Appends a client's entry. Its growth counts as stored until {@link #settle}.
    *
-   * @param room the {@link Room} that it may need
-   * @param transaction that of the entry, if it is one
    * @param canWait whether its client's later writes wait in its socket
    */
-  Verdict append(
-      Proposal proposal, long room, @Nullable TransactionEntry transaction, boolean canWait) {
-    Verdict obstacle = obstacle(room, isLong(proposal, room));
-    if (obstacle == null && promises.reserve(room, transaction)) {
-      return propose(proposal, room, transaction, canWait);
+  Verdict append(Proposal proposal, Growth growth, boolean canWait) {
+    Verdict obstacle = obstacle(growth, isLong(proposal, growth));
+    if (obstacle == null) {
+      return propose(proposal, growth, canWait);
     }
-    if (obstacle == null
-        && slabs.relief().isInUse()
-        && slabs.relief().holdsWrite(proposal.payloadBytes())) {
+    MemoryRelief relief = slabs.relief();
+    if (obstacle == Verdict.NO_MEMORY
+        && relief.isInUse()
+        && relief.holdsWrite(proposal.payloadBytes())) {
       return Verdict.SPILLS_LAG;
     }
-    if (obstacle == null || obstacle == Verdict.MAJORITY_SHORT || obstacle == Verdict.NO_MEMORY) {
-      refusedRoom = Room.withoutSlots(room, config.limits().maxValueBytes());
+    if (obstacle == Verdict.MAJORITY_SHORT || obstacle == Verdict.NO_MEMORY) {
+      refused.set(growth.kind(), growth.bytes(), growth.slotBytes());
     }
-    return obstacle == null ? Verdict.NO_MEMORY : obstacle;
+    return obstacle;
   }
 
-  /**
-   * The same for an operation of the local group; false if it is refused.
-   *
-   * @param reserveParts how much of the {@linkplain ReserveUse reserve} it may use if memory is
-   *     full
-   */
-  boolean appendLocal(Proposal proposal, long room, boolean hasValue, int reserveParts) {
-    boolean isRefused = hasValue && reserveParts == 0 && slabs.relief().refusesValues();
-    return !isRefused
-        && obstacle(room, hasValue) == null
-        && (promises.reserve(room, null) || promises.reserveWith(room, reserveParts))
-        && propose(proposal, room, null, false) == Verdict.APPENDED;
+  /** The same for an operation of the local group; false if it is refused. */
+  boolean appendLocal(Proposal proposal, Growth growth, boolean hasValue) {
+    return obstacle(growth, hasValue) == null
+        && propose(proposal, growth, false) == Verdict.APPENDED;
   }
 
   /**
@@ -179,28 +155,33 @@ public final class Gate {
     return raft.reconfiguration().hasDiskRoom(clock.nowNanos()) && propose(map);
   }
 
-  /** The oldest entry that has a promise is applied next, or never by this leader. */
-  void release(long room) {
-    promises.release(room);
+  /** An entry with so many bytes of growth is applied, or never will be by this leader. */
+  void settle(int growthBytes) {
+    budgets.accepted(-growthBytes);
+    slabs.settle(growthBytes);
   }
 
   /** The log's last room is for deletions. A transaction can be long though it stores nothing. */
-  private static boolean isLong(Proposal proposal, long room) {
-    return Room.hasValue(room) || proposal.payloadBytes() > 2 * Limits.MAX_KEY_BYTES;
+  private static boolean isLong(Proposal proposal, Growth growth) {
+    return growth.kind() == Growth.Kind.VALUE || proposal.payloadBytes() > 2 * Limits.MAX_KEY_BYTES;
   }
 
-  private @Nullable Verdict obstacle(long room, boolean isLong) {
-    Verdict obstacle = raft.view().isStalled() ? Verdict.STALLED : logObstacle(isLong);
+  private @Nullable Verdict obstacle(Growth growth, boolean isLong) {
+    Verdict obstacle = logObstacle(isLong);
     if (obstacle != null) {
       return obstacle;
     }
-    if (Room.hasValue(room) && slabs.relief().refusesValues() && Config.isPartition(group)) {
+    return budgets.mayAccept(growth.bytes()) ? memoryObstacle(growth) : Verdict.TOO_MANY_VALUES;
+  }
+
+  private @Nullable Verdict memoryObstacle(Growth growth) {
+    if (growth.kind() == Growth.Kind.VALUE && slabs.relief().refusesValues()) {
       return Verdict.NO_MEMORY;
     }
-    if (room != Room.NONE && !Room.isUpkeep(room) && raft.majorityIsShort()) {
+    if (growth.kind() != Growth.Kind.UPKEEP && raft.majorityIsShort()) {
       return Verdict.MAJORITY_SHORT;
     }
-    return budgets.mayAccept(Room.bytes(room)) ? null : Verdict.TOO_MANY_VALUES;
+    return slabs.hasRoomFor(growth) ? null : Verdict.NO_MEMORY;
   }
 
   private @Nullable Verdict logObstacle(boolean isLong) {
@@ -210,14 +191,13 @@ public final class Gate {
     return raft.fullDisks(clock.nowNanos(), isLong).isEmpty() ? null : Verdict.DISKS_FULL;
   }
 
-  private Verdict propose(
-      Proposal proposal, long room, @Nullable TransactionEntry transaction, boolean canWait) {
+  private Verdict propose(Proposal proposal, Growth growth, boolean canWait) {
     if (!propose(proposal)) {
-      promises.cancel(room, transaction);
       return Verdict.TOO_MANY_ENTRIES;
     }
     budgets.pace().wrote(clock.nowNanos(), proposal.payloadBytes(), canWait);
-    promises.appended(room, transaction);
+    budgets.accepted(growth.bytes());
+    slabs.accept(growth.bytes());
     return Verdict.APPENDED;
   }
 
@@ -227,27 +207,20 @@ public final class Gate {
 
   /** Whether this leader refused an entry for want of memory, and would do so again now. */
   public boolean isRefusing() {
-    if (refusedRoom == Room.NONE || !raft.isLeader()) {
-      return false;
-    }
-    if (raft.majorityIsShort()
-        || slabs.relief().refusesValues()
-        || !promises.reserve(refusedRoom, null)) {
+    if (raft.isLeader() && memoryObstacle(refused) != null) {
       return true;
     }
-    promises.cancel(refusedRoom, null);
-    refusedRoom = Room.NONE;
+    refused.none();
     return false;
   }
 
   // What clients are told.
 
   /** The error for the client of an entry that was refused just now. */
-  String explain(Verdict verdict, Proposal proposal, long room) {
+  String explain(Verdict verdict, Proposal proposal, Growth growth) {
     return switch (verdict) {
-      case STALLED -> explainStall();
       case LOG_FULL -> budgets.explainFullLog();
-      case DISKS_FULL -> explainDisks(raft.fullDisks(clock.nowNanos(), isLong(proposal, room)));
+      case DISKS_FULL -> explainDisks(raft.fullDisks(clock.nowNanos(), isLong(proposal, growth)));
       case MAJORITY_SHORT ->
           "BUSY: most nodes have no memory left for values of group "
               + group
@@ -255,22 +228,13 @@ public final class Gate {
               + " delete some, or restart these nodes with more --memory";
       case TOO_MANY_VALUES -> "BUSY: too many values wait to be replicated";
       case NO_MEMORY ->
-          Room.hasValue(room) || Room.isUpkeep(room)
+          growth.kind() == Growth.Kind.VALUE
               ? "BUSY: the memory for values is used up, or promised to what is to be applied"
               : NewSessions.NO_MEMORY;
       case SPILLS_LAG -> "BUSY: writes come faster than the disk takes keys from memory; try again";
       case TOO_MANY_ENTRIES -> "BUSY: too many entries wait to be replicated";
       case APPENDED -> throw new IllegalArgumentException("the entry was not refused");
     };
-  }
-
-  /** A stalled leader can answer nobody, so reads get this error too. */
-  String explainStall() {
-    return "BUSY: node "
-        + config.node()
-        + ", which leads group "
-        + group
-        + ", has no memory for its next entry; restart it with more --memory";
   }
 
   private String explainDisks(List<Integer> nodes) {

@@ -16,13 +16,10 @@ final class GroupContents implements GroupState {
   private final Group raft;
   private final EntryMachine machine;
   private final Applier applier;
-  private final ReplayOrder replayOrder;
 
-  GroupContents(
-      KernelClock clock, Applier applier, ReplayOrder replayOrder, Appliers.Hosted owner) {
+  GroupContents(KernelClock clock, Applier applier, Appliers.Hosted owner) {
     this.clock = clock;
     this.applier = applier;
-    this.replayOrder = replayOrder;
     this.owner = owner;
     raft = applier.raft();
     machine = applier.machine();
@@ -89,25 +86,10 @@ final class GroupContents implements GroupState {
   }
 
   @Override
-  public boolean mayLoad(long index) {
-    return replayOrder.lastIndex(raft.place()) >= index;
-  }
-
-  @Override
   public boolean mayBeginAt(long index, long term) {
     return index >= applier.applied()
         && index <= raft.view().commitIndex()
         && raft.view().termAt(index) == term;
-  }
-
-  @Override
-  public void willBeReplaced() {
-    replayOrder.remove(raft.place());
-  }
-
-  @Override
-  public void stalled() {
-    applier.tellStall(true, 0);
   }
 
   @Override

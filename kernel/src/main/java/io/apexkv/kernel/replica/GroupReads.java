@@ -59,10 +59,6 @@ public final class GroupReads implements Applier.Reads {
    * connection wrote before: also an entry that waits to be committed.
    */
   public void add(Request request, ByteBuffer buffer, int keyOffset, int keyLength) {
-    if (raft.view().isStalled()) {
-      answers.error(request, gate.explainStall());
-      return;
-    }
     long tick = ticks.indexFor(request, applier.applied(), buffer, keyOffset, keyLength);
     if (tick == ExpiryTicks.REFUSED) {
       answers.error(

@@ -80,9 +80,9 @@ public final class GroupService implements Appliers.Hosted {
   }
 
   @Override
-  public int flush(int budgetBytes, long lastIndex) {
+  public int flush(int budgetBytes) {
     reads.takeConfirmed();
-    int usedBytes = applier.run(budgetBytes, lastIndex, writes, reads);
+    int usedBytes = applier.run(budgetBytes, writes, reads);
     if (!state().isChanging()) {
       usedBytes = reads.turns().flush(budgetBytes, usedBytes);
     }
@@ -93,9 +93,7 @@ public final class GroupService implements Appliers.Hosted {
     if (!reads.turns().isEmpty()) {
       raft().visitAgain();
     }
-    if (applier.endFlush(reads)) {
-      settleDeposed(); // a stalled leader has stepped down
-    }
+    applier.endFlush(reads);
     return usedBytes;
   }
 

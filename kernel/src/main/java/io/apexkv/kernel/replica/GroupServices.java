@@ -81,10 +81,10 @@ public final class GroupServices {
             slabs,
             (session, evicted) ->
                 traces.add(Trace.SESSION_EXPIRED, number, session, evicted ? 1 : 0));
-    StateMachine machine = new StateMachine(number, engine, slabs, sessions, drafts);
-    machine.onCheck(page -> checks.hashed(number, page));
+    StateMachine machine = new StateMachine(number, engine, sessions, drafts);
+    machine.onCheck(page -> checks.hashed(number, page), raft::hasCheckBehind);
     Applier applier = appliers.create(raft, machine);
-    Gate gate = gates.of(raft, machine);
+    Gate gate = gates.of(raft);
     NewSessions newSessions = new NewSessions(config, clock, traces, raft, sessions, slabs);
     ExpiryTicks ticks = new ExpiryTicks(clock, traces, raft, machine, gate, appliers.timers());
     GroupWrites writes =
@@ -101,7 +101,7 @@ public final class GroupServices {
 
   /** The node has its local group, on whose log a quorum node is made. */
   QuorumNode createLocal(Group raft, Function<LocalLog, QuorumNode> nodes) {
-    return new LocalGroup(raft, clock, slabs, appliers, gates, nodes).node();
+    return new LocalGroup(raft, slabs, appliers, gates, nodes).node();
   }
 
   /** The node drops its replica of a group, which does not lead. {@link #create} has to follow. */

@@ -2,7 +2,6 @@ package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Trace;
 import io.apexkv.kernel.TraceQueue;
-import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.clients.Admission;
 import io.apexkv.kernel.clients.Answers;
 import io.apexkv.kernel.clients.Request;
@@ -10,9 +9,8 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.state.Room;
 import io.apexkv.kernel.state.StateMachine;
-import io.apexkv.kernel.state.TransactionEntry;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.watch.GroupHistory;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -59,37 +57,28 @@ public final class GroupWrites implements Applier.Writes {
   /**
    * Appends an entry for a request, which is answered when that is applied; or refuses it.
    *
-   * @param room the {@link Room} that the entry may need
-   * @param transaction that of the entry, if it is one
+   * @param growth the memory that the entry may take
    * @return whether the entry is in the log
    */
-  public boolean add(
-      Request request, Proposal proposal, long room, @Nullable TransactionEntry transaction) {
-    Gate.Verdict verdict = gate.append(proposal, room, transaction, request.ordered());
+  public boolean add(Request request, Proposal proposal, Growth growth) {
+    Gate.Verdict verdict = gate.append(proposal, growth, request.ordered());
     switch (verdict) {
       case APPENDED -> {
         admission.admit(request);
-        writes.add(raft.view().lastIndex(), request, room);
+        writes.add(raft.view().lastIndex(), request, growth.bytes());
         if (proposal.kind() == EntryCodec.OPEN_SESSION) {
           newSessions.appended();
         }
         return true;
       }
       case MAJORITY_SHORT, NO_MEMORY ->
-          traces.add(Trace.MEMORY_FULL, number, Room.bytes(room), admission.pendingBytes());
+          traces.add(Trace.MEMORY_FULL, number, growth.bytes(), admission.pendingBytes());
       case TOO_MANY_VALUES, TOO_MANY_ENTRIES, SPILLS_LAG ->
           traces.add(Trace.BUSY, number, request.origin, admission.pendingBytes());
-      case STALLED, LOG_FULL, DISKS_FULL -> {} // these are traced when they begin
+      case LOG_FULL, DISKS_FULL -> {} // these are traced when they begin
     }
-    answers.error(request, gate.explain(verdict, proposal, room));
+    answers.error(request, gate.explain(verdict, proposal, growth));
     return false;
-  }
-
-  @Override
-  public void applying(long index) {
-    if (writes.firstIndex() == index) {
-      gate.release(writes.takeFirstReserved());
-    }
   }
 
   @Override
@@ -107,6 +96,7 @@ public final class GroupWrites implements Applier.Writes {
       history.jumpTo(machine.versions().at(index));
     }
     if (writes.firstIndex() == index) {
+      gate.settle(writes.firstGrowthBytes());
       writes.removeFirst(answering);
       admission.finish(answering);
       if (EntryCodec.kind(buffer, entry) == EntryCodec.COMMAND) {
@@ -147,7 +137,7 @@ public final class GroupWrites implements Applier.Writes {
           answers.error(request, "ALREADY_ANSWERED: the number is below the lowest unanswered one");
       case BEYOND_WINDOW ->
           answers.error(request, "BUSY: the number is beyond the session's window");
-      case READY, WAITS, NO_ROOM, NONE, JUMPED ->
+      case READY, WAITS, NONE, JUMPED ->
           throw new IllegalStateException("nobody waits for " + outcome + " at " + index);
     }
   }
@@ -155,7 +145,7 @@ public final class GroupWrites implements Applier.Writes {
   /** Leadership is lost. Nobody can say what becomes of the entries that were appended. */
   void failBefore(long arrival, Heirs heirs) {
     while (writes.firstArrival() < arrival) {
-      gate.release(writes.takeFirstReserved());
+      gate.settle(writes.firstGrowthBytes());
       writes.removeFirst(answering);
       if (answering.ordered()) {
         heirs.adopt(answering, number, null);

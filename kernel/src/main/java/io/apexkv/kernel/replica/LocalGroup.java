@@ -1,7 +1,6 @@
 package io.apexkv.kernel.replica;
 
 import io.apexkv.kernel.Config;
-import io.apexkv.kernel.KernelClock;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.quorum.LocalLog;
 import io.apexkv.kernel.quorum.QuorumNode;
@@ -11,7 +10,7 @@ import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.EntryMachine;
 import io.apexkv.kernel.state.RegisterMachine;
-import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.EntryCodec;
 import java.nio.ByteBuffer;
@@ -24,30 +23,28 @@ import java.util.function.Function;
 final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
 
   private final Group raft;
-  private final KernelClock clock;
   private final Slabs slabs;
   private final QuorumNode node;
   private final Applier applier;
   private final Gate gate;
   private final Proposal proposal = new Proposal();
+  private final Growth growth = new Growth();
 
-  /** The entries of this boot that are not applied: index and {@link Room} of each. */
+  /** The entries of this boot that are not applied: index and bytes of growth of each. */
   private final LongQueue pending = new LongQueue();
 
   LocalGroup(
       Group raft,
-      KernelClock clock,
       Slabs slabs,
       Appliers appliers,
       Gate.Maker gates,
       Function<LocalLog, QuorumNode> nodes) {
     this.raft = raft;
-    this.clock = clock;
     this.slabs = slabs;
     node = nodes.apply(this);
     EntryMachine machine = new RegisterMachine(node, slabs);
     applier = appliers.create(raft, machine);
-    gate = gates.of(raft, machine);
+    gate = gates.of(raft);
     appliers.add(applier, this);
     node.engine().onReady(this::ready);
   }
@@ -63,7 +60,7 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
 
   @Override
   public boolean isReady() {
-    return raft.leadsUpToDate() && !raft.view().isStalled();
+    return raft.leadsUpToDate();
   }
 
   @Override
@@ -74,17 +71,17 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
     RegisterOp.Kind kind = RegisterOp.kind(buffer, op);
     boolean isHousekeeping = kind == RegisterOp.Kind.REMOVE || kind == RegisterOp.Kind.NOTE;
     boolean hasValue = !isHousekeeping && !Stamp.isTombstone(RegisterOp.origin(buffer, op));
-    long room =
-        isHousekeeping && node.needsNoRoom(buffer, op)
-            ? Room.NONE
-            : Room.of(RegisterOp.keyLength(buffer, op), RegisterOp.valueLength(buffer, op), 0);
+    growth.item(
+        node.growthKind(buffer, op),
+        RegisterOp.keyLength(buffer, op),
+        RegisterOp.valueLength(buffer, op));
     proposal.set(EntryCodec.REGISTER_OP, buffer, op, RegisterOp.bytes(buffer, op));
-    if (!gate.appendLocal(proposal, room, hasValue, node.reserveParts(buffer, op))) {
+    if (!gate.appendLocal(proposal, growth, hasValue)) {
       awaitsMemory(RegisterOp.bytes(buffer, op)); // asks for a spill
       return NO_ROOM;
     }
     pending.addLast(raft.view().lastIndex());
-    pending.addLast(room);
+    pending.addLast(growth.bytes());
     return raft.view().lastIndex();
   }
 
@@ -104,17 +101,16 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
   }
 
   @Override
-  public int flush(int budgetBytes, long lastIndex) {
-    int usedBytes = applier.run(budgetBytes, lastIndex, this, null);
+  public int flush(int budgetBytes) {
+    int usedBytes = applier.run(budgetBytes, this, null);
     applier.endFlush(null);
     return usedBytes;
   }
 
   @Override
-  public void applying(long index) {
+  public void applied(long index, EntryMachine.Outcome outcome, ByteBuffer buffer, int entry) {
     if (!pending.isEmpty() && pending.first() == index) {
-      pending.removeFirst();
-      gate.release(pending.removeFirst());
+      settleFirst();
     }
   }
 
@@ -122,12 +118,12 @@ final class LocalGroup implements LocalLog, Appliers.Hosted, Applier.Writes {
   @Override
   public void loading() {
     while (!pending.isEmpty()) {
-      applying(pending.first());
+      settleFirst();
     }
   }
 
-  @Override
-  public void loaded() {
-    raft.setStalled(clock.nowNanos(), false);
+  private void settleFirst() {
+    pending.removeFirst();
+    gate.settle((int) pending.removeFirst());
   }
 }

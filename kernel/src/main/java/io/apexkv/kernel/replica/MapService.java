@@ -19,8 +19,8 @@ import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.peer.Outbox;
 import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.state.Room;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.swim.Opinion;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -234,7 +234,7 @@ public final class MapService {
   }
 
   private boolean leads(GroupService leader) {
-    return !isUnreadable && leader.raft().leadsUpToDate() && !leader.raft().view().isStalled();
+    return !isUnreadable && leader.raft().leadsUpToDate();
   }
 
   private boolean isWriting(GroupService leader) {
@@ -255,9 +255,6 @@ public final class MapService {
             || change instanceof MapChange.GiveUp
             || (change instanceof MapChange.CreateKeyspace
                 && !map.keyspaces().droppedNames().isEmpty());
-    if (leader.raft().view().isStalled()) {
-      return "BUSY: the leader of group 0 has no memory for the map; restart it with more --memory";
-    }
     if (!leads(leader)
         || (needsOpinions && !leader.raft().reconfiguration().hasHeardAll(clock.nowNanos()))) {
       return "BUSY: the leader of group 0 was elected a moment ago";
@@ -273,7 +270,7 @@ public final class MapService {
     if (proposal == null) {
       return "TOO_LARGE: the map would be longer than a value may be";
     }
-    if (leader.writes().add(request, proposal, Room.NONE, null)) {
+    if (leader.writes().add(request, proposal, new Growth())) {
       wrote(leader, next);
     }
     return null;
@@ -303,7 +300,7 @@ public final class MapService {
     writtenTerm = leader.raft().view().term();
   }
 
-  /** A PUT of a map; null if it is too long. It takes its memory from the reserve. */
+  /** A PUT of a map; null if it is too long. Full memory does not refuse it. */
   private @Nullable Proposal proposal(ClusterMap next) {
     ByteBuffer bytes = MapCodec.encode(next);
     if (bytes.capacity() > config.limits().maxValueBytes()) {

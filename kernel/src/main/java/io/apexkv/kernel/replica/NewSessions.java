@@ -12,7 +12,7 @@ import io.apexkv.kernel.clients.Connection;
 import io.apexkv.kernel.raft.Group;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.LogEntry;
-import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Slabs;
 
 /** Whether a group has a place for a new session, and memory: what its leader decides. */
@@ -22,7 +22,7 @@ public final class NewSessions {
       "BUSY: no memory is left for more sessions, or more unanswered commands of one;"
           + " delete keys, close sessions, or give the nodes more --memory";
 
-  /** One part in so many of a group's sessions need no promise of memory, and at least one. */
+  /** One part in so many of a group's sessions are accepted with full memory, and at least one. */
   private static final int FIRST_PARTS = 16;
 
   /** And those of all groups together take one part in so many of the reserve. */
@@ -43,7 +43,9 @@ public final class NewSessions {
   private final Config config;
   private final KernelClock clock;
   private final TraceQueue traces;
+  private final Slabs slabs;
   private final long firstSessionsBytes;
+  private final Growth growth = new Growth();
 
   /** Those that this leader has appended and not applied. */
   private int opening;
@@ -60,6 +62,7 @@ public final class NewSessions {
     this.traces = traces;
     this.raft = raft;
     this.sessions = sessions;
+    this.slabs = slabs;
     firstSessionsBytes = slabs.reservedBytes() / RESERVE_PARTS;
   }
 
@@ -77,19 +80,21 @@ public final class NewSessions {
   }
 
   private boolean hasMemory() {
-    if (isFirst()) {
-      return true;
-    }
-    boolean hasRoom = !raft.majorityIsShort() && sessions.promise(SessionTable.NEW_SESSION_BYTES);
-    if (hasRoom) {
-      sessions.withdraw(SessionTable.NEW_SESSION_BYTES);
-    }
-    return hasRoom;
+    return isFirst() || (!raft.majorityIsShort() && slabs.hasRoomFor(ofOne()));
+  }
+
+  private Growth ofOne() {
+    return growth.none().andSession(SessionTable.NEW_SESSION_BYTES);
+  }
+
+  /** That of a new session. Without memory it takes that of the one it replaces. */
+  public Growth growth() {
+    return isFirst() || !hasMemory() ? growth.none() : ofOne();
   }
 
   /**
-   * Whether a new session is one of the group's first. They need no promise: their memory is taken
-   * from the reserve, so that clients can also come to delete when that is all.
+   * Whether a new session is one of the group's first. Their memory is taken from the reserve, so
+   * that clients can also come to delete when that is all.
    */
   private boolean isFirst() {
     long inReserve = firstSessionsBytes / config.groups() / SessionTable.NEW_SESSION_BYTES;
@@ -97,18 +102,12 @@ public final class NewSessions {
     return sessions.size() + opening < Math.min(most, inReserve);
   }
 
-  /** The {@link Room} of a new session. Without memory it takes that of the one it replaces. */
-  public long room() {
-    return isFirst() || !hasMemory() ? Room.NONE : Room.of(0, 0, SessionTable.NEW_SESSION_BYTES);
-  }
-
   /** Why no session can be opened now, as far as is known before; null if one can. */
   public @Nullable String obstacle(int atMost) {
     Limits limits = config.limits();
     long logTimeMillis = raft.time().stamp(clock.nowNanos(), clock.wallMillis());
     boolean hasMemory = hasMemory();
-    if ((hasMemory || sessions.canReplace())
-        && sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {
+    if (sessions.hasPlace(atMost, limits.sessionMillis(), logTimeMillis)) {
       return null;
     }
     traces.add(Trace.SESSION_REFUSED, raft.view().group(), sessions.size(), 0);

@@ -4,7 +4,7 @@ import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.LongLongMap;
 import io.apexkv.kernel.base.LongQueue;
 import io.apexkv.kernel.clients.Request;
-import io.apexkv.kernel.state.Room;
+import io.apexkv.kernel.store.Growth;
 
 /**
  * The entries that this leader appended for somebody who waits, in log order, until they are
@@ -17,7 +17,7 @@ final class PendingWrites {
   private static final int ANSWER_NUMBER = 2;
   private static final int SEQUENCE_AND_BYTES = 3;
   private static final int STARTED = 4;
-  private static final int RESERVED = 5;
+  private static final int GROWTH = 5;
   private static final int ARRIVAL = 6;
   private static final int KEY_HASH = 7;
   private static final int FIELDS = 8;
@@ -32,16 +32,16 @@ final class PendingWrites {
   }
 
   /**
-   * @param reserved the {@link Room} that is reserved for it
+   * @param growthBytes of its {@link Growth}
    */
-  void add(long index, Request request, long reserved) {
+  void add(long index, Request request, int growthBytes) {
     Check.that(isEmpty() || index > lastIndex(), "writes wait in log order", index);
     queue.addLast(index);
     queue.addLast(request.origin);
     queue.addLast(request.answerNumber);
     queue.addLast(((long) request.sequence << 32) | request.bytes);
     queue.addLast(request.startedNanos);
-    queue.addLast(reserved);
+    queue.addLast(growthBytes);
     queue.addLast(request.arrival);
     queue.addLast(request.keyHash);
     lastOfOrigin.put(request.origin, index);
@@ -62,9 +62,9 @@ final class PendingWrites {
     return queue.get(ORIGIN);
   }
 
-  /** What {@link #add} was told of the first one's reservation; 0 if it was taken before. */
-  long takeFirstReserved() {
-    return queue.set(RESERVED, 0);
+  /** The first one's bytes of growth; there is one. */
+  int firstGrowthBytes() {
+    return (int) queue.get(GROWTH);
   }
 
   /** The first one's {@link Request#arrival}; {@link Long#MAX_VALUE} if there is none. */

@@ -7,9 +7,8 @@
  * </pre>
  *
  * <ul>
- *   <li>Each group has one {@code Gate} and one {@code Applier}. Behind the gate are its {@code
- *       Promises}, and the {@code Budgets} of the node. {@code Appliers} gives the groups their
- *       turns.
+ *   <li>Each group has one {@code Gate} and one {@code Applier}. Behind the gate are the {@code
+ *       Budgets} of the node. {@code Appliers} gives the groups their turns.
  *   <li>A {@code GroupService} is a partition or group 0; {@code GroupServices} makes and finds
  *       them. The {@code LocalGroup} has no clients of its own.
  *   <li>{@code MapService} has the cluster's map, {@code KeyspaceService} the quorum keyspaces, and
@@ -19,12 +18,10 @@
  * <p>Words:
  *
  * <ul>
- *   <li><b>promise</b>: memory that a leader sets aside for an entry, until that is applied.
- *   <li><b>stalled</b>: a replica that has no memory for its next committed entry.
+ *   <li><b>growth</b>: the memory that an entry may take. It counts as stored once it is accepted.
  *   <li><b>pace</b>: how fast the log may grow while a snapshot is written.
  *   <li><b>tick</b>: an empty entry that lets log time pass.
  *   <li><b>turn</b>: of a read: its index is applied and the next one is not.
- *   <li><b>stretch</b>: a part of the log that all groups finish before any goes on, after a boot.
  * </ul>
  */
 package io.apexkv.kernel.replica;

@@ -99,10 +99,10 @@ public final class ReplicaReads {
     return true;
   }
 
-  /** A vacant group has applied nothing, and a stalled replica applies nothing more. */
+  /** A vacant group has applied nothing. */
   private static boolean hasState(Group raft) {
     GroupView view = raft.view();
-    return view.appliedIndex() > 0 && !view.isLoading() && !view.isStalled() && !raft.mayJump();
+    return view.appliedIndex() > 0 && !view.isLoading() && !raft.mayJump();
   }
 
   private boolean reachesLeader(Group raft) {

@@ -81,18 +81,15 @@ public final class KeptResults {
     }
   }
 
-  /**
-   * Makes a range the answer of a number.
-   *
-   * @param slot of {@link #slotBytes}, if it needs one
-   */
-  void keep(SessionRow row, long number, long slot, ByteBuffer source, int from, int bytes) {
+  /** Makes a range the answer of a number. */
+  void keep(SessionRow row, long number, ByteBuffer source, int from, int bytes) {
     if (bytes <= MOST_SHORT_BYTES) {
       shortResults.putLong(0, 0).put(0, (byte) bytes);
       Bytes.copy(source, from, shortResults, 1, bytes);
       row.setAnswer(number, SHORT, shortResults.getLong(0));
       return;
     }
+    long slot = slabs.allocate(slotBytes(bytes));
     ByteBuffer target = slabs.buffer(slot);
     int at = Records.offset(slot);
     target.putLong(at, Bytes.hash64(source, from, bytes, DIGEST_SEED)).putInt(at + LENGTH, bytes);
@@ -100,15 +97,6 @@ public final class KeptResults {
     row.setAnswer(number, IN_SLOT, slot);
     slots++;
     resultBytes += bytes;
-  }
-
-  /** Keeps what a snapshot has; false if there is no memory for it. */
-  boolean load(SessionRow row, long number, ByteBuffer source, int from, int bytes) {
-    long slot = slabs.take(slotBytes(bytes), 0);
-    if (slot != Records.NONE) {
-      keep(row, number, slot, source, from, bytes);
-    }
-    return slot != Records.NONE;
   }
 
   /** Frees the slots of a session's numbers below this one, before it forgets them. */

@@ -45,10 +45,10 @@ public final class SavedSession {
     return buffer.get(offset + HAS_WORKED) == IS_RESULTS;
   }
 
-  /** Gives saved results to their session; false if there is no memory for them. */
-  static boolean readResults(ByteBuffer buffer, int offset, SessionRow row, KeptResults results) {
+  /** Gives saved results to their session. */
+  static void readResults(ByteBuffer buffer, int offset, SessionRow row, KeptResults results) {
     long number = buffer.getLong(offset + LOWEST);
-    return results.load(row, number, buffer, offset + FIXED_BYTES, answers(buffer, offset));
+    results.keep(row, number, buffer, offset + FIXED_BYTES, answers(buffer, offset));
   }
 
   /** Writes what comes before results of this length. */

@@ -17,9 +17,7 @@ import java.nio.ByteBuffer;
  * of 10 minutes), and else who was not used for a tenth of it (a minute). So whoever opens sessions
  * without end soon has none but its own to replace, and who works keeps its session.
  *
- * <p><b>Room.</b> Sessions lie in the memory of the node's {@link Slabs}. What an entry needs there
- * is to be asked for before it is applied: {@link #hasRoomToOpen}, {@link #makeRoom}. A leader
- * promises it before the entry enters the log: {@link #promise}.
+ * <p>Sessions lie in the memory of the node's {@link Slabs}, and never leave it.
  */
 public final class SessionTable {
 
@@ -148,18 +146,8 @@ public final class SessionTable {
     return atMillis - row.usedMillis() > safeMillis;
   }
 
-  /** Whether there is memory for a new session: a free record, or that of the one it replaces. */
-  public boolean hasRoomToOpen(int atMost) {
-    return records.hasRoom(NEW_SESSION_BYTES) || (size() >= atMost && canReplace());
-  }
-
-  /** Whether a session can be replaced although no memory at all is free. */
-  public boolean canReplace() {
-    return size() > 0 && records.hasNoFullPage();
-  }
-
   /**
-   * Opens a session at the present log time; there must be memory for it.
+   * Opens a session at the present log time.
    *
    * @param id not 0, and no other session's
    * @param window answers to keep, at least 1
@@ -181,7 +169,6 @@ public final class SessionTable {
       }
     }
     long address = records.add(id, NEW_SESSION_BYTES);
-    Check.that(address != Records.NONE, "a session is opened only if there is room for it", id);
     row.pointAt(records, address);
     rowId = id;
     row.begin(id, window, timeToLiveMillis, logTimeMillis);
@@ -213,41 +200,15 @@ public final class SessionTable {
     return fits || place >= row.window() ? 0 : Long.SIZE - Long.numberOfLeadingZeros(place);
   }
 
-  /**
-   * Promises memory for {@link #NEW_SESSION_BYTES}, or for {@link #growthBytes}, whatever happens
-   * until it is withdrawn, directly before the entry is applied.
-   *
-   * @return false, and nothing is promised, if there is not enough
-   */
-  public boolean promise(int bytes) {
-    return records.promise(bytes);
-  }
-
-  /** Withdraws one promise of the same size. */
-  public void withdraw(int bytes) {
-    records.withdraw(bytes);
-  }
-
-  /**
-   * Lets a session grow, so that the answer of a command can be kept. Nobody can tell the table
-   * from what it was before.
-   *
-   * @return false if there is no memory for it
-   */
-  public boolean makeRoom(long id, long number, long lowestUnanswered) {
-    int answerBits = find(id) ? neededAnswerBits(number, lowestUnanswered) : 0;
-    if (answerBits == 0) {
-      return true;
+  /** Lets the session at {@link #row} grow, so that the answer of a command can be kept. */
+  private void makeRoom(long id, long number) {
+    int answerBits = neededAnswerBits(number, row.lowest());
+    if (answerBits > 0) {
+      int bytes = SessionRow.bytes(row.answerBits());
+      row.pointAt(records, records.move(id, bytes, SessionRow.bytes(answerBits)));
+      row.widen(answerBits);
+      order().moved(row);
     }
-    long address =
-        records.move(id, SessionRow.bytes(row.answerBits()), SessionRow.bytes(answerBits));
-    if (address == Records.NONE) {
-      return false;
-    }
-    row.pointAt(records, address);
-    row.widen(answerBits);
-    order().moved(row);
-    return true;
   }
 
   /**
@@ -299,18 +260,14 @@ public final class SessionTable {
    */
   public void remember(long id, long number, int answer, long result) {
     Check.that(find(id), "an answer is remembered right after admission", id);
-    Check.that(makeRoom(id, number, row.lowest()), "an answer is given only if it can be kept", id);
+    makeRoom(id, number);
     row.setAnswer(number, answer, result);
   }
 
-  /**
-   * Keeps the results of a transaction that {@link #admit} called new.
-   *
-   * @param slot of {@link KeptResults#slotBytes}, if they need one; it is the table's from now on
-   */
-  public void rememberResults(long id, long number, long slot, ByteBuffer buffer, int length) {
+  /** Keeps the results of a transaction that {@link #admit} called new. */
+  public void rememberResults(long id, long number, ByteBuffer buffer, int length) {
     remember(id, number, KeptResults.SHORT, 0);
-    results.keep(row, number, slot, buffer, 0, length);
+    results.keep(row, number, buffer, 0, length);
   }
 
   /** The results of a command whose answer {@linkplain KeptResults#areIn has some}. */
@@ -378,27 +335,20 @@ public final class SessionTable {
     return endsFresh ? worked.oldest() : saved.newer();
   }
 
-  /**
-   * Adds a session or results that {@link SessionSweep} has written, in the order of writing.
-   *
-   * @return false, and nothing has changed, if there is no memory for it
-   */
-  public boolean load(ByteBuffer buffer, int offset) {
+  /** Adds a session or results that {@link SessionSweep} has written, in the order of writing. */
+  public void load(ByteBuffer buffer, int offset) {
     long id = SavedSession.id(buffer, offset);
     if (SavedSession.isResults(buffer, offset)) {
       Check.that(find(id), "a snapshot holds results behind their session", id);
-      return SavedSession.readResults(buffer, offset, row, results);
+      SavedSession.readResults(buffer, offset, row, results);
+      return;
     }
     int answerBits = SavedSession.answerBits(buffer, offset);
-    if (!records.hasRoom(SessionRow.bytes(answerBits))) {
-      return false;
-    }
     Check.that(!find(id), "a snapshot holds each session once", id);
     row.pointAt(records, records.add(id, SessionRow.bytes(answerBits)));
     rowId = id;
     SavedSession.read(buffer, offset, row);
     order().add(row);
-    return true;
   }
 
   Records records() {

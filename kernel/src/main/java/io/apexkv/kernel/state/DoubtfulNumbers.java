@@ -42,7 +42,7 @@ final class DoubtfulNumbers {
   }
 
   /** Goes on with the keys, if any may be on disk. {@link #takeBack} has to follow. */
-  EntryMachine.Outcome takeBackCold(int budgetBytes) {
+  EntryMachine.Outcome takeBackCold(int budgetBytes, SnapshotRoom snapshot) {
     cold = cold == null ? engine.cold() : cold;
     workBytes = 0;
     ticket = Engine.READY;
@@ -54,11 +54,8 @@ final class DoubtfulNumbers {
       ValueRef item = walk.item();
       if (isDoubtful(item)) {
         ticket = cold.pin(item.buffer(), item.keyOffset(), item.keyLength());
-        if (ticket != Engine.READY) {
+        if (ticket != Engine.READY || !snapshot.mayChange()) {
           return EntryMachine.Outcome.WAITS;
-        }
-        if (!cold.hasRoom(item.slotBytes(), 0)) {
-          return EntryMachine.Outcome.NO_ROOM;
         }
         change(copyOf(item), item.keyLength());
         cold.unpin();
@@ -87,10 +84,7 @@ final class DoubtfulNumbers {
     return walk != null;
   }
 
-  /**
-   * Looks at every key once, unless that is done. It needs no memory of the store, and no snapshot
-   * may be under way.
-   */
+  /** Looks at every key once, unless that is done. No snapshot may be under way. */
   void takeBack() {
     ValueRef item = new ValueRef();
     boolean isFound = !hasBegun() && engine.firstFrom(ByteBuffer.allocate(0), 0, 0, item);

@@ -122,7 +122,8 @@ final class Draft {
       hashes[i] = engine.hash(clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       itemAfter[i] = UNCHANGED; // nothing of the last draft may count: replicas differ in that
       writer[i] = i;
-      itemBytes += clauses.kind(i).stores() ? promisedBytes(i) : 0;
+      itemBytes +=
+          clauses.kind(i).stores() ? TransactionEntry.mostSlotBytes(clauses, i, valueBound(i)) : 0;
     }
     items = DraftResults.atLeast(items, itemBytes);
     results.begin(resultsBound());
@@ -423,11 +424,6 @@ final class Draft {
 
   ByteBuffer items() {
     return items;
-  }
-
-  /** The slot that the leader promised to a clause that stores. */
-  int promisedBytes(int clause) {
-    return TransactionEntry.promisedBytes(clauses, clause, valueBound(clause));
   }
 
   /** The payload of RESULTS, from 0 to {@link #resultsLength}. */

@@ -16,10 +16,8 @@ public interface EntryMachine {
   enum Outcome {
     /** It is prepared. */
     READY,
-    /** It waits for a key, a snapshot, or the next flush. */
+    /** It waits for a key, a snapshot, a spill, or the next flush. */
     WAITS,
-    /** It waits for memory. */
-    NO_ROOM,
     /** Nothing to say: a NOOP or a configuration. */
     NONE,
     /** Versions have jumped. Nobody waits for that. */
@@ -55,14 +53,14 @@ public interface EntryMachine {
   void addKey(Ahead ahead, ByteBuffer buffer, int entry);
 
   /**
-   * Fetches the entry's keys, looks for its memory, and gives a snapshot what the entry changes.
+   * Fetches the entry's keys, and gives a snapshot what the entry changes.
    *
    * @param budgetBytes the work after which a long transaction pauses
-   * @return {@link Outcome#READY}, {@link Outcome#WAITS} or {@link Outcome#NO_ROOM}
+   * @return {@link Outcome#READY} or {@link Outcome#WAITS}
    */
   Outcome prepare(long index, ByteBuffer buffer, int entry, int budgetBytes, SnapshotRoom snapshot);
 
-  /** Applies a prepared entry. A transaction takes its memory only now, and may find none. */
+  /** Applies a prepared entry. */
   Outcome apply(long index, ByteBuffer buffer, int entry);
 
   /** The work of those two calls, in bytes of entries that would take as long. */
@@ -71,11 +69,6 @@ public interface EntryMachine {
   /** What {@link #prepare} waits for in the engine, or {@link Engine#READY}. */
   default long ticket() {
     return Engine.READY;
-  }
-
-  /** Whether the entry that found no memory is worth being read again. */
-  default boolean mayHaveRoom() {
-    return true;
   }
 
   /** A copy of the entry that has begun and takes several flushes; null if there is none. */

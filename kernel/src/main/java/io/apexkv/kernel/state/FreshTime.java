@@ -88,9 +88,7 @@ public final class FreshTime {
           item.set(key);
           renew(version, beforeMillis, nowMillis);
         };
-    return walk == null
-        ? null
-        : new KeySteps(engine, walk, KeySteps.Use.CHANGE, Integer.MAX_VALUE, step);
+    return walk == null ? null : new KeySteps(walk, Integer.MAX_VALUE, step);
   }
 
   private void renew(long version, long beforeMillis, long nowMillis) {

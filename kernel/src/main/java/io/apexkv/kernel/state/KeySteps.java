@@ -2,9 +2,7 @@ package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -13,17 +11,7 @@ import java.util.function.Consumer;
  */
 final class KeySteps {
 
-  /** What becomes of each key. */
-  enum Use {
-    READ,
-    REMOVAL,
-    CHANGE
-  }
-
-  private final Engine engine;
-  private final ColdItems cold;
   private final ColdItems.Walk walk;
-  private final Use use;
   private final int mostKeys;
   private final Consumer<ValueRef> step;
   private final ValueRef item = new ValueRef();
@@ -31,21 +19,16 @@ final class KeySteps {
   private int workBytes;
   private long ticket = Engine.READY;
 
-  KeySteps(Engine engine, ColdItems.Walk walk, Use use, int mostKeys, Consumer<ValueRef> step) {
-    this.engine = engine;
+  KeySteps(ColdItems.Walk walk, int mostKeys, Consumer<ValueRef> step) {
     this.walk = walk;
-    this.use = use;
     this.mostKeys = mostKeys;
     this.step = step;
-    cold = Objects.requireNonNull(engine.cold());
   }
 
   /** Removes the keys of a walk. */
   static KeySteps removing(Engine engine, ColdItems.Walk walk, int mostKeys) {
     return new KeySteps(
-        engine,
         walk,
-        Use.REMOVAL,
         mostKeys,
         item ->
             engine.delete(engine.hash(item), item.buffer(), item.keyOffset(), item.keyLength()));
@@ -65,20 +48,11 @@ final class KeySteps {
       if (!walk.next(item)) {
         break;
       }
-      if (!hasRoom()) {
-        return EntryMachine.Outcome.NO_ROOM;
-      }
       workBytes += ColdItems.WORK_BYTES / 4 + item.itemBytes();
       step.accept(item);
       walk.take();
     }
     return EntryMachine.Outcome.READY;
-  }
-
-  private boolean hasRoom() {
-    return use == Use.READ
-        || !engine.isCold(item)
-        || cold.hasRoom(use == Use.CHANGE ? item.slotBytes() : Items.bytes(item.keyLength(), 0), 0);
   }
 
   /** How many were taken. */

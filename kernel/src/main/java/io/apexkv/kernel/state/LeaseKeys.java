@@ -87,16 +87,14 @@ final class LeaseKeys {
         key ->
             engine.replaceExpiry(
                 engine.hash(key), key.buffer(), key.keyOffset(), key.keyLength(), newEnd);
-    return new KeySteps(engine, walk, KeySteps.Use.CHANGE, Integer.MAX_VALUE, renew);
+    return new KeySteps(walk, Integer.MAX_VALUE, renew);
   }
 
   /** Steps that count its keys, in the same case. */
   @Nullable
   KeySteps coldCount(long lease, long expiresAtMillis) {
     ColdItems.Walk walk = coldWalk(lease, expiresAtMillis);
-    return walk == null
-        ? null
-        : new KeySteps(engine, walk, KeySteps.Use.READ, Integer.MAX_VALUE, key -> {});
+    return walk == null ? null : new KeySteps(walk, Integer.MAX_VALUE, key -> {});
   }
 
   private ColdItems.@Nullable Walk coldWalk(long lease, long expiresAtMillis) {

@@ -210,7 +210,7 @@ final class LongDraft {
    * The bytes of parts that pay for storing an item in the place of the present one. A longer item
    * needs a whole new slot, and the old one may free no memory.
    */
-  long growthBytes(long hash, ByteBuffer buffer, int newItem) {
+  private long growthBytes(long hash, ByteBuffer buffer, int newItem) {
     int keyLength = Items.keyLength(buffer, newItem);
     int bytes = Items.slotBytes(buffer, newItem);
     boolean fitsOldSlot =

@@ -5,9 +5,6 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.Records;
-import io.apexkv.kernel.store.Slabs;
-import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.Clauses;
 import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.EntryCodec;
@@ -22,8 +19,8 @@ import java.util.Objects;
  * serves no read, and begins no watch and no snapshot. So nobody sees a half, and after a crash the
  * log does it all again.
  *
- * <p>No leader has promised memory to the entry. Instead a part is removed whenever new items need
- * its memory.
+ * <p>A leader accepts the entry however full its memory is, because the parts that it removes are
+ * as large as all that it stores.
  *
  * <pre>
  *   the head of a COMMAND · the payload of LONG_TXN · the longest value u32
@@ -39,15 +36,13 @@ public final class LongTransaction {
   private static final int RESULTS_PART_BYTES = (256 << 10) - 128;
 
   /** What it changes. */
-  record Target(long group, Engine engine, SessionTable sessions, Slabs slabs, Drafts drafts) {}
+  record Target(long group, Engine engine, SessionTable sessions, Drafts drafts) {}
 
   private final Target target;
   private final Engine engine;
   private final Drafts drafts;
   private final ByteBuffer entry = ByteBuffer.allocate(EntryCodec.HEADER_BYTES + PAYLOAD_BYTES);
   private final LongDraft.Order order;
-  private final long[] hash = new long[1];
-  private final ValueRef part = new ValueRef();
 
   /** Null while it waits for its turn. */
   private @Nullable LongDraft made;
@@ -57,11 +52,7 @@ public final class LongTransaction {
   private int resultParts;
   private int storedResultBytes;
 
-  /** Of the removed parts, less what the new items have used. */
-  private long creditBytes;
-
   private boolean isChanging;
-  private boolean isStalled;
   private boolean isDone;
 
   /** Copies the entry that begins at an offset. */
@@ -96,13 +87,11 @@ public final class LongTransaction {
     if (made == null) {
       if (holder != null) {
         drafts.isWanted = true;
-        isStalled = holder.isStalled;
         return 0;
       }
       drafts.holder = this;
       made = new LongDraft(engine, drafts.placement, target.group, order);
     }
-    isStalled = false;
     int usedBytes = 0;
     while (usedBytes < budgetBytes && !isDone) {
       int bytes = made.isMade() ? change(made, snapshot) : made.step();
@@ -123,12 +112,12 @@ public final class LongTransaction {
       isChanging = true;
       target.sessions.expire(order.logTimeMillis());
     }
+    if (removedParts < order.parts()) {
+      return removePart(decided);
+    }
     Draft draft = decided.draft();
     if (decided.changes() && nextClause < draft.clauses().count()) {
       return changeKey(decided, draft);
-    }
-    if (removedParts < order.parts() && !hasResultsToStore(decided)) {
-      return removePart(decided);
     }
     if (hasResultsToStore(decided)) {
       return storeResults(decided, draft);
@@ -146,43 +135,22 @@ public final class LongTransaction {
     if (!decided.pin(clause)) {
       return 0;
     }
-    hash[0] = draft.hash(clause);
+    Clauses clauses = draft.clauses();
     int item = draft.item(clause);
+    int workBytes = LongDraft.KEY_WORK_BYTES;
     if (item == Draft.ABSENT) {
-      return deleteKey(decided, draft.clauses());
+      engine.delete(
+          draft.hash(clause),
+          clauses.buffer(),
+          clauses.keyOffset(clause),
+          clauses.keyLength(clause));
+    } else {
+      engine.store(draft.hash(clause), draft.items(), item);
+      workBytes += Items.bytes(draft.items(), item);
     }
-    long growthBytes = decided.growthBytes(hash[0], draft.items(), item);
-    if (creditBytes < growthBytes && removedParts < order.parts()) {
-      return removePart(decided);
-    }
-    int workBytes = store(draft.items(), item, growthBytes);
-    return isStalled ? makeRoom(decided) : endClause(decided, workBytes);
-  }
-
-  private int deleteKey(LongDraft decided, Clauses clauses) {
-    int key = clauses.keyOffset(nextClause);
-    int keyLength = clauses.keyLength(nextClause);
-    isStalled =
-        engine.isCold(hash[0], clauses.buffer(), key, keyLength) && !engine.hasRoom(keyLength, 0);
-    if (isStalled) {
-      return makeRoom(decided);
-    }
-    engine.delete(hash[0], clauses.buffer(), key, keyLength);
-    return endClause(decided, LongDraft.KEY_WORK_BYTES);
-  }
-
-  private int endClause(LongDraft decided, int workBytes) {
     decided.unpin();
     nextClause++;
     return workBytes;
-  }
-
-  /**
-   * A key on disk has no slot that its new item could take over, so parts may have to go sooner.
-   */
-  private int makeRoom(LongDraft decided) {
-    isStalled = engine.cold() == null || removedParts == order.parts();
-    return isStalled ? 0 : removePart(decided);
   }
 
   private boolean hasResultsToStore(LongDraft decided) {
@@ -194,47 +162,21 @@ public final class LongTransaction {
   private int storeResults(LongDraft decided, Draft draft) {
     int mostBytes = Math.clamp(order.maxValueBytes(), 1, RESULTS_PART_BYTES);
     int bytes = Math.min(mostBytes, draft.resultsLength() - storedResultBytes);
-    if (creditBytes < LongTxn.roomOf(bytes) && removedParts < order.parts()) {
-      return removePart(decided);
-    }
     ByteBuffer key = decided.partKey(order.parts() + resultParts);
     ByteBuffer item = ByteBuffer.allocate(Items.bytes(HiddenKeys.BYTES, bytes) + Long.BYTES);
     Items.begin(item, 0, key, 0, HiddenKeys.BYTES, bytes);
     Items.setHistory(item, 0, order.version(), order.version());
     Items.setExpiry(item, 0, order.logTimeMillis() + LongTxn.PART_MILLIS);
     Bytes.copy(draft.results(), storedResultBytes, item, Items.valueOffset(item, 0), bytes);
-    hash[0] = engine.hash(key, 0, HiddenKeys.BYTES);
-    int workBytes = store(item, 0, LongTxn.roomOf(bytes));
-    if (!isStalled) {
-      storedResultBytes += bytes;
-      resultParts++;
-    }
-    return workBytes;
-  }
-
-  /** Stores the item whose key has {@link #hash}; returns the work, or 0 if there is no memory. */
-  private int store(ByteBuffer buffer, int item, long growthBytes) {
-    int bytes = Items.slotBytes(buffer, item);
-    long slot = target.slabs.take(bytes, bytes);
-    isStalled = slot == Records.NONE || !engine.hasRoomForKeys(hash, 1);
-    if (isStalled) {
-      if (slot != Records.NONE) {
-        target.slabs.free(slot);
-      }
-      return 0;
-    }
-    engine.store(slot, hash[0], buffer, item);
-    creditBytes -= growthBytes;
+    engine.store(engine.hash(key, 0, HiddenKeys.BYTES), item, 0);
+    storedResultBytes += bytes;
+    resultParts++;
     return LongDraft.KEY_WORK_BYTES + bytes;
   }
 
   private int removePart(LongDraft decided) {
     ByteBuffer key = decided.partKey(removedParts++);
-    long keyHash = engine.hash(key, 0, HiddenKeys.BYTES);
-    if (engine.get(keyHash, key, 0, HiddenKeys.BYTES, part)) {
-      creditBytes += part.length();
-      engine.delete(keyHash, key, 0, HiddenKeys.BYTES);
-    }
+    engine.delete(engine.hash(key, 0, HiddenKeys.BYTES), key, 0, HiddenKeys.BYTES);
     return LongDraft.KEY_WORK_BYTES;
   }
 
@@ -278,11 +220,6 @@ public final class LongTransaction {
   /** Whether the state is neither that before the entry, nor that after it. */
   boolean isChanging() {
     return isChanging && !isDone;
-  }
-
-  /** Whether there is no memory for the next item. */
-  boolean isStalled() {
-    return isStalled;
   }
 
   boolean isDone() {

@@ -32,8 +32,12 @@ final class PageHasher {
     int keyBytes = Math.min(EntryCodec.payloadBytes(buffer, entry) - 1, Limits.MAX_KEY_BYTES);
     this.index = index;
     term = EntryCodec.term(buffer, entry);
-    isDemanded = buffer.get(payload) != 0;
+    isDemanded = isDemanded(buffer, entry);
     firstKey = KeySpan.copyOf(buffer, payload + 1, keyBytes);
+  }
+
+  static boolean isDemanded(ByteBuffer buffer, int entry) {
+    return buffer.get(entry + EntryCodec.HEADER_BYTES) != 0;
   }
 
   /** Goes on; {@link Next#END} if the page is hashed. */

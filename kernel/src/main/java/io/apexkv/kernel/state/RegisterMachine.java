@@ -53,9 +53,6 @@ public final class RegisterMachine implements EntryMachine {
     workBytes = 0;
     ticket = Engine.READY;
     if (isOperation(buffer, entry)) {
-      if (!node.hasRoom(buffer, op)) {
-        return Outcome.NO_ROOM;
-      }
       ticket = node.prefetch(buffer, op);
     }
     workBytes = ticket == Engine.READY ? EntryCodec.bytes(buffer, entry) : 0;

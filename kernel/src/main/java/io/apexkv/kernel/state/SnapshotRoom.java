@@ -1,8 +1,11 @@
 package io.apexkv.kernel.state;
 
-/** A snapshot that is under way must save an item before an entry changes it. */
+/**
+ * A snapshot that is under way must save an item before an entry changes it. And a spill may have
+ * to free memory first.
+ */
 public interface SnapshotRoom {
 
-  /** Whether one more item may change now. If not, the snapshot has to write first. */
+  /** Whether one more item may change now. If not, the disk has to write first. */
   boolean mayChange();
 }

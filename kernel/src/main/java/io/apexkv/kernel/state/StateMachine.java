@@ -6,13 +6,9 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.store.Ahead;
-import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ColdItems.Next;
 import io.apexkv.kernel.store.Engine;
-import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
-import io.apexkv.kernel.store.PutStatus;
-import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClientAnswer;
 import io.apexkv.kernel.wire.ClientCommand;
@@ -20,6 +16,7 @@ import io.apexkv.kernel.wire.EntryCodec;
 import io.apexkv.kernel.wire.Operation;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * What a group's log builds: keys, values and sessions. Everything here follows from the entries
@@ -33,6 +30,7 @@ public final class StateMachine implements EntryMachine {
   private final DueKeys dueKeys;
   private final FreshTime freshTime;
   private Consumer<PageDigest> checks = page -> {};
+  private LongPredicate isOvertaken = index -> false;
   private final Drafts drafts;
   private final Transactions transactions;
   private final LongTransaction.Target target;
@@ -67,21 +65,18 @@ public final class StateMachine implements EntryMachine {
   private long askedSession;
   private long askedNumber;
   private long askedLowest;
-  private int askedSessionsAtMost;
-  private boolean needsTombstone;
 
   /** The engine's hash of the key of the command at hand. */
   private long keyHash;
 
-  public StateMachine(
-      long group, Engine engine, Slabs slabs, SessionTable sessions, Drafts drafts) {
+  public StateMachine(long group, Engine engine, SessionTable sessions, Drafts drafts) {
     this.engine = engine;
     this.sessions = sessions;
     dueKeys = new DueKeys(engine);
     freshTime = new FreshTime(engine);
     this.drafts = drafts;
-    transactions = new Transactions(engine, sessions, slabs, drafts.draft);
-    target = new LongTransaction.Target(group, engine, sessions, slabs, drafts);
+    transactions = new Transactions(engine, sessions, drafts.draft);
+    target = new LongTransaction.Target(group, engine, sessions, drafts);
   }
 
   @Override
@@ -119,9 +114,10 @@ public final class StateMachine implements EntryMachine {
     return refusal;
   }
 
-  /** Sets who hears of each CHECK. */
-  public void onCheck(Consumer<PageDigest> listener) {
+  /** Sets who hears of each CHECK, and who knows whether the log has another behind an index. */
+  public void onCheck(Consumer<PageDigest> listener, LongPredicate hasCheckBehind) {
     checks = listener;
+    isOvertaken = hasCheckBehind;
   }
 
   public FreshTime freshTime() {
@@ -141,7 +137,7 @@ public final class StateMachine implements EntryMachine {
     }
   }
 
-  // Preparing. A replica without memory waits before an entry, and stays equal to the others.
+  // Preparing.
 
   @Override
   public Outcome prepare(
@@ -166,17 +162,6 @@ public final class StateMachine implements EntryMachine {
       askedNumber = LogEntry.number(buffer, payload);
       askedLowest = LogEntry.lowestUnanswered(buffer, payload);
       parse(buffer, payload, EntryCodec.payloadBytes(buffer, entry));
-      needsTombstone =
-          isCold(buffer)
-              && (operation.code() == ClientCommand.DEL
-                  || engine.firstExpiryMillis() <= EntryCodec.logTimeMillis(buffer, entry));
-    } else if (askedKind == EntryCodec.OPEN_SESSION) {
-      askedSessionsAtMost = LogEntry.sessionsAtMost(buffer, payload);
-    }
-    if (!mayHaveRoom()) {
-      return Outcome.NO_ROOM;
-    }
-    if (askedKind == EntryCodec.COMMAND) {
       ticket = engine.prefetch(buffer, operation.keyOffset(), operation.keyLength());
     }
     boolean isReady = ticket == Engine.READY && giveToSnapshot(buffer, entry, snapshot);
@@ -185,20 +170,21 @@ public final class StateMachine implements EntryMachine {
     }
     return switch (askedKind) {
       case EntryCodec.CHECK -> prepareCheck(index, buffer, entry);
-      case EntryCodec.JUMP -> prepareJump(index, buffer, payload, budgetBytes);
+      case EntryCodec.JUMP -> prepareJump(index, buffer, payload, budgetBytes, snapshot);
       default -> Outcome.READY;
     };
   }
 
-  private boolean isCold(ByteBuffer buffer) {
-    int key = operation.keyOffset();
-    int length = operation.keyLength();
-    return engine.cold() != null
-        && engine.isCold(engine.hash(buffer, key, length), buffer, key, length);
-  }
-
-  /** A page with a damaged table is not compared. That damage is repaired in any case. */
+  /**
+   * A page with a damaged table is not compared. That damage is repaired in any case. And a replica
+   * that lags passes pages on disk, because a slow disk would never catch up with the scrub.
+   */
   private Outcome prepareCheck(long index, ByteBuffer buffer, int entry) {
+    boolean mayPass =
+        hasher == null && engine.cold() != null && !PageHasher.isDemanded(buffer, entry);
+    if (mayPass && isOvertaken.test(index)) {
+      return Outcome.READY;
+    }
     hasher = hasher == null ? new PageHasher(index, buffer, entry) : hasher;
     Next end = hasher.hash(engine);
     ticket = end == Next.WAIT ? hasher.ticket() : Engine.READY;
@@ -206,14 +192,15 @@ public final class StateMachine implements EntryMachine {
     return end == Next.WAIT ? Outcome.WAITS : Outcome.READY;
   }
 
-  private Outcome prepareJump(long index, ByteBuffer payload, int offset, int budgetBytes) {
+  private Outcome prepareJump(
+      long index, ByteBuffer payload, int offset, int budgetBytes, SnapshotRoom snapshot) {
     long sureVersion = payload.getLong(offset + Long.BYTES);
     if (sureVersion >= versions.at(index - 1)) {
       return Outcome.READY;
     }
     long newVersion = index + versions.offsetAfter(index, payload.getLong(offset));
     doubtful = doubtful == null ? new DoubtfulNumbers(engine, sureVersion, newVersion) : doubtful;
-    Outcome outcome = doubtful.takeBackCold(budgetBytes);
+    Outcome outcome = doubtful.takeBackCold(budgetBytes, snapshot);
     workBytes = doubtful.workBytes();
     ticket = doubtful.ticket();
     return outcome;
@@ -252,7 +239,7 @@ public final class StateMachine implements EntryMachine {
     }
     workBytes = running.run(budgetBytes, snapshot);
     ticket = running.ticket();
-    return running.isDone() ? Outcome.READY : running.isStalled() ? Outcome.NO_ROOM : Outcome.WAITS;
+    return running.isDone() ? Outcome.READY : Outcome.WAITS;
   }
 
   /** For entries that change many keys; false if the snapshot has no room for all of them yet. */
@@ -265,32 +252,6 @@ public final class StateMachine implements EntryMachine {
     }
     return askedKind != EntryCodec.NOOP
         || dueKeys.giveToSnapshot(EntryCodec.logTimeMillis(buffer, entry), snapshot);
-  }
-
-  @Override
-  public boolean mayHaveRoom() {
-    return rest != null
-        || switch (askedKind) {
-          case EntryCodec.COMMAND ->
-              isTransaction
-                  ? transactions.hasRoom()
-                  : sessions.makeRoom(askedSession, askedNumber, askedLowest) && hasRoomForValue();
-          case EntryCodec.OPEN_SESSION -> sessions.hasRoomToOpen(askedSessionsAtMost);
-          default -> true;
-        };
-  }
-
-  /** A cold key that is due gets a tombstone first, and then its new value. */
-  private boolean hasRoomForValue() {
-    ColdItems cold = needsTombstone ? engine.cold() : null;
-    if (cold != null && operation.stores()) {
-      int keyLength = operation.keyLength();
-      return cold.hasRoom(
-          Items.bytes(keyLength, operation.valueLength()), Items.bytes(keyLength, 0));
-    }
-    return operation.stores()
-        ? engine.hasRoom(operation.keyLength(), operation.valueLength())
-        : !needsTombstone || engine.hasRoom(operation.keyLength(), 0);
   }
 
   @Override
@@ -329,9 +290,6 @@ public final class StateMachine implements EntryMachine {
     if (rest != null) {
       return endRest(index, buffer, payload);
     }
-    if (isTransaction && !transactions.takeRoom()) {
-      return Outcome.NO_ROOM;
-    }
     workBytes = EntryCodec.bytes(buffer, entry);
     long beforeMillis = sessions.logTimeMillis();
     long logTimeMillis = EntryCodec.logTimeMillis(buffer, entry);
@@ -359,7 +317,7 @@ public final class StateMachine implements EntryMachine {
                   LogEntry.sessionOpened(index, buffer, entry),
                   LogEntry.window(buffer, payload),
                   LogEntry.timeToLiveMillis(buffer, payload),
-                  askedSessionsAtMost)
+                  LogEntry.sessionsAtMost(buffer, payload))
               ? Outcome.OPENED
               : Outcome.TOO_MANY_SESSIONS;
       case EntryCodec.CLOSE_SESSION ->
@@ -424,7 +382,6 @@ public final class StateMachine implements EntryMachine {
     return outcome;
   }
 
-  /** The transaction has taken its room. */
   private Outcome applyTransaction(ByteBuffer payload, int offset) {
     long session = LogEntry.session(payload, offset);
     long lowest = LogEntry.lowestUnanswered(payload, offset);
@@ -437,7 +394,6 @@ public final class StateMachine implements EntryMachine {
       outcome = transactions.commit();
       drafts.results = transactions.results();
     } else {
-      transactions.giveRoomBack();
       outcome = notApplied(admission);
     }
     workBytes += transactions.workBytes();
@@ -490,17 +446,15 @@ public final class StateMachine implements EntryMachine {
   }
 
   private Outcome put(long version, ByteBuffer payload) {
-    PutStatus status =
-        engine.put(
-            keyHash,
-            payload,
-            operation.keyOffset(),
-            operation.keyLength(),
-            payload,
-            operation.valueOffset(),
-            operation.valueLength(),
-            version);
-    Check.that(status == PutStatus.OK, "an entry is applied only if there is room for it");
+    engine.put(
+        keyHash,
+        payload,
+        operation.keyOffset(),
+        operation.keyLength(),
+        payload,
+        operation.valueOffset(),
+        operation.valueLength(),
+        version);
     return Outcome.OK;
   }
 

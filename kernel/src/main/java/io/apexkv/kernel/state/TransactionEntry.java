@@ -7,6 +7,7 @@ import io.apexkv.kernel.raft.Proposal;
 import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
+import io.apexkv.kernel.store.Growth;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ClauseKind;
@@ -20,12 +21,12 @@ import java.nio.ByteBuffer;
 /**
  * Makes the log entry of a transaction, on the leader.
  *
- * <p>A leader must promise all memory that an entry may need. But the length of an appended value,
- * and that of the results, depend on entries that are not applied yet. So the leader sets
- * <i>bounds</i> from its present state, with some slack, and writes them into the entry. A
- * transaction that would exceed a bound changes nothing on any replica, and is sent again.
+ * <p>A leader must know the memory that an entry may need. But the length of an appended value, and
+ * that of the results, depend on entries that are not applied yet. So the leader sets <i>bounds</i>
+ * from its present state, with some slack, and writes them into the entry. A transaction that would
+ * exceed a bound changes nothing on any replica, and is sent again.
  *
- * <p>Other nodes count the bytes of an entry as the memory that it will take. So the entry is
+ * <p>Older programs count the bytes of an entry as the memory that it will take. So the entry is
  * padded to that size. Then no client fills memory faster than it fills the log. A RENEW is padded
  * for each of its keys, so that a log of renewals takes no longer to read again than any other.
  *
@@ -74,7 +75,7 @@ public final class TransactionEntry {
 
   private int slots;
 
-  /** Whether it is {@linkplain Room upkeep}. */
+  /** Whether it is upkeep: it replaces items by ones that are no longer. */
   private boolean isUpkeep;
 
   public TransactionEntry(Limits limits) {
@@ -282,7 +283,7 @@ public final class TransactionEntry {
     slots = 0;
     for (int i = 0; i < clauses.count(); i++) {
       if (clauses.kind(i).stores()) {
-        slotBytes[slots++] = promisedBytes(clauses, i, bounds[i]);
+        slotBytes[slots++] = mostSlotBytes(clauses, i, bounds[i]);
       }
     }
     if (keepsResults && KeptResults.slotBytes(resultsBound) > 0) {
@@ -290,34 +291,24 @@ public final class TransactionEntry {
     }
   }
 
-  /** The slot that is promised to a clause that stores. */
-  static int promisedBytes(Clauses clauses, int clause, int valueBound) {
+  /** The largest slot of a clause that stores. */
+  static int mostSlotBytes(Clauses clauses, int clause, int valueBound) {
     boolean mayExpire = clauses.kind(clause) != ClauseKind.PUT || clauses.number(clause) != 0;
     int expiryBytes = mayExpire ? Items.EXPIRY_SLOT_BYTES : 0;
     int leaseBytes = clauses.kind(clause).mayLease() ? Items.LEASE_SLOT_BYTES : 0;
     return Items.bytes(clauses.keyLength(clause), valueBound) + expiryBytes + leaseBytes;
   }
 
-  /** How many slots the transaction may need. */
-  public int slots() {
-    return slots;
-  }
-
-  public int slotBytes(int slot) {
-    return slotBytes[slot];
-  }
-
-  /** The {@link Room} that it may need, in a session that has to grow. */
-  public long room(int sessionBytes) {
+  /** Sets the memory that it may need. */
+  public Growth growth(Growth out) {
     int bytes = 0;
+    int largestBytes = 0;
     for (int i = 0; i < slots; i++) {
-      bytes += slotBytes[i];
+      bytes += slotBytes[i] + (i == 0 ? 0 : KEY_BYTES);
+      largestBytes = Math.max(largestBytes, slotBytes[i]);
     }
-    if (slots == 0) {
-      return Room.of(0, 0, sessionBytes);
-    }
-    bytes = Math.min(bytes, mostBytes());
-    return isUpkeep ? Room.ofUpkeep(bytes, sessionBytes) : Room.ofSlots(bytes, sessionBytes);
+    Growth.Kind kind = slots == 0 || isUpkeep ? Growth.Kind.UPKEEP : Growth.Kind.VALUE;
+    return out.set(kind, Math.min(bytes, mostBytes()), largestBytes);
   }
 
   /** Memory that it may take for good. A value that is copied, as by APPEND, is freed. */

@@ -1,7 +1,6 @@
 package io.apexkv.kernel.state;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.kernel.session.KeptResults;
 import io.apexkv.kernel.session.SessionTable;
 import io.apexkv.kernel.state.EntryMachine.Outcome;
 import io.apexkv.kernel.store.Ahead;
@@ -9,12 +8,8 @@ import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.LeaseEnd;
-import io.apexkv.kernel.store.Records;
-import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.wire.Clauses;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Objects;
 
 /**
  * Applies the transactions of a group, each completely or not at all. All that may have to wait
@@ -25,9 +20,7 @@ import java.util.Objects;
  *   <li>{@link #draft} computes the new items and the results. If a key joins a lease that has some
  *       on disk, these are {@linkplain #counting counted}, and the steps begin again.
  *   <li>{@link #giveToSnapshot} saves the old items, if a snapshot needs them.
- *   <li>{@link #takeRoom} takes all memory.
- *   <li>{@link #commit} cannot fail, but may leave a {@linkplain #end rest}. Or else {@link
- *       #giveRoomBack}.
+ *   <li>{@link #commit} cannot fail, but may leave a {@linkplain #end rest}.
  * </ol>
  *
  * <p>After a wait the steps begin again, because other groups have used the {@link Draft}.
@@ -36,7 +29,6 @@ final class Transactions {
 
   private final Engine engine;
   private final SessionTable sessions;
-  private final Slabs slabs;
   private final Draft draft;
   private final LeaseKeys leaseKeys;
   private final Ahead ahead;
@@ -51,27 +43,14 @@ final class Transactions {
 
   private @Nullable KeySteps rest;
 
-  // What the last draft needs; a stalled replica asks for it again when the entry has left memory.
+  // Of the last draft.
   private long session;
   private long number;
-  private long lowestUnanswered;
-  private int items;
-  private int count;
   private int leaseWorkBytes;
 
-  /** By clause, a bit each: whether it deletes a cold key, whose tombstone needs a slot. */
-  private long tombstones;
-
-  // By slot: first those of the items, in the order of their clauses, and then that of the results.
-  private long[] hashes = new long[0];
-  private int[] neededBytes = new int[0];
-  private int[] promisedBytes = new int[0];
-  private long[] slots = new long[0];
-
-  Transactions(Engine engine, SessionTable sessions, Slabs slabs, Draft draft) {
+  Transactions(Engine engine, SessionTable sessions, Draft draft) {
     this.engine = engine;
     this.sessions = sessions;
-    this.slabs = slabs;
     this.draft = draft;
     leaseKeys = new LeaseKeys(engine);
     ahead = new Ahead(engine);
@@ -113,7 +92,6 @@ final class Transactions {
     Clauses clauses = draft.parse(entry, payload, length);
     session = LogEntry.session(entry, payload);
     number = LogEntry.number(entry, payload);
-    lowestUnanswered = LogEntry.lowestUnanswered(entry, payload);
     fetchedKeys = index == fetchedIndex ? fetchedKeys : 0;
     if (index != fetchedIndex) {
       beginReads(clauses);
@@ -146,45 +124,10 @@ final class Transactions {
     return ticket;
   }
 
-  /** Computes what the entry would do, and what it needs. */
+  /** Computes what the entry would do. */
   void draft(long version, long logTimeMillis) {
     draft.make(engine, version, logTimeMillis);
-    count = 0;
     leaseWorkBytes = 0;
-    tombstones = 0;
-    for (int i = 0; i < draft.clauses().count(); i++) {
-      if (draft.changes(i) && draft.item(i) != Draft.ABSENT) {
-        need(draft.hash(i), Items.slotBytes(draft.items(), draft.item(i)), draft.promisedBytes(i));
-      } else if (draft.changes(i) && isCold(i)) {
-        int bytes = Items.bytes(draft.clauses().keyLength(i), 0);
-        need(draft.hash(i), bytes, bytes);
-        tombstones |= 1L << i;
-      }
-    }
-    items = count;
-    int resultsBytes = KeptResults.slotBytes(draft.resultsLength());
-    if (session != 0 && resultsBytes > 0 && !draft.isOutgrown()) {
-      need(0, resultsBytes, KeptResults.slotBytes(draft.resultsBound()));
-    }
-  }
-
-  private boolean isCold(int clause) {
-    Clauses clauses = draft.clauses();
-    return engine.isCold(
-        draft.hash(clause), clauses.buffer(), clauses.keyOffset(clause), clauses.keyLength(clause));
-  }
-
-  private void need(long hash, int bytes, int promised) {
-    if (count == slots.length) {
-      int capacity = 2 * count + 2;
-      hashes = Arrays.copyOf(hashes, capacity);
-      neededBytes = Arrays.copyOf(neededBytes, capacity);
-      promisedBytes = Arrays.copyOf(promisedBytes, capacity);
-      slots = new long[capacity];
-    }
-    hashes[count] = hash;
-    neededBytes[count] = bytes;
-    promisedBytes[count++] = promised;
   }
 
   /** Gives a snapshot the items that will change; false if it has no room for all of them yet. */
@@ -203,64 +146,22 @@ final class Transactions {
     return lease == Items.NO_LEASE || leaseKeys.giveToSnapshot(lease, snapshot);
   }
 
-  /** Takes all memory that the draft needs; false, and none is taken, if there is too little. */
-  boolean takeRoom() {
-    if (!sessions.makeRoom(session, number, lowestUnanswered)) {
-      return false;
-    }
-    for (int i = 0; i < count; i++) {
-      slots[i] = slabs.take(neededBytes[i], promisedBytes[i]);
-      if (slots[i] == Records.NONE) {
-        free(i);
-        return false;
-      }
-    }
-    if (!engine.hasRoomForKeys(hashes, items)) {
-      giveRoomBack();
-      return false;
-    }
-    return true;
-  }
-
-  /** Whether {@link #takeRoom} would succeed now, for the last draft of this group. */
-  boolean hasRoom() {
-    boolean hasRoom = takeRoom();
-    free(hasRoom ? count : 0);
-    return hasRoom;
-  }
-
-  /** The transaction is not applied. */
-  void giveRoomBack() {
-    free(count);
-  }
-
-  private void free(int taken) {
-    for (int i = taken - 1; i >= 0; i--) {
-      slabs.free(slots[i]);
-    }
-  }
-
   /** Makes the draft the state. One that is outgrown leaves no trace, so that it can be retried. */
   Outcome commit() {
     if (draft.isOutgrown()) {
       return Outcome.OUTGROWN;
     }
     Clauses clauses = draft.clauses();
-    int next = 0;
     for (int i = 0; i < clauses.count(); i++) {
       if (draft.changes(i) && draft.item(i) == Draft.ABSENT) {
-        if ((tombstones & 1L << i) != 0) {
-          Objects.requireNonNull(engine.cold()).lendSlot(slots[next++]);
-        }
         engine.delete(draft.hash(i), clauses.buffer(), clauses.keyOffset(i), clauses.keyLength(i));
       } else if (draft.changes(i)) {
-        engine.store(slots[next++], draft.hash(i), draft.items(), draft.item(i));
+        engine.store(draft.hash(i), draft.items(), draft.item(i));
       }
     }
     changeLease(draft.leases().changed(), draft.leases().changedEndMillis());
     if (session != 0) {
-      long slot = count > items ? slots[items] : Records.NONE;
-      sessions.rememberResults(session, number, slot, draft.results(), draft.resultsLength());
+      sessions.rememberResults(session, number, draft.results(), draft.resultsLength());
     }
     return Outcome.RESULTS;
   }

@@ -7,6 +7,7 @@ import io.apexkv.kernel.base.InvariantViolation;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * A buddy allocator over the chunks of {@link Memory} (Knowlton, <i>A Fast Storage Allocator</i>,
@@ -18,8 +19,8 @@ import java.util.Arrays;
  * the lower, so 0 is no address. A <i>block number</i> counts the smallest blocks of all chunks; a
  * larger block has the number of its first.
  *
- * <p>Chunks are taken from the memory when they are needed, up to a share of it, and go back when
- * nothing is in them. {@link #leftAfter} says what a demand would leave.
+ * <p>Chunks are taken from the memory when they are needed, and go back when nothing is in them.
+ * Beyond its share they are {@linkplain Memory#takeOverflow overflow}, so no allocation fails.
  */
 final class Blocks {
 
@@ -40,6 +41,12 @@ final class Blocks {
   private @Nullable ByteBuffer[] chunks = new @Nullable ByteBuffer[2];
 
   private int heldChunks;
+
+  /** The numbers of those that are overflow. */
+  private final BitSet overflow = new BitSet();
+
+  private int overflowChunks;
+  private long usedBlocks;
 
   /** By order: the first of a doubly linked list of free blocks, or 0. */
   private final int[] freeHead;
@@ -65,7 +72,7 @@ final class Blocks {
     freeCount = new int[topOrder + 1];
   }
 
-  /** It may take so many chunks from now on, which is no fewer than it holds. */
+  /** Its share is so many chunks from now on. */
   void growTo(int chunks) {
     mostChunks = chunks;
   }
@@ -108,77 +115,33 @@ final class Blocks {
     return (long) chunk << 32 | (long) index << BLOCK_SHIFT;
   }
 
-  /** Chunks that can still be taken. */
+  /** How many of them are overflow. */
+  int overflowChunks() {
+    return overflowChunks;
+  }
+
+  /** Chunks of its share that it has no need of yet. */
   int untakenChunks() {
-    return Math.clamp(mostChunks - heldChunks, 0, memory.available());
+    return Math.max(0, mostChunks - heldChunks);
   }
 
   /**
-   * How many blocks of order 0 would be left if a demand were allocated, with all chunks that can
-   * be taken; negative if it can't be met.
-   *
-   * <p>It is met from the largest order down: what an order has left over serves the next one
-   * twice. As {@link #allocate} splits the smallest block that does, any order of allocation
-   * succeeds if this one does.
-   *
-   * @param demand how many blocks, by order
+   * Bytes of its share that are not allocated; negative if more is. A machine may turn out to have
+   * less memory than it was said to have.
    */
-  long leftAfter(long[] demand) {
-    return leftAfter(demand, untakenChunks());
+  long freeBytes() {
+    long shareChunks = Math.min(mostChunks, heldChunks - overflowChunks + memory.available());
+    return ((shareChunks << topOrder) - usedBlocks) * BLOCK_BYTES;
   }
 
-  private long leftAfter(long[] demand, int moreChunks) {
-    long left = moreChunks + freeCount[topOrder] - demand[topOrder];
-    for (int order = topOrder - 1; order >= 0 && left >= 0; order--) {
-      left = 2 * left + freeCount[order] - demand[order];
-    }
-    return left;
-  }
-
-  /**
-   * Takes chunks until a demand can be met, and blocks of order 0 are left. Only what is held is
-   * sure: a machine may have less memory than it was said to have.
-   *
-   * @return false if it can't be
-   */
-  boolean hold(long[] demand, long left) {
-    while (leftAfter(demand, 0) < left) {
-      if (!takeChunk()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** The same for some blocks of one order. */
-  boolean hold(int order, int count) {
-    while (free(order) < count) {
-      if (!takeChunk()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** How many blocks of an order could be allocated in the chunks that are held. */
-  private long free(int order) {
-    long blocks = freeCount[topOrder];
-    for (int smaller = topOrder - 1; smaller >= order; smaller--) {
-      blocks = 2 * blocks + freeCount[smaller];
-    }
-    return blocks;
-  }
-
-  /** Allocates a block, whose content is arbitrary, or answers {@link #NONE}. */
+  /** Allocates a block, whose content is arbitrary. */
   long allocate(int order) {
     int found = order;
     while (found <= topOrder && freeCount[found] == 0) {
       found++;
     }
     if (found > topOrder) {
-      if (!takeChunk()) {
-        return NONE;
-      }
+      takeChunk();
       found = topOrder;
     }
     int block = freeHead[found];
@@ -187,12 +150,14 @@ final class Blocks {
       found--;
       link(block + (1 << found), found);
     }
+    usedBlocks += 1 << order;
     return address(block);
   }
 
-  /** Gives a block back; of chunks that are empty then, one is kept. */
+  /** Gives a block back; of the chunks of its share that are empty then, one is kept. */
   void free(long address, int order) {
     int block = blockNumber(address);
+    usedBlocks -= 1 << order;
     int merged = order;
     while (merged < topOrder && freeOrder[block ^ (1 << merged)] == merged) {
       int buddy = block ^ (1 << merged);
@@ -201,16 +166,12 @@ final class Blocks {
       merged++;
     }
     link(block, merged);
-    if (emptyChunks() > 1) {
-      giveChunk();
+    if (merged == topOrder && (emptyChunks() > 1 || overflow.get(block >>> topOrder))) {
+      giveChunk(block);
     }
   }
 
-  private boolean takeChunk() {
-    ByteBuffer chunk = heldChunks < mostChunks ? memory.take() : null;
-    if (chunk == null) {
-      return false;
-    }
+  private void takeChunk() {
     int number = 1;
     while (number < chunks.length && chunks[number] != null) {
       number++;
@@ -218,7 +179,10 @@ final class Blocks {
     if (number >= chunks.length) {
       chunks = Arrays.copyOf(chunks, 2 * chunks.length);
     }
-    chunks[number] = chunk;
+    ByteBuffer chunk = heldChunks - overflowChunks < mostChunks ? memory.take() : null;
+    overflow.set(number, chunk == null);
+    overflowChunks += chunk == null ? 1 : 0;
+    chunks[number] = chunk == null ? memory.takeOverflow() : chunk;
     heldChunks++;
     int blocks = Math.multiplyExact(chunks.length, 1 << topOrder);
     if (blocks > freeOrder.length) {
@@ -229,17 +193,21 @@ final class Blocks {
       previous = Arrays.copyOf(previous, blocks);
     }
     link(number << topOrder, topOrder);
-    return true;
   }
 
-  private void giveChunk() {
-    int block = freeHead[topOrder];
+  private void giveChunk(int block) {
     int number = block >>> topOrder;
     ByteBuffer chunk = chunk(address(block));
     unlink(block);
     chunks[number] = null;
     heldChunks--;
-    memory.give(chunk);
+    if (overflow.get(number)) {
+      overflow.clear(number);
+      overflowChunks--;
+      memory.giveOverflow(chunk);
+    } else {
+      memory.give(chunk);
+    }
   }
 
   private void link(int block, int order) {

@@ -123,16 +123,6 @@ public interface ColdItems {
   @Nullable
   Walk renewables(long lease, long fromMillis, long toMillis);
 
-  /**
-   * Whether a cold key can get a slot of so many bytes now.
-   *
-   * @param tombstoneBytes of a slot that is taken before; 0 if none is
-   */
-  boolean hasRoom(int slotBytes, int tombstoneBytes);
-
-  /** Gives the next deletion a slot for its tombstone, so that it can't fail. */
-  void lendSlot(long slot);
-
   /** Whether a page may be read now. Pages take much heap, so a node reads only a few at once. */
   boolean takesPage();
 

@@ -30,7 +30,7 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -40,10 +40,8 @@ public final class DigestingEngine extends ForwardingEngine {
       int valueLength,
       long index) {
     digest -= stored(hash, key, keyOffset, keyLength);
-    PutStatus status =
-        engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
     digest += stored(hash, key, keyOffset, keyLength);
-    return status;
   }
 
   @Override
@@ -53,9 +51,9 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
-  public void store(long slot, long hash, ByteBuffer buffer, int offset) {
+  public void store(long hash, ByteBuffer buffer, int offset) {
     digest -= stored(hash, buffer, offset + Items.HEADER_BYTES, Items.keyLength(buffer, offset));
-    engine.store(slot, hash, buffer, offset);
+    engine.store(hash, buffer, offset);
     digest += Items.digest(buffer, offset);
   }
 
@@ -75,14 +73,13 @@ public final class DigestingEngine extends ForwardingEngine {
   }
 
   @Override
-  public PutStatus load(ByteBuffer buffer, int offset, int length) {
-    PutStatus status = engine.load(buffer, offset, length);
+  public void load(ByteBuffer buffer, int offset, int length) {
+    engine.load(buffer, offset, length);
     if (RunsSummary.is(buffer, offset)) {
       digest = RunsSummary.digest(buffer, offset);
       hasSummary = true;
     }
-    digest += status == PutStatus.OK && !hasSummary ? Items.digest(buffer, offset) : 0;
-    return status;
+    digest += !hasSummary ? Items.digest(buffer, offset) : 0;
   }
 
   /** Nobody reads the tables at a load, so their snapshot has to keep the digest. */

@@ -11,15 +11,7 @@ import java.nio.ByteBuffer;
  * ticket if there is one, and then calls {@link #get}, {@link #put} or {@link #delete}, which never
  * wait. Tickets may complete in any order; results depend on the order of the calls alone.
  *
- * <p><b>Room.</b> A replica that has no memory for a committed entry has to wait before it, so
- * running out of memory has to be noticed before the entry enters the log: whoever appends a write
- * first calls {@link #reserve}, and refuses the write if the answer is no. When it is the entry's
- * turn, or it was truncated and so never will be, {@link #release} gives the promise back; then
- * {@link #hasRoom} says whether the entry can be applied.
- *
- * <p><b>Several keys at once.</b> A transaction must not fail halfway. So its owner first takes a
- * slot of the node's {@link Slabs} for each new item, and asks {@link #hasRoomForKeys}. Then {@link
- * #store} cannot fail.
+ * <p>No change fails for want of memory: see {@link Slabs}.
  *
  * <p>Keys and values are ranges of buffers, at most as long as the engine was made for; longer ones
  * break an invariant, since requests are validated before.
@@ -55,7 +47,7 @@ public interface Engine {
     return null;
   }
 
-  /** Whether only tables know a key. Then a deletion needs room for a tombstone. */
+  /** Whether only tables know a key. */
   default boolean isCold(long hash, ByteBuffer key, int keyOffset, int keyLength) {
     ColdItems cold = cold();
     return cold != null && cold.isCold(hash, key, keyOffset, keyLength);
@@ -94,10 +86,8 @@ public interface Engine {
    * Sets the value of a key, and removes its expiry time.
    *
    * @param index of the log entry that does it: the key's new version
-   * @return {@link PutStatus#NO_MEMORY}, with the contents unchanged, if there is no room; never
-   *     where {@link #hasRoom} has just said yes
    */
-  PutStatus put(
+  void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -107,51 +97,11 @@ public interface Engine {
       int valueLength,
       long index);
 
-  /** Removes a key; returns whether it was present. Needs no room. */
+  /** Removes a key; returns whether it was present. */
   boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength);
 
-  /**
-   * Promises room for a later put of this size, on this node and on all that have the same memory
-   * and contents.
-   *
-   * @return false, and nothing is promised, if there is too little
-   */
-  boolean reserve(int keyLength, int valueLength);
-
-  /**
-   * Whether a {@link #put} of this size finds room now, whatever its key and whatever is promised.
-   */
-  boolean hasRoom(int keyLength, int valueLength);
-
-  /** Gives one promise of {@link #reserve} back, with the same lengths. */
-  void release(int keyLength, int valueLength);
-
-  /** Makes what the first key needs, unless that was promised to others; false if it was. */
-  boolean prepare();
-
-  /**
-   * Promises so many later keys their place in the order of keys. {@link #reserve} includes this.
-   *
-   * @return false, and nothing is promised, if there is too little room
-   */
-  boolean reserveKeys(int count);
-
-  /** Gives promises of {@link #reserveKeys} back. */
-  void releaseKeys(int count);
-
-  /**
-   * Whether so many keys can be added now, if their items have slots.
-   *
-   * @param hashes of the keys, from 0 to {@code count}
-   */
-  boolean hasRoomForKeys(long[] hashes, int count);
-
-  /**
-   * Adds an item, or replaces the one with its key. {@link #hasRoomForKeys} has said yes.
-   *
-   * @param slot from {@link Slabs#take}, of {@link Items#slotBytes}; it is the engine's from now on
-   */
-  void store(long slot, long hash, ByteBuffer buffer, int item);
+  /** Adds an item, or replaces the one with its key. */
+  void store(long hash, ByteBuffer buffer, int item);
 
   /**
    * Gives a key's item to the sweep now, if the sweep has not had it yet. So an entry that changes
@@ -183,9 +133,7 @@ public interface Engine {
   /** Moves {@code value} on to the next such item, in the order of expiry. */
   boolean nextRenewable(ValueRef value);
 
-  /**
-   * Replaces a key's item by one of the same length and flags. Needs no room, and moves no item.
-   */
+  /** Replaces a key's item by one of the same length and flags. It moves no item. */
   void overwrite(long hash, ByteBuffer buffer, int item);
 
   /** Points {@code value} at the first item of a lease; false if no key belongs to it. */
@@ -200,7 +148,7 @@ public interface Engine {
   /** How many keys belong to a lease. Its time grows with their number. */
   int keysOfLease(long lease);
 
-  /** Gives a key that has an expiry time another one. Needs no room, and moves no item. */
+  /** Gives a key that has an expiry time another one. It moves no item. */
   void replaceExpiry(long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis);
 
   /**
@@ -251,10 +199,8 @@ public interface Engine {
   /**
    * Adds an item that a sweep gave, here or on another node, with its history. Its key must be
    * absent.
-   *
-   * @return {@link PutStatus#NO_MEMORY}, with the contents unchanged, if there is no room
    */
-  PutStatus load(ByteBuffer buffer, int offset, int length);
+  void load(ByteBuffer buffer, int offset, int length);
 
   /**
    * Removes some keys, mostly less than a thousand; to be called until none is left. A sweep that

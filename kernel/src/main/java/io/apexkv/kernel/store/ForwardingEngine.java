@@ -45,7 +45,7 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -54,7 +54,7 @@ public abstract class ForwardingEngine implements Engine {
       int valueOffset,
       int valueLength,
       long index) {
-    return engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
   }
 
   @Override
@@ -63,33 +63,8 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public boolean reserve(int keyLength, int valueLength) {
-    return engine.reserve(keyLength, valueLength);
-  }
-
-  @Override
-  public boolean hasRoom(int keyLength, int valueLength) {
-    return engine.hasRoom(keyLength, valueLength);
-  }
-
-  @Override
-  public void release(int keyLength, int valueLength) {
-    engine.release(keyLength, valueLength);
-  }
-
-  @Override
-  public boolean prepare() {
-    return engine.prepare();
-  }
-
-  @Override
-  public boolean hasRoomForKeys(long[] hashes, int count) {
-    return engine.hasRoomForKeys(hashes, count);
-  }
-
-  @Override
-  public void store(long slot, long hash, ByteBuffer buffer, int item) {
-    engine.store(slot, hash, buffer, item);
+  public void store(long hash, ByteBuffer buffer, int item) {
+    engine.store(hash, buffer, item);
   }
 
   @Override
@@ -159,16 +134,6 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public boolean reserveKeys(int count) {
-    return engine.reserveKeys(count);
-  }
-
-  @Override
-  public void releaseKeys(int count) {
-    engine.releaseKeys(count);
-  }
-
-  @Override
   public boolean firstFrom(ByteBuffer key, int keyOffset, int keyLength, ValueRef value) {
     return engine.firstFrom(key, keyOffset, keyLength, value);
   }
@@ -194,8 +159,8 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
-  public PutStatus load(ByteBuffer buffer, int offset, int length) {
-    return engine.load(buffer, offset, length);
+  public void load(ByteBuffer buffer, int offset, int length) {
+    engine.load(buffer, offset, length);
   }
 
   @Override

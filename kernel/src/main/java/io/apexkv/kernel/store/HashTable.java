@@ -69,23 +69,9 @@ final class HashTable {
   /** By depth: how many pages have it; the directory is as deep as the deepest page. */
   private final int[] pagesOfDepth = new int[MAX_DEPTH + 1];
 
-  /** An empty table without any page; the first insertion or {@link #prepare} makes one. */
+  /** An empty table without any page; the first insertion makes one. */
   HashTable(Slabs slabs) {
     this.slabs = slabs;
-  }
-
-  /** Makes the first page, which then stays; false if there is no memory for it. */
-  boolean prepare() {
-    if (pageNumbers > 0) {
-      return true;
-    }
-    long address = slabs.allocatePage();
-    if (address == Blocks.NONE) {
-      return false;
-    }
-    directory[0] = addPage(address, 0);
-    pagesOfDepth[0] = 1;
-    return true;
   }
 
   /** What stands where an entry with this hash would be if it were alone; 0 without any page. */
@@ -142,20 +128,16 @@ final class HashTable {
     TablePage.setAddress(slabs.buffer(page), Blocks.offset(page), slotOf(location), address);
   }
 
-  /** Adds an entry; returns false, with nothing changed, if there is no memory for the page. */
-  boolean insert(long hash, long address) {
-    if (!prepare()) {
-      return false;
+  /** Adds an entry. The first page then stays until {@link #freeLastPage}. */
+  void insert(long hash, long address) {
+    if (pageNumbers == 0) {
+      directory[0] = addPage(slabs.allocatePage(), 0);
+      pagesOfDepth[0] = 1;
     }
-    int page = pageOf(hash);
-    if (pageCount[page] >= TablePage.SPLIT_AT && mayRelieve(page) && relieve(page, hash)) {
-      page = pageOf(hash);
+    if (pageCount[pageOf(hash)] >= TablePage.SPLIT_AT) {
+      relieve(pageOf(hash), hash);
     }
-    if (pageCount[page] == TablePage.FULL) {
-      return false;
-    }
-    insertInto(page, hash, address);
-    return true;
+    insertInto(pageOf(hash), hash, address);
   }
 
   /** A page that has entries, or -1 if none has. */
@@ -180,7 +162,7 @@ final class HashTable {
     ByteBuffer buffer = slabs.buffer(address);
     long hash = TablePage.hash(buffer, Blocks.offset(address), slotOf(location));
     TablePage.remove(buffer, Blocks.offset(address), slotOf(location));
-    setCount(page, pageCount[page] - 1);
+    pageCount[page]--;
     if (pageDepth[page] == OVERFLOW) {
       refill(page);
     } else {
@@ -188,7 +170,7 @@ final class HashTable {
     }
   }
 
-  /** Gives back the page of a table without entries; {@link #prepare} makes another one. */
+  /** Gives back the page of a table without entries. */
   void freeLastPage() {
     if (pageNumbers > 0) {
       removePage(directory[0]);
@@ -265,35 +247,16 @@ final class HashTable {
   private void insertInto(int page, long hash, long address) {
     long pageAt = pageAddress[page];
     TablePage.insert(slabs.buffer(pageAt), Blocks.offset(pageAt), hash, address);
-    setCount(page, pageCount[page] + 1);
+    pageCount[page]++;
   }
 
-  /** A page that is not full yet leaves the last memory to those that are. */
-  private boolean mayRelieve(int page) {
-    return pageCount[page] == TablePage.FULL || slabs.hasPageToSpare();
-  }
-
-  /**
-   * Makes a crowded page less so with the help of a new one.
-   *
-   * @return false if there is no memory for it, or if only an overflow would help and the page is
-   *     not full yet
-   */
-  private boolean relieve(int page, long hash) {
-    boolean divisible = isDivisible(page);
-    if (!divisible && pageCount[page] < TablePage.FULL) {
-      return false;
+  /** Makes a crowded page less so with the help of a new one, if a split helps or it is full. */
+  private void relieve(int page, long hash) {
+    if (isDivisible(page)) {
+      split(page, hash, slabs.allocatePage());
+    } else if (pageCount[page] == TablePage.FULL) {
+      overflow(page, hash, slabs.allocatePage());
     }
-    long address = slabs.allocatePage();
-    if (address == Blocks.NONE) {
-      return false;
-    }
-    if (divisible) {
-      split(page, hash, address);
-    } else {
-      overflow(page, hash, address);
-    }
-    return true;
   }
 
   /**
@@ -342,7 +305,7 @@ final class HashTable {
         moved++;
       }
     }
-    setCount(page, pageCount[page] - moved);
+    pageCount[page] -= moved;
   }
 
   /** Lets a full page become an overflow page and an empty one take its place. */
@@ -350,8 +313,8 @@ final class HashTable {
     int full = addPage(newAddress, OVERFLOW);
     pageAddress[full] = pageAddress[page];
     pageAddress[page] = newAddress;
-    setCount(page, 0);
-    setCount(full, TablePage.FULL);
+    pageCount[page] = 0;
+    pageCount[full] = TablePage.FULL;
     if (firstOverflow == NO_PAGE) {
       nextOverflow[full] = NO_PAGE;
       firstOverflow = full;
@@ -375,7 +338,7 @@ final class HashTable {
       insertInto(
           page, TablePage.hash(buffer, offset, slot), TablePage.address(buffer, offset, slot));
       TablePage.remove(buffer, offset, slot);
-      setCount(first, pageCount[first] - 1);
+      pageCount[first]--;
     }
     if (pageCount[first] == 0) {
       firstOverflow = nextOverflow[first];
@@ -458,7 +421,7 @@ final class HashTable {
   }
 
   private void removePage(int page) {
-    setCount(page, 0);
+    pageCount[page] = 0;
     freeNumbers[freeNumberCount++] = page;
     slabs.freePage(pageAddress[page]);
   }
@@ -467,18 +430,5 @@ final class HashTable {
     pagesOfDepth[pageDepth[page]]--;
     pageDepth[page] = (byte) newDepth;
     pagesOfDepth[newDepth]++;
-  }
-
-  private void setCount(int page, int count) {
-    boolean wasCrowded = isCrowded(page);
-    pageCount[page] = count;
-    if (wasCrowded != isCrowded(page)) {
-      slabs.crowdedPages(wasCrowded ? -1 : 1);
-    }
-  }
-
-  /** Whether a page should have been relieved; an overflow page takes no more entries. */
-  private boolean isCrowded(int page) {
-    return pageDepth[page] != OVERFLOW && pageCount[page] > TablePage.SPLIT_AT;
   }
 }

@@ -1,5 +1,6 @@
 package io.apexkv.kernel.store;
 
+import io.apexkv.kernel.MemoryPools;
 import io.apexkv.kernel.base.Check;
 
 /**
@@ -7,14 +8,13 @@ import io.apexkv.kernel.base.Check;
  * that many keys has, 27.3 bytes for each key, whatever the tree really uses.
  *
  * <p>So the memory depends on the number of keys alone. The shape of a tree depends on the order of
- * insertions, and that differs after a snapshot is loaded. If shape cost memory, a replica could
- * lack room for the very keys that it held before its restart. It also means that a change of shape
- * never needs memory, and so no deletion does.
+ * insertions, and that differs after a snapshot is loaded. If shape cost memory, the keys that
+ * filled a node might not fit after its restart.
  */
 final class KeyPageStock {
 
-  /** The most keys that one entry adds. */
-  static final int MOST_AT_ONCE = 64;
+  /** Pages for so many keys stay, so that a key that comes and goes moves none. */
+  static final int SPARE_KEYS = 64;
 
   private final Slabs slabs;
 
@@ -23,7 +23,6 @@ final class KeyPageStock {
 
   private long heldPages;
   private long keys;
-  private long promisedKeys;
 
   KeyPageStock(Slabs slabs) {
     this.slabs = slabs;
@@ -41,49 +40,17 @@ final class KeyPageStock {
     return heldPages;
   }
 
-  /** Takes what so many more keys need, also from the reserve; false if there is too little. */
-  boolean makeRoom(int moreKeys) {
-    Check.that(moreKeys <= MOST_AT_ONCE, "an entry adds few keys", moreKeys);
-    while (heldPages < pagesFor(keys + moreKeys)) {
-      if (!grow()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
-   * Takes what so many later keys need, but nothing that is reserved or promised to others.
-   *
-   * @return false, and nothing is promised, if there is too little
-   */
-  boolean promise(int moreKeys) {
-    while (heldPages < pagesFor(keys + promisedKeys + moreKeys)) {
-      if (!slabs.hasKeyPageToSpare() || !grow()) {
-        return false;
-      }
-    }
-    promisedKeys += moreKeys;
-    return true;
-  }
-
-  /** Withdraws the promise for so many keys. */
-  void withdraw(int fewerKeys) {
-    Check.that(fewerKeys <= promisedKeys, "only promised keys are withdrawn", fewerKeys);
-    promisedKeys -= fewerKeys;
-    trim();
-  }
-
-  /** The tree has one key more, for which there was room. */
+  /** The tree gets one key more. */
   void keyAdded() {
-    keys++;
-    Check.that(heldPages >= pagesFor(keys), "a key is added only if its tree has room", keys);
+    for (keys++; heldPages < pagesFor(keys); heldPages++) {
+      give(slabs.allocate(MemoryPools.KEY_PAGE_BYTES));
+    }
   }
 
   /** The tree has one key fewer. */
   void keyRemoved() {
     keys--;
-    trim();
+    shrinkTo(pagesFor(keys + SPARE_KEYS));
   }
 
   /** Gives the tree a page, whose content is arbitrary. */
@@ -103,20 +70,6 @@ final class KeyPageStock {
   /** Frees all pages; the tree has none. */
   void free() {
     shrinkTo(0);
-  }
-
-  private boolean grow() {
-    long page = slabs.allocateKeyPage();
-    if (page != Blocks.NONE) {
-      give(page);
-      heldPages++;
-    }
-    return page != Blocks.NONE;
-  }
-
-  /** What {@link #makeRoom} took stays, because a transaction may delete before it adds. */
-  private void trim() {
-    shrinkTo(pagesFor(keys + promisedKeys + MOST_AT_ONCE));
   }
 
   private void shrinkTo(long pages) {

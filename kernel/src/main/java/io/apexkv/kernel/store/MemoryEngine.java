@@ -120,7 +120,7 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public PutStatus put(
+  public void put(
       long keyHash,
       ByteBuffer key,
       int keyOffset,
@@ -141,9 +141,6 @@ public final class MemoryEngine implements Engine {
     long address = oldAddress;
     if (location < 0 || !Slabs.sameSlot(oldBytes, itemBytes)) {
       address = location < 0 ? insert(keyHash, itemBytes) : slabs.allocate(itemBytes);
-      if (address == Blocks.NONE) {
-        return PutStatus.NO_MEMORY;
-      }
       long created = location < 0 ? index : created(oldAddress);
       Items.writeKey(
           slabs.buffer(address), Blocks.offset(address), created, key, keyOffset, keyLength);
@@ -163,7 +160,6 @@ public final class MemoryEngine implements Engine {
       order.moved(address);
       slabs.free(oldAddress);
     }
-    return PutStatus.OK;
   }
 
   @Override
@@ -178,71 +174,16 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public boolean reserve(int keyLength, int valueLength) {
-    checkLengths(keyLength, valueLength);
-    if (!prepare() || !reserveKeys(1)) {
-      return false;
-    }
-    boolean isPromised = slabs.promise(Items.bytes(keyLength, valueLength));
-    if (!isPromised) {
-      releaseKeys(1);
-    }
-    return isPromised;
-  }
-
-  @Override
-  public boolean reserveKeys(int count) {
-    return keyPages.promise(count);
-  }
-
-  @Override
-  public void releaseKeys(int count) {
-    keyPages.withdraw(count);
-  }
-
-  @Override
-  public boolean prepare() {
-    // An empty table's first page must not be one that was promised to others.
-    return (table.pages() > 0 || slabs.hasPageToSpare()) && table.prepare() && reserveKeys(0);
-  }
-
-  @Override
-  public boolean hasRoomForKeys(long[] hashes, int count) {
-    return count == 0
-        || (table.prepare() && keyPages.makeRoom(count) && slabs.hasPages(pagesFor(hashes, count)));
-  }
-
-  /**
-   * Pages that must be free so that all of some insertions succeed; there must be a page, and fewer
-   * than {@link TablePage#SPARE} insertions. Only a full page needs a new one. But pages that are
-   * merely crowded may take theirs first.
-   */
-  private int pagesFor(long[] hashes, int count) {
-    int crowded = 0;
-    boolean mayFill = false;
-    for (int i = 0; i < count; i++) {
-      int page = table.pageOf(hashes[i]);
-      mayFill |= table.pageCount(page) + count > TablePage.FULL;
-      boolean counts = table.pageCount(page) + count > TablePage.SPLIT_AT;
-      for (int earlier = 0; counts && earlier < i; earlier++) {
-        counts = table.pageOf(hashes[earlier]) != page;
-      }
-      crowded += counts ? 1 : 0;
-    }
-    return mayFill ? crowded : 0;
-  }
-
-  @Override
-  public void store(long slot, long keyHash, ByteBuffer buffer, int item) {
+  public void store(long keyHash, ByteBuffer buffer, int item) {
     int itemBytes = Items.bytes(buffer, item);
+    long slot = slabs.allocate(Items.slotBytes(buffer, item));
     long location =
         locate(keyHash, buffer, item + Items.HEADER_BYTES, Items.keyLength(buffer, item));
     Bytes.copy(buffer, item, slabs.buffer(slot), Blocks.offset(slot), itemBytes);
     storedBytes += itemBytes;
     if (location < 0) {
       order.beforeAdd(keyHash);
-      boolean isInserted = table.insert(keyHash, sweep.entry(slot));
-      Check.that(isInserted, "an item is stored only if its table has room");
+      table.insert(keyHash, sweep.entry(slot));
       order.add(keyHash, slot);
       size++;
     } else {
@@ -344,19 +285,6 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public boolean hasRoom(int keyLength, int valueLength) {
-    checkLengths(keyLength, valueLength);
-    return hasRoom(Items.bytes(keyLength, valueLength));
-  }
-
-  @Override
-  public void release(int keyLength, int valueLength) {
-    checkLengths(keyLength, valueLength);
-    slabs.withdraw(Items.bytes(keyLength, valueLength));
-    releaseKeys(1);
-  }
-
-  @Override
   public void beginSweep(ItemSink sink) {
     sweep.begin(sink);
   }
@@ -377,19 +305,15 @@ public final class MemoryEngine implements Engine {
   }
 
   @Override
-  public PutStatus load(ByteBuffer buffer, int offset, int length) {
+  public void load(ByteBuffer buffer, int offset, int length) {
     int keyOffset = offset + Items.HEADER_BYTES;
     long keyHash = hash(buffer, keyOffset, Items.keyLength(buffer, offset));
     long address = insert(keyHash, Items.slotBytes(buffer, offset));
-    if (address == Blocks.NONE) {
-      return PutStatus.NO_MEMORY;
-    }
     Bytes.copy(buffer, offset, slabs.buffer(address), Blocks.offset(address), length);
     order.add(keyHash, address);
     expiring.add(address);
     storedBytes += length;
     size++;
-    return PutStatus.OK;
   }
 
   @Override
@@ -426,12 +350,7 @@ public final class MemoryEngine implements Engine {
 
   // As the memtable over tables.
 
-  /** Whether a new key finds a slot of so many bytes now. */
-  public boolean hasRoom(int slotBytes) {
-    return keyPages.makeRoom(1) && slabs.hasRoom(slotBytes);
-  }
-
-  /** Turns a key's item into a tombstone. Needs no room, and moves no item. */
+  /** Turns a key's item into a tombstone. It moves no item. */
   public void bury(long keyHash, ByteBuffer key, int keyOffset, int keyLength) {
     long location = locate(keyHash, key, keyOffset, keyLength);
     sweep.beforeChange(location);
@@ -505,20 +424,11 @@ public final class MemoryEngine implements Engine {
     return Sweep.address(table.addressAt(location));
   }
 
-  /**
-   * Makes a slot for a new item and enters it in the table; {@link Blocks#NONE} if there is no
-   * room. The order gets it when its key is written.
-   */
+  /** Makes a slot for a new item, and enters it in the table. The order gets it with its key. */
   private long insert(long keyHash, int itemBytes) {
-    if (!keyPages.makeRoom(1)) {
-      return Blocks.NONE;
-    }
     order.beforeAdd(keyHash);
     long address = slabs.allocate(itemBytes);
-    if (address != Blocks.NONE && !table.insert(keyHash, sweep.entry(address))) {
-      slabs.free(address);
-      return Blocks.NONE;
-    }
+    table.insert(keyHash, sweep.entry(address));
     return address;
   }
 

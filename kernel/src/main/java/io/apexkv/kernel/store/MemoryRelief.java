@@ -5,7 +5,7 @@ public interface MemoryRelief {
   /** Nothing ever leaves memory. */
   MemoryRelief NONE = new MemoryRelief() {};
 
-  /** A committed entry or a snapshot lacks memory. Returns whether waiting will bring some. */
+  /** A committed entry or a snapshot lacks memory. Whether waiting brings a good part. */
   default boolean comes() {
     return false;
   }

@@ -50,7 +50,7 @@ final class OrderedKeys {
     }
   }
 
-  /** Takes up an item that the table has just got. Its key is written, and the stock has room. */
+  /** Takes up an item that the table has just got. Its key is written. */
   void add(long hash, long address) {
     stock.keyAdded();
     if (root == Blocks.NONE) {

@@ -5,9 +5,8 @@
  * <p>From the outside in:
  *
  * <ul>
- *   <li>{@link io.apexkv.kernel.store.Engine}: get, put, delete; <em>prefetch</em> before them, and
- *       <em>reserve</em> before a write enters the log. {@link io.apexkv.kernel.store.ValueRef}
- *       points at a value where it lies.
+ *   <li>{@link io.apexkv.kernel.store.Engine}: get, put, delete; <em>prefetch</em> before them.
+ *       {@link io.apexkv.kernel.store.ValueRef} points at a value where it lies.
  *   <li>{@link io.apexkv.kernel.store.MemoryEngine}: the engine that keeps everything in memory.
  *   <li>{@link io.apexkv.kernel.store.ColdItems}: the keys that have left memory for the tables of
  *       the package {@code table}.
@@ -23,7 +22,7 @@
  *       one moment, while the engine goes on: what snapshots are made of.
  *   <li>{@link io.apexkv.kernel.store.Slabs}: the memory of all engines of a node. A <em>slot</em>
  *       holds one item; a <em>slab</em> is a block cut into slots of one size class ({@code
- *       SizeClasses}); a <em>promise</em> keeps room for writes that are in the log already.
+ *       SizeClasses}); a leader asks whether an entry's {@code Growth} fits.
  *   <li>{@code Blocks}: buddies; cuts the chunks of {@link io.apexkv.kernel.Memory} into blocks of
  *       16 KiB and more, and gives whole chunks back.
  *   <li>{@link io.apexkv.kernel.store.DigestingEngine}: one number to compare the contents of two

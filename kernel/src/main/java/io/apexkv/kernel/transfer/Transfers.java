@@ -64,12 +64,6 @@ public final class Transfers implements PeerReceiver, SnapshotTransfer {
   }
 
   @Override
-  public long newestIndex(long group) {
-    SnapshotHeader newest = files.newest(group);
-    return newest == null ? 0 : newest.index();
-  }
-
-  @Override
   public int offerBytes(long group) {
     return SnapshotOffer.bytes(newest(group).configuration(), owner.isAtLevel2());
   }

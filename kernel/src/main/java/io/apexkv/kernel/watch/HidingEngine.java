@@ -3,7 +3,6 @@ package io.apexkv.kernel.watch;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import io.apexkv.kernel.wire.Placement;
@@ -36,7 +35,7 @@ public final class HidingEngine extends RecordingEngine {
   }
 
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -47,13 +46,12 @@ public final class HidingEngine extends RecordingEngine {
       long index) {
     if (!HiddenKeys.isHidden(key, keyOffset, keyLength)) {
       unmark(key, keyOffset, keyLength);
-      return super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      super.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      return;
     }
     long before = engine.size();
-    PutStatus status =
-        engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
     hiddenKeys += engine.size() - before;
-    return status;
   }
 
   /** A key that is due is absent already, so its removal touches nothing. */
@@ -73,19 +71,19 @@ public final class HidingEngine extends RecordingEngine {
   }
 
   @Override
-  public void store(long slot, long hash, ByteBuffer buffer, int item) {
+  public void store(long hash, ByteBuffer buffer, int item) {
     int key = item + Items.HEADER_BYTES;
     int keyLength = Items.keyLength(buffer, item);
     if (HiddenKeys.isHidden(buffer, key, keyLength)) {
       long before = engine.size();
-      engine.store(slot, hash, buffer, item);
+      engine.store(hash, buffer, item);
       hiddenKeys += engine.size() - before;
       return;
     }
     if (hiddenKeys > 0 && !isAsBefore(hash, buffer, item)) {
       unmark(buffer, key, keyLength);
     }
-    super.store(slot, hash, buffer, item);
+    super.store(hash, buffer, item);
   }
 
   /** Such as after a PERSIST of a key that does not expire. */
@@ -160,14 +158,12 @@ public final class HidingEngine extends RecordingEngine {
   }
 
   @Override
-  public PutStatus load(ByteBuffer buffer, int offset, int length) {
-    PutStatus status = engine.load(buffer, offset, length);
+  public void load(ByteBuffer buffer, int offset, int length) {
+    engine.load(buffer, offset, length);
     int keyLength = Items.keyLength(buffer, offset);
-    if (status == PutStatus.OK
-        && HiddenKeys.isHidden(buffer, offset + Items.HEADER_BYTES, keyLength)) {
+    if (HiddenKeys.isHidden(buffer, offset + Items.HEADER_BYTES, keyLength)) {
       hiddenKeys++;
     }
-    return status;
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.apexkv.kernel.watch;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.ChangeRow;
 import java.nio.ByteBuffer;
@@ -26,7 +25,7 @@ public class RecordingEngine extends ForwardingEngine {
 
   /** An entry is applied only if there is room, so the put does not fail. */
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -42,7 +41,7 @@ public class RecordingEngine extends ForwardingEngine {
     } else {
       history.miss(index);
     }
-    return engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
   }
 
   @Override
@@ -58,9 +57,9 @@ public class RecordingEngine extends ForwardingEngine {
   }
 
   @Override
-  public void store(long slot, long hash, ByteBuffer buffer, int item) {
+  public void store(long hash, ByteBuffer buffer, int item) {
     record(hash, buffer, item);
-    engine.store(slot, hash, buffer, item);
+    engine.store(hash, buffer, item);
   }
 
   @Override

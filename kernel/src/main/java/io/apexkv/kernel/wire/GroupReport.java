@@ -26,6 +26,7 @@ public record GroupReport(
     Configuration configuration) {
 
   /** There is no memory for the next entry. */
+  /** Only older programs report it: no memory for the next entry. */
   public static final int STALLED = 1;
 
   /** The state is being loaded from a snapshot. */

@@ -21,6 +21,7 @@ public final class HeapMemory implements Memory {
   private final int chunkBytes;
   private final List<ByteBuffer> taken = new ArrayList<>();
   private final List<ByteBuffer> given = new ArrayList<>();
+  private int overflow;
   private int chunks;
   private int extension;
   private int most = Integer.MAX_VALUE;
@@ -41,7 +42,7 @@ public final class HeapMemory implements Memory {
     chunks = newChunks;
   }
 
-  /** From now on it gives no more than so many chunks, though it says that it has them. */
+  /** From now on it gives no more than so many chunks, as it finds out when they are taken. */
   public void givesAtMost(int newMost) {
     most = newMost;
   }
@@ -50,11 +51,29 @@ public final class HeapMemory implements Memory {
   public void reclaim() {
     taken.clear();
     extension = 0;
+    overflow = 0;
   }
 
   /** Chunks that were taken and not given back. */
   public int taken() {
     return taken.size();
+  }
+
+  /** The same beyond the budget. */
+  public int overflow() {
+    return overflow;
+  }
+
+  @Override
+  public ByteBuffer takeOverflow() {
+    overflow++;
+    return spoiled(ByteBuffer.allocate(chunkBytes));
+  }
+
+  @Override
+  public void giveOverflow(ByteBuffer chunk) {
+    overflow--;
+    spoiled(chunk);
   }
 
   @Override
@@ -69,12 +88,12 @@ public final class HeapMemory implements Memory {
 
   @Override
   public int available() {
-    return Math.max(0, chunks + extension - taken.size());
+    return taken.size() >= most ? 0 : Math.max(0, chunks + extension - taken.size());
   }
 
   @Override
   public @Nullable ByteBuffer take() {
-    if (available() == 0 || taken.size() >= most) {
+    if (available() == 0) {
       return null;
     }
     ByteBuffer chunk =

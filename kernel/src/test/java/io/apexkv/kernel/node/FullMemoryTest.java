@@ -383,7 +383,7 @@ final class FullMemoryTest {
     client = new MiniClient(cluster, server, 2);
     for (int group = 1; group <= groups; group++) {
       cluster.elect(group);
-      assertEquals(0, server.traced("REPLICA_STALLED " + group));
+      assertEquals(0, server.traced("MEMORY_OVERFLOWS"));
     }
     for (int i = 1; i <= groups; i++) {
       client.delete("key" + i);

@@ -161,7 +161,7 @@ final class LongTransactionsTest {
     assertTrue(keys > 3000, "only " + keys);
     cluster.assertEqualReplicas(1);
     for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.traced("REPLICA_STALLED"));
+      assertEquals(0, server.traced("MEMORY_OVERFLOWS"));
     }
     assertNoPartIsLeft();
   }

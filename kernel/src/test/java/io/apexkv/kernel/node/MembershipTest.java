@@ -261,7 +261,7 @@ final class MembershipTest {
     }
     cluster.run(3_000);
     for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.traced("REPLICA_STALLED"), "server " + server.node);
+      assertEquals(0, server.traced("MEMORY_OVERFLOWS"), "server " + server.node);
     }
   }
 

@@ -136,6 +136,7 @@ final class OrderedAnswersTest {
     client.put(keys[1], LARGE);
     client.text();
     MiniServer second = cluster.elect(2);
+    cluster.assertEqualReplicas(1);
     MiniClient there = MiniClient.ordered(cluster, second, 9);
     cluster.disconnect(server.node, second.node);
     int available = second.config.memory().available();

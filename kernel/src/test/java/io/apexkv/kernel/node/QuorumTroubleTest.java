@@ -88,7 +88,7 @@ class QuorumTroubleTest {
     }
     assertEquals("-", carts.put(3, "again", large));
     for (MiniServer server : cluster.servers) {
-      assertEquals(0, server.traced("REPLICA_STALLED"));
+      assertEquals(0, server.traced("MEMORY_OVERFLOWS"));
     }
   }
 
@@ -120,7 +120,7 @@ class QuorumTroubleTest {
     }
     cluster.healAll();
     cluster.await(() -> carts.sum(Holding::tombstones) == 0, "the tombstones are forgotten");
-    assertEquals(0, cluster.server(3).traced("REPLICA_STALLED"));
+    assertEquals(0, cluster.server(3).traced("MEMORY_OVERFLOWS"));
   }
 
   @Test
@@ -204,7 +204,7 @@ class QuorumTroubleTest {
     fill(carts, 2, "right", 60_000);
     cluster.healAll();
     cluster.run(2000);
-    assertEquals(0, cluster.server(1).traced("REPLICA_STALLED"));
+    assertEquals(0, cluster.server(1).traced("MEMORY_OVERFLOWS"));
     assertEquals("-", carts.delete(1, "left0"));
   }
 

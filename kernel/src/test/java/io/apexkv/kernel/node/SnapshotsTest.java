@@ -122,7 +122,7 @@ final class SnapshotsTest {
     cluster.run(100);
     GroupView view = follower.kernel.view(1);
     assertTrue(view.appliedIndex() < view.commitIndex(), "it waits at " + view.appliedIndex());
-    assertEquals(0, follower.traced("REPLICA_STALLED"), "not for want of memory for values");
+    assertEquals(0, follower.traced("MEMORY_OVERFLOWS"), "not for want of memory for values");
     follower.snapshotsHeld = false;
     cluster.assertEqualReplicas(1);
     assertTrue(follower.traced("SNAPSHOT_WRITTEN 1") > 0);

@@ -33,7 +33,7 @@ final class TransactionMemoryTest {
     cluster.assertEqualReplicas(1);
     for (MiniServer server : cluster.servers) {
       assertEquals("", server.halted);
-      assertEquals(0, server.traced("REPLICA_STALLED"), "node " + server.node);
+      assertEquals(0, server.traced("MEMORY_OVERFLOWS"), "node " + server.node);
     }
   }
 

@@ -72,19 +72,14 @@ class ReluctanceTest {
   }
 
   @Test
-  void aStalledLeaderHandsOverAndStepsDownIfThatFails() {
+  void aLeaderWhoseMemoryOverflowsStaysUntilAFollowerCanTakeOver() {
     TestNode node = elected(fresh(3));
-    accept(node, SECOND, 1);
+    finish(node);
+    node.groups.setOverflows(node.nowNanos, true);
+    assertFalse(sendsTransfer(node));
+    assertEquals(Role.LEADER, role(node));
     answer(node, RoomLevel.ENOUGH);
-    node.group(1).setStalled(node.nowNanos, true);
-    assertFalse(sendsTransfer(node), "it may still apply its last entry");
-    for (int half = 1; half <= 3; half++) {
-      assertEquals(Role.LEADER, role(node));
-      answer(node, RoomLevel.ENOUGH);
-      node.elapse(TIMEOUT / 2);
-      assertEquals(half == 1, sendsTransfer(node));
-    }
-    assertEquals(Role.FOLLOWER, role(node));
+    assertTrue(sendsTransfer(node));
   }
 
   @Test

@@ -38,7 +38,6 @@ final class SessionTableTest {
 
   private int apply(long session, long number, long lowest, long time, int answer) {
     table.expire(time);
-    assertTrue(table.makeRoom(session, number, lowest));
     int admission = table.admit(session, number, lowest);
     if (admission == SessionTable.NEW) {
       table.remember(session, number, answer, RESULTS * number);
@@ -209,36 +208,27 @@ final class SessionTableTest {
   }
 
   @Test
-  void withoutMemoryItSaysSoBeforeAnythingChanges() {
+  void closedSessionsGiveTheirMemoryBack() {
     int sessions = 0;
-    while (table.hasRoomToOpen(Integer.MAX_VALUE)) {
+    while (memory.overflow() == 0) {
       assertTrue(table.open(++sessions, 1024, TTL, Integer.MAX_VALUE));
     }
     assertTrue(sessions > 20_000, sessions + " sessions in 4 MiB");
-    long digest = table.digest();
-    int grown = 1;
-    while (table.makeRoom(grown, 1_000, 1)) {
-      grown++;
-    }
-    assertTrue(grown < 20, "what is left is less than a page");
-    assertEquals(digest, table.digest());
     for (int id = 1; id <= sessions; id++) {
       assertTrue(table.close(id));
     }
     assertTrue(memory.taken() <= 2, "all but a page is given back");
-    assertTrue(table.hasRoomToOpen(Integer.MAX_VALUE));
+    assertEquals(0, memory.overflow());
   }
 
   @Test
-  void growingCantBeSeen() {
+  void aSessionThatGrowsKeepsItsAnswers() {
     open(7, 1024);
     open(8, 1024);
     for (int number = 3; number < 11; number++) {
       apply(7, number, 3, 1, number);
     }
-    long digest = table.digest();
-    assertTrue(table.makeRoom(7, 900, 3));
-    assertEquals(digest, table.digest());
+    apply(7, 900, 3, 1, 1);
     for (int number = 3; number < 11; number++) {
       assertEquals(number, table.answered(7, number));
       assertEquals(RESULTS * number, table.result(7, number));

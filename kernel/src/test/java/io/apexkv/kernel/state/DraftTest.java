@@ -42,11 +42,10 @@ class DraftTest {
   private final MemoryEngine engine = new MemoryEngine(slabs, MOST_VALUE_BYTES, 1);
   private final Draft used = new Draft();
   private final Transactions transactions =
-      new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), slabs, used);
+      new Transactions(engine, new SessionTable(slabs, (id, evicted) -> {}), used);
 
   @Test
   void aUsedDraftDoesWhatANewOneDoes() throws IllegalAccessException {
-    assertTrue(engine.prepare());
     Set<ClauseKind> changed = EnumSet.noneOf(ClauseKind.class);
     for (long index = 1; index <= TRANSACTIONS; index++) {
       ByteBuffer entry = wellFormedEntry(index);
@@ -60,7 +59,6 @@ class DraftTest {
       transactions.prefetch(index, entry, 0, entry.limit());
       transactions.draft(index, logTimeMillis);
       assertEquals(effects(fresh), effects(used), "transaction " + index);
-      assertTrue(transactions.takeRoom());
       transactions.commit();
       IntStream.range(0, used.clauses().count())
           .filter(used::changes)

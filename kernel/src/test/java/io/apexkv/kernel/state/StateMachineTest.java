@@ -27,7 +27,6 @@ class StateMachineTest {
       new StateMachine(
           1,
           engine,
-          slabs,
           new SessionTable(slabs, (session, evicted) -> {}),
           new Drafts(Placement.dealt(1)));
   private final ValueRef found = new ValueRef();

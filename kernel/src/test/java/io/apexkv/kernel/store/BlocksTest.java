@@ -48,69 +48,22 @@ class BlocksTest {
     allocated.forEach(block -> blocks.free(block.address, block.order));
     assertEquals(blocks.heldChunks(), blocks.emptyChunks());
     assertTrue(memory.taken() <= 1, "one chunk is kept");
-  }
-
-  @Property(tries = 300)
-  void aDemandThatCanBeMetIsMetInAnyOrder(@ForAll long seed) {
-    Prng prng = new Prng(seed);
-    Blocks blocks = new Blocks(new HeapMemory(CHUNK_BYTES, 6), 4);
-    fragment(blocks, prng);
-    long[] demand = new long[TOP_ORDER + 1];
-    List<Integer> orders = new ArrayList<>();
-    while (true) {
-      int order = (int) prng.below(TOP_ORDER + 1);
-      demand[order]++;
-      if (blocks.leftAfter(demand) < 0) {
-        demand[order]--;
-        break;
-      }
-      orders.add(order);
-    }
-    long left = blocks.leftAfter(demand);
-    while (!orders.isEmpty()) {
-      int order = orders.remove(/* index */ (int) prng.below(orders.size()));
-      assertNotEquals(Blocks.NONE, blocks.allocate(order));
-    }
-    assertTrue(blocks.hold(0, (int) left));
-    for (long i = 0; i < left; i++) {
-      assertNotEquals(Blocks.NONE, blocks.allocate(0));
-    }
-    assertEquals(Blocks.NONE, blocks.allocate(0));
-  }
-
-  @Property(tries = 100)
-  void whatIsHeldCanBeAllocatedAndNothingElse(@ForAll long seed) {
-    Prng prng = new Prng(seed);
-    Blocks blocks = new Blocks(new HeapMemory(CHUNK_BYTES, 4), 4);
-    fragment(blocks, prng);
-    int order = (int) prng.below(TOP_ORDER + 1);
-    while (blocks.hold(order, 1)) {
-      assertNotEquals(Blocks.NONE, blocks.allocate(order));
-    }
-    assertEquals(Blocks.NONE, blocks.allocate(order));
-  }
-
-  /** Two of four chunks or so, in pieces. */
-  private static void fragment(Blocks blocks, Prng prng) {
-    List<Long> pieces = new ArrayList<>();
-    for (int piece = 0; piece < 4 << TOP_ORDER; piece++) {
-      pieces.add(blocks.allocate(0));
-    }
-    for (long piece : pieces) {
-      if (prng.chance(1, 2)) {
-        blocks.free(piece, 0);
-      }
-    }
+    assertEquals(0, memory.overflow());
+    assertEquals(8 * CHUNK_BYTES, blocks.freeBytes());
   }
 
   @Test
-  void noMoreChunksAreTakenThanItsShare() {
+  void whatIsBeyondItsShareIsOverflowAndGoesBackAtOnce() {
     HeapMemory memory = new HeapMemory(CHUNK_BYTES, 9);
     Blocks blocks = new Blocks(memory, 2);
     assertNotEquals(Blocks.NONE, blocks.allocate(TOP_ORDER));
     assertNotEquals(Blocks.NONE, blocks.allocate(TOP_ORDER));
-    assertEquals(Blocks.NONE, blocks.allocate(0));
+    long beyond = blocks.allocate(0);
     assertEquals(7, memory.available());
+    assertEquals(1, memory.overflow());
+    assertEquals(-Blocks.BLOCK_BYTES, blocks.freeBytes());
+    blocks.free(beyond, 0);
+    assertEquals(0, memory.overflow());
   }
 
   @Test

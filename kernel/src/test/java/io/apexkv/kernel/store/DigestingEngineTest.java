@@ -80,29 +80,18 @@ class DigestingEngineTest {
     assertEquals(one.digest(), two.digest());
   }
 
-  @Test
-  void aPutThatFindsNoRoomDoesNotChangeIt() {
-    long key = 0;
-    while (put(one, key, key) == PutStatus.OK) {
-      key++;
-    }
-    long digest = one.digest();
-    assertEquals(PutStatus.NO_MEMORY, put(one, key, 7));
-    assertEquals(digest, one.digest());
-  }
-
   private static DigestingEngine engine(long secret) {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 5));
     return new DigestingEngine(new MemoryEngine(slabs, 1000, secret));
   }
 
-  private static PutStatus put(DigestingEngine engine, long key, long value) {
-    return put(engine, key, value, 1);
+  private static void put(DigestingEngine engine, long key, long value) {
+    put(engine, key, value, 1);
   }
 
-  private static PutStatus put(DigestingEngine engine, long key, long value, long index) {
+  private static void put(DigestingEngine engine, long key, long value, long index) {
     ByteBuffer bytes = bytesOf(key);
-    return engine.put(engine.hash(bytes, 0, 8), bytes, 0, 8, bytesOf(value), 0, 8, index);
+    engine.put(engine.hash(bytes, 0, 8), bytes, 0, 8, bytesOf(value), 0, 8, index);
   }
 
   private static void delete(DigestingEngine engine, long key) {

@@ -39,8 +39,7 @@ class ExpiryOrderTest {
           Items.begin(item, 0, key, 0, 1, valueLength);
           Items.setHistory(item, 0, 1, 1);
           Items.setExpiry(item, 0, expiresAtMillis);
-          engine.hasRoomForKeys(new long[] {hash}, 1);
-          engine.store(slabs.take(Items.slotBytes(item, 0), 0), hash, item, 0);
+          engine.store(hash, item, 0);
           model.put(number, expiresAtMillis);
         }
       }

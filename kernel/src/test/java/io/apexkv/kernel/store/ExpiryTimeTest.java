@@ -29,7 +29,7 @@ class ExpiryTimeTest {
 
   @BeforeEach
   void load() {
-    assertEquals(PutStatus.OK, engine.load(item(77), 0, Items.bytes(item(77), 0)));
+    engine.load(item(77), 0, Items.bytes(item(77), 0));
   }
 
   @Test

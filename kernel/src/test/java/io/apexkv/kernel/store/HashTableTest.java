@@ -1,7 +1,6 @@
 package io.apexkv.kernel.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,7 +32,7 @@ class HashTableTest {
       for (int step = 0; step < 5000; step++) {
         if (prng.chance(insertsOfTen, 10)) {
           Entry entry = new Entry(prng.next() & skew, 1 + prng.below(1L << 40));
-          assertTrue(table.insert(entry.hash, entry.address));
+          table.insert(entry.hash, entry.address);
           model.add(entry);
         } else if (!model.isEmpty()) {
           int index = (int) prng.below(model.size());
@@ -64,51 +63,11 @@ class HashTableTest {
     Prng prng = new Prng(4);
     for (int index = 0; index < 30_000; index++) {
       int before = table.pages();
-      assertTrue(table.insert(prng.next(), 1));
+      table.insert(prng.next(), 1);
       assertTrue(table.pages() - before <= 1);
     }
     assertTrue(table.pages() > 32);
     assertValid(table, 30_000);
-  }
-
-  @Test
-  void entriesThatAPageHasForWantOfMemoryMakePromisesDearer() {
-    Slabs slabs = new Slabs(new HeapMemory(64 << 10, 1));
-    HashTable table = new HashTable(slabs);
-    assertTrue(table.prepare());
-    long[] taken = {slabs.allocatePage(), slabs.allocatePage(), slabs.allocatePage()};
-    Prng prng = new Prng(3);
-    for (int entry = 0; entry < TablePage.FULL; entry++) {
-      assertTrue(table.insert(prng.next(), 1));
-    }
-    slabs.freePage(taken[0]);
-    assertFalse(slabs.promise(16), "one block would do for its slot, but its page is full");
-    slabs.freePage(taken[1]);
-    assertTrue(slabs.promise(16));
-  }
-
-  @Test
-  void withoutMemoryForASplitAPageFillsUpAndThenRefuses() {
-    HeapMemory memory = new HeapMemory(64 << 10, 1);
-    Slabs slabs = new Slabs(memory);
-    HashTable table = new HashTable(slabs);
-    assertTrue(table.prepare());
-    List<Long> taken = new ArrayList<>();
-    for (long page = slabs.allocatePage(); page != Blocks.NONE; page = slabs.allocatePage()) {
-      taken.add(page);
-    }
-    Prng prng = new Prng(1);
-    for (int index = 0; index < TablePage.FULL; index++) {
-      assertTrue(table.insert(prng.next(), 1));
-    }
-    assertFalse(table.insert(prng.next(), 1));
-    assertValid(table, TablePage.FULL);
-    assertEquals(1, table.pages());
-
-    slabs.freePage(taken.removeLast());
-    assertTrue(table.insert(prng.next(), 1));
-    assertValid(table, TablePage.FULL + 1);
-    assertEquals(2, table.pages());
   }
 
   @Test
@@ -117,7 +76,7 @@ class HashTableTest {
     HashTable table = new HashTable(new Slabs(memory));
     int entries = 5 * TablePage.FULL;
     for (long address = 1; address <= entries; address++) {
-      assertTrue(table.insert(42, address));
+      table.insert(42, address);
     }
     assertValid(table, entries);
     assertEquals(5, table.pages());
@@ -143,9 +102,9 @@ class HashTableTest {
     Prng prng = new Prng(5);
     List<Entry> others = new ArrayList<>();
     for (long address = 1; address <= 20_000; address++) {
-      assertTrue(table.insert(-42, address));
+      table.insert(-42, address);
       Entry other = new Entry(prng.next(), -address);
-      assertTrue(table.insert(other.hash, other.address));
+      table.insert(other.hash, other.address);
       others.add(other);
     }
     assertValid(table, 40_000);

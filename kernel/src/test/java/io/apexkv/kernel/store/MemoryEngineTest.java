@@ -3,7 +3,6 @@ package io.apexkv.kernel.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,14 +13,12 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.kit.HeapMemory;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
@@ -50,19 +47,15 @@ class MemoryEngineTest {
     long keyRange = 1 + prng.below(300);
     for (int step = 0; step < 600; step++) {
       byte[] key = keyOf(prng.below(keyRange));
-      long before = engine.bytes();
       if (prng.chance(1, 3)) {
         assertEquals(model.remove(key) != null, delete(engine, key));
         created.remove(key);
       } else {
         byte[] value = bytes(prng, (int) prng.below(1 + (1L << prng.below(16))));
-        if (put(engine, key, value, step) == PutStatus.OK) {
-          model.put(key, value);
-          created.putIfAbsent(key, (long) step);
-          assertHistory(created.get(key), step, engine, key);
-        } else {
-          assertEquals(before, engine.bytes());
-        }
+        put(engine, key, value, step);
+        model.put(key, value);
+        created.putIfAbsent(key, (long) step);
+        assertHistory(created.get(key), step, engine, key);
       }
       // A neighbour on the same slabs must neither see nor disturb anything.
       put(other, key, bytes(prng, (int) prng.below(100)), step);
@@ -85,8 +78,9 @@ class MemoryEngineTest {
       }
     }
     for (long left = slabs.mostBytes(); left > 0; left -= slabs.largestBytes()) {
-      assertNotEquals(Blocks.NONE, slabs.allocate(slabs.largestBytes()), "every chunk is empty");
+      slabs.allocate(slabs.largestBytes());
     }
+    assertEquals(0, slabs.overflowBytes(), "every chunk was empty");
   }
 
   @Test
@@ -96,7 +90,7 @@ class MemoryEngineTest {
     MemoryEngine colliding =
         new MemoryEngine(new Slabs(memory), MAX_VALUE_BYTES, (key, offset, length) -> 0);
     for (long key = 0; key < keys; key++) {
-      assertEquals(PutStatus.OK, put(colliding, keyOf(key), keyOf(-key)));
+      put(colliding, keyOf(key), keyOf(-key));
     }
     assertEquals(keys, colliding.size());
     assertArrayEquals(keyOf(-1), get(colliding, keyOf(1)));
@@ -119,8 +113,8 @@ class MemoryEngineTest {
       // Another size each round: a round needs what the one before has left.
       int valueBytes = 1 << prng.below(15);
       long key = 0;
-      while (put(engine, keyOf(key), bytes(prng, valueBytes)) == PutStatus.OK) {
-        key++;
+      while (memory.overflow() == 0) {
+        put(engine, keyOf(key++), bytes(prng, valueBytes));
       }
       long orderBytes = KeyPageStock.pagesFor(key) * KeyPages.PAGE_BYTES;
       assertTrue(engine.bytes() > (40L * CHUNK_BYTES - orderBytes) / 8, "filled " + engine.bytes());
@@ -140,42 +134,6 @@ class MemoryEngineTest {
   }
 
   @Test
-  void aPutThatFindsNoRoomChangesNothing() {
-    MemoryEngine engine = engine(2);
-    Prng prng = new Prng(5);
-    int key = 0;
-    while (put(engine, keyOf(key), valueOf(keyOf(key))) == PutStatus.OK) {
-      key++;
-    }
-    long bytes = engine.bytes();
-    assertEquals(PutStatus.NO_MEMORY, put(engine, keyOf(key), valueOf(keyOf(key))));
-    assertEquals(PutStatus.NO_MEMORY, put(engine, keyOf(0), bytes(prng, MAX_VALUE_BYTES)));
-    assertEquals(bytes, engine.bytes());
-    assertEquals(key, engine.size());
-    for (int index = 0; index < key; index++) {
-      assertArrayEquals(valueOf(keyOf(index)), get(engine, keyOf(index)));
-    }
-    assertEquals(PutStatus.OK, put(engine, keyOf(0), valueOf(keyOf(0))), "the slot it has is its");
-  }
-
-  @Test
-  void aPutWithoutRoomInTheTableGivesItsSlotBack() {
-    Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 2));
-    MemoryEngine engine = new MemoryEngine(slabs, 1000, 0);
-    // Five of eight blocks are left: the page, two slabs of 512 slots, and two of ordered keys.
-    for (int block = 0; block < 3; block++) {
-      assertNotEquals(Blocks.NONE, slabs.allocatePage());
-    }
-    assertTrue(engine.reserveKeys(TablePage.FULL + 1));
-    for (int key = 0; key < TablePage.FULL; key++) {
-      assertEquals(PutStatus.OK, put(engine, keyOf(key), new byte[2]));
-    }
-    assertEquals(PutStatus.NO_MEMORY, put(engine, keyOf(5000), new byte[2]));
-    assertNotEquals(Blocks.NONE, slabs.allocate(32));
-    assertEquals(Blocks.NONE, slabs.allocate(32));
-  }
-
-  @Test
   void aWarmEngineAllocatesNothing() {
     MemoryEngine engine = engine(50);
     ByteBuffer key = ByteBuffer.allocateDirect(8);
@@ -186,104 +144,13 @@ class MemoryEngineTest {
             () -> {
               for (int index = 0; index < 100_000; index++) {
                 key.putLong(0, index % 2000);
-                if (engine.reserve(8, index % 1000)) {
-                  engine.release(8, index % 1000);
-                  engine.put(engine.hash(key, 0, 8), key, 0, 8, value, 0, index % 1000, index);
-                }
+                engine.put(engine.hash(key, 0, 8), key, 0, 8, value, 0, index % 1000, index);
                 engine.get(engine.hash(key, 0, 8), key, 0, 8, found);
                 key.putLong(0, (index + 1000) % 2000);
                 engine.delete(engine.hash(key, 0, 8), key, 0, 8);
               }
             });
     assertTrue(bytes < 10_000, "allocated " + bytes + " bytes");
-  }
-
-  @Property(tries = 60)
-  void aReservedPutFindsRoomIfNobodyElseStoresAnything(@ForAll long seed) {
-    record Write(MemoryEngine engine, long key, int valueLength) {
-      void apply() {
-        engine.release(8, valueLength);
-        assertTrue(engine.hasRoom(8, valueLength));
-        assertEquals(PutStatus.OK, put(engine, keyOf(key), new byte[valueLength]));
-      }
-    }
-    Prng prng = new Prng(seed);
-    Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 3 + (int) prng.below(10)));
-    List<MemoryEngine> engines = new ArrayList<>();
-    for (int index = 0; index < 3; index++) {
-      KeyHash hash = prng.chance(1, 2) ? weakHash(prng) : SipHash.of(index);
-      engines.add(new MemoryEngine(slabs, MAX_VALUE_BYTES, hash));
-    }
-    // Small values fill pages, long ones chunks.
-    long sizeBits = prng.chance(1, 2) ? 5 : 16;
-    List<Write> log = new ArrayList<>();
-    int refused = 0;
-    for (int step = 0; step < 6000; step++) {
-      MemoryEngine engine = engines.get((int) prng.below(3));
-      long key = prng.below(3000);
-      int valueLength = (int) prng.below(1L << prng.below(sizeBits));
-      long luck = prng.below(19);
-      if (luck < 9) {
-        if (engine.reserve(8, valueLength)) {
-          log.add(new Write(engine, key, valueLength));
-        } else {
-          refused++;
-        }
-      } else if (luck < 18 && !log.isEmpty() && prng.chance(log.size(), 200)) {
-        log.removeFirst().apply();
-      } else if (luck == 18) {
-        delete(engine, keyOf(key));
-      }
-    }
-    log.forEach(Write::apply);
-    assertTrue(refused > 0 || sizeBits == 5, "long values come to the end of memory");
-  }
-
-  /** Pages that are all but full need others soon, and whoever promises has to know. */
-  @Property(tries = 300)
-  @Tag("full")
-  void aReservedPutFindsAPageHoweverCrowdedItsOwnIs(@ForAll long seed) {
-    Prng prng = new Prng(seed);
-    Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 2 + (int) prng.below(3)));
-    KeyHash hash = prng.chance(1, 2) ? weakHash(prng) : SipHash.of(seed);
-    MemoryEngine engine = new MemoryEngine(slabs, 1000, hash);
-    long keys = 0;
-    while (keys < 800) {
-      assertEquals(PutStatus.OK, put(engine, keyOf(keys++), new byte[2]));
-    }
-    List<Long> taken = new ArrayList<>();
-    for (long page = slabs.allocatePage(); page != Blocks.NONE; page = slabs.allocatePage()) {
-      taken.add(page);
-    }
-    for (long crowd = 880 + prng.below(144); keys < crowd; keys++) {
-      assertEquals(PutStatus.OK, put(engine, keyOf(keys), new byte[2]));
-    }
-    for (long free = 1 + prng.below(taken.size()); free > 0; free--) {
-      slabs.freePage(taken.removeLast());
-    }
-    int reserved = 0;
-    for (long wanted = 1 + prng.below(3000); wanted > 0 && engine.reserve(8, 2); wanted--) {
-      reserved++;
-    }
-    for (int index = 0; index < reserved; index++) {
-      engine.release(8, 2);
-      assertTrue(engine.hasRoom(8, 2));
-      assertEquals(PutStatus.OK, put(engine, keyOf(keys++), new byte[2]));
-    }
-  }
-
-  @Test
-  void aReservationIsRefusedWhenMemoryIsFullAndGrantedAfterADelete() {
-    MemoryEngine engine = engine(2);
-    int key = 0;
-    while (engine.reserve(8, 10_000)) {
-      engine.release(8, 10_000);
-      assertEquals(PutStatus.OK, put(engine, keyOf(key++), new byte[10_000]));
-    }
-    assertFalse(engine.reserve(8, 10_000));
-    delete(engine, keyOf(0));
-    assertTrue(engine.reserve(8, 10_000));
-    assertFalse(engine.reserve(8, 10_000));
   }
 
   @Test
@@ -308,12 +175,9 @@ class MemoryEngineTest {
     Slabs slabs = new Slabs(new HeapMemory(CHUNK_BYTES, 1));
     int fits = CHUNK_BYTES - 4096 - 22 - 16; // with a lease and an expiry time
     byte[] key = new byte[4096];
-    assertEquals(
-        PutStatus.OK,
-        put(
-            new MemoryEngine(new Slabs(new HeapMemory(CHUNK_BYTES, 2)), fits, 0),
-            key,
-            new byte[fits]));
+    MemoryEngine largest = new MemoryEngine(slabs, fits, 0);
+    put(largest, key, new byte[fits]);
+    assertEquals(fits, get(largest, key).length);
     IllegalArgumentException refusal =
         assertThrows(IllegalArgumentException.class, () -> new MemoryEngine(slabs, fits + 1, 0));
     assertEquals(
@@ -341,10 +205,6 @@ class MemoryEngineTest {
     return ByteBuffer.allocate(8).putLong(number).array();
   }
 
-  private static byte[] valueOf(byte[] key) {
-    return bytes(new Prng(ByteBuffer.wrap(key).getLong()), 300);
-  }
-
   private static byte[] bytes(Prng prng, int length) {
     byte[] bytes = new byte[length];
     for (int index = 0; index < length; index++) {
@@ -358,14 +218,14 @@ class MemoryEngineTest {
     return ByteBuffer.allocateDirect(bytes.length + 7).put(3, bytes);
   }
 
-  private static PutStatus put(MemoryEngine engine, byte[] key, byte[] value) {
-    return put(engine, key, value, 1);
+  private static void put(MemoryEngine engine, byte[] key, byte[] value) {
+    put(engine, key, value, 1);
   }
 
-  private static PutStatus put(MemoryEngine engine, byte[] key, byte[] value, long index) {
+  private static void put(MemoryEngine engine, byte[] key, byte[] value, long index) {
     ByteBuffer bytes = shifted(key);
     long hash = engine.hash(bytes, 3, key.length);
-    return engine.put(hash, bytes, 3, key.length, shifted(value), 3, value.length, index);
+    engine.put(hash, bytes, 3, key.length, shifted(value), 3, value.length, index);
   }
 
   private static boolean delete(MemoryEngine engine, byte[] key) {

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.store;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.Config;
@@ -70,14 +69,13 @@ class MemoryShareTest {
     Prng prng = new Prng(1);
     int itemBytes = Items.bytes(KEY_BYTES, valueBytes);
     long keys = 0;
-    for (; slabs.promise(itemBytes); keys++) {
-      slabs.withdraw(itemBytes);
+    Growth growth = new Growth().item(Growth.Kind.VALUE, KEY_BYTES, valueBytes);
+    for (; slabs.hasRoomFor(growth); keys++) {
       int pages = table.pages();
-      assertTrue(table.insert(prng.next(), slabs.allocate(itemBytes)));
+      table.insert(prng.next(), slabs.allocate(itemBytes));
       if (table.pages() > pages) {
-        assertNotEquals(Blocks.NONE, slabs.allocatePage());
+        slabs.allocatePage();
       }
-      assertTrue(keyPages.makeRoom(1));
       keyPages.keyAdded();
     }
     return (double) keys * (KEY_BYTES + valueBytes) / memoryBytes;

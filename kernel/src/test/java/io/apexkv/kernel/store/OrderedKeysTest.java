@@ -2,7 +2,6 @@ package io.apexkv.kernel.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.kernel.base.Prng;
@@ -46,23 +45,17 @@ class OrderedKeysTest {
       return engine.hash(ByteBuffer.wrap(key), 0, key.length);
     }
 
-    boolean put(byte[] key, int valueLength) {
+    void put(byte[] key, int valueLength) {
       ByteBuffer value = ByteBuffer.allocate(valueLength);
-      PutStatus status =
-          engine.put(hash(key), ByteBuffer.wrap(key), 0, key.length, value, 0, valueLength, 1);
-      if (status == PutStatus.OK) {
-        valueLengths.put(key, valueLength);
-      }
-      return status == PutStatus.OK;
+      engine.put(hash(key), ByteBuffer.wrap(key), 0, key.length, value, 0, valueLength, 1);
+      valueLengths.put(key, valueLength);
     }
 
     /** As a transaction does it. */
     void store(byte[] key, int valueLength) {
       ByteBuffer draft = ByteBuffer.allocate(Items.bytes(key.length, valueLength));
       Items.begin(draft, 0, ByteBuffer.wrap(key), 0, key.length, valueLength);
-      long slot = slabs.take(draft.capacity(), 0);
-      assertTrue(engine.hasRoomForKeys(new long[] {hash(key)}, 1));
-      engine.store(slot, hash(key), draft, 0);
+      engine.store(hash(key), draft, 0);
       valueLengths.put(key, valueLength);
     }
 
@@ -180,7 +173,7 @@ class OrderedKeysTest {
         } else if (prng.chance(1, 4)) {
           pair.store((near == null || prng.chance(1, 2)) ? key : near, (int) prng.below(100));
         } else {
-          assertTrue(pair.put(key, (int) prng.below(100)));
+          pair.put(key, (int) prng.below(100));
         }
         pair.assertSame(drawn(prng, stems, tailBytes), prng.chance(1, 2), 3);
       }
@@ -201,7 +194,7 @@ class OrderedKeysTest {
     for (int round = 0; round < orders.size(); round++) {
       Pair pair = new Pair(400);
       for (int i = 0; i < keys; i++) {
-        assertTrue(pair.put(key(round * 21, orders.get(round).applyAsInt(i)), 0));
+        pair.put(key(round * 21, orders.get(round).applyAsInt(i)), 0);
       }
       assertEquals(3, pair.assertValid());
       for (int i = 0; i < keys; i++) {
@@ -221,7 +214,7 @@ class OrderedKeysTest {
     int keys = 3000;
     for (int i = 0; i < keys; i++) {
       // Every tenth key leaves the common prefix earlier than all before it.
-      assertTrue(pair.put(i % 10 == 0 ? key(4092 - i, -1) : key(4092, i), 0));
+      pair.put(i % 10 == 0 ? key(4092 - i, -1) : key(4092, i), 0);
     }
     assertEquals(2, pair.assertValid());
     assertEquals(KeyPageStock.pagesFor(keys), pair.engine.keyPages().heldPages());
@@ -274,15 +267,14 @@ class OrderedKeysTest {
   @Test
   void theKeysOfAFullMemoryFitIntoItAgainWhenTheyAreLoaded() {
     Pair full = new Pair(30);
-    for (int i = 0; full.engine.reserve(4, 0); i++) {
-      full.engine.release(4, 0);
-      assertTrue(full.put(key(0, i), 0));
+    Growth growth = new Growth().item(Growth.Kind.VALUE, 4, 0);
+    for (int i = 0; full.slabs.hasRoomFor(growth); i++) {
+      full.put(key(0, i), 0);
     }
     Pair loaded = new Pair(30);
-    full.engine.beginSweep(
-        (buffer, item, length) ->
-            assertEquals(PutStatus.OK, loaded.engine.load(buffer, item, length)));
+    full.engine.beginSweep(loaded.engine::load);
     assertTrue(full.engine.sweep(Integer.MAX_VALUE));
+    assertEquals(full.slabs.overflowBytes(), loaded.slabs.overflowBytes());
     loaded.valueLengths.putAll(full.valueLengths);
     loaded.assertValid();
     assertEquals(KeyPageStock.pagesFor(full.engine.size()), loaded.engine.keyPages().heldPages());
@@ -290,46 +282,5 @@ class OrderedKeysTest {
       assertTrue(loaded.engine.size() > 0);
     }
     assertEquals(0, loaded.engine.keyPages().heldPages());
-  }
-
-  @Test
-  void deletionsAndPromisedKeysNeedNoFreeMemory() {
-    Pair pair = new Pair(40);
-    for (int i = 0; i < 5000; i++) {
-      pair.put(key(0, 2 * i), 0);
-    }
-    List<Long> slots = new ArrayList<>();
-    for (int i = 0; i < 400; i++) {
-      assertTrue(pair.engine.reserveKeys(1));
-      slots.add(pair.slabs.allocate(Items.bytes(4, 0)));
-    }
-    while (pair.slabs.allocateKeyPage() != Blocks.NONE) {
-      assertTrue(pair.slabs.heldChunks() <= 40);
-    }
-    assertFalse(pair.engine.reserveKeys(300));
-    for (int i = 0; i < 400; i++) {
-      pair.engine.releaseKeys(1);
-      pair.slabs.free(slots.removeLast());
-      assertTrue(pair.put(key(0, 2 * i + 1), 0));
-    }
-    for (int i = 0; i < 10_000; i++) {
-      pair.delete(key(0, i * 7919 % 10_000));
-    }
-    assertEquals(0, pair.assertValid());
-  }
-
-  @Test
-  void withoutAPageForTheTreeThereIsNoRoom() {
-    Pair pair = new Pair(10);
-    for (int i = 1; i < 2 * KeySpread.LEAST_OF_TWO; i++) {
-      pair.put(key(0, i), 0);
-    }
-    while (pair.slabs.allocateKeyPage() != Blocks.NONE) {
-      assertTrue(pair.slabs.heldChunks() <= 10);
-    }
-    assertFalse(pair.engine.hasRoomForKeys(new long[] {pair.hash(key(0, 0))}, 1));
-    assertFalse(pair.put(key(0, 0), 0));
-    assertTrue(pair.put(key(0, 1), 1));
-    pair.assertValid();
   }
 }

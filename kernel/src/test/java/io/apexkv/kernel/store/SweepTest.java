@@ -62,11 +62,10 @@ class SweepTest {
       key.putLong(0, number);
       long hash = engine.hash(key, 0, 8);
       ByteBuffer bytes = ByteBuffer.wrap(value);
-      if (engine.put(hash, key, 0, 8, bytes, 0, value.length, ++index) == PutStatus.OK) {
-        Item old = model.get(number);
-        long created = old == null ? index : old.created;
-        model.put(number, new Item(created, index, Arrays.hashCode(value)));
-      }
+      engine.put(hash, key, 0, 8, bytes, 0, value.length, ++index);
+      Item old = model.get(number);
+      long created = old == null ? index : old.created;
+      model.put(number, new Item(created, index, Arrays.hashCode(value)));
     }
 
     void delete(long number) {
@@ -190,8 +189,7 @@ class SweepTest {
     run.change(20_000, 10_000, 20);
     DigestingEngine copy =
         new DigestingEngine(new MemoryEngine(slabs(1000), MAX_VALUE_BYTES, SipHash.of(2)));
-    run.engine.beginSweep(
-        (buffer, offset, length) -> assertEquals(PutStatus.OK, copy.load(buffer, offset, length)));
+    run.engine.beginSweep(copy::load);
     assertTrue(run.engine.sweep(Integer.MAX_VALUE));
     assertEquals(run.engine.size(), copy.size());
     assertEquals(run.engine.bytes(), copy.bytes());
@@ -205,21 +203,6 @@ class SweepTest {
     copy.beginSweep(second::load);
     assertTrue(copy.sweep(Integer.MAX_VALUE));
     assertEquals(digest, second.digest());
-  }
-
-  @Test
-  void anItemIsNotLoadedWithoutRoom() {
-    Run run = new Run(new Prng(8), 1000, SipHash.of(1));
-    run.change(3000, 3000, 0);
-    MemoryEngine small = new MemoryEngine(slabs(3), MAX_VALUE_BYTES, SipHash.of(2));
-    run.engine.beginSweep(
-        (buffer, offset, length) -> {
-          long size = small.size();
-          boolean loaded = small.load(buffer, offset, length) == PutStatus.OK;
-          assertEquals(loaded ? size + 1 : size, small.size());
-        });
-    assertTrue(run.engine.sweep(Integer.MAX_VALUE));
-    assertTrue(small.size() > 0 && small.size() < run.engine.size());
   }
 
   @Property(tries = 30)

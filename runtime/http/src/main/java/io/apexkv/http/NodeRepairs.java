@@ -49,6 +49,7 @@ final class NodeRepairs {
             .put("tableBytes", report.tables().bytes())
             .put("tableRuns", report.tables().mostRuns())
             .put("cacheBytes", report.tables().cacheBytes())
+            .put("overflowBytes", report.tables().overflowBytes())
             .putPOJO("laggingPeers", report.laggingPeers());
     ArrayNode damages = json.putArray("damages");
     for (OpenDamage damage : report.damages()) {

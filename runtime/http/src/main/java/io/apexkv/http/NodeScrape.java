@@ -223,7 +223,7 @@ final class NodeScrape {
     byGroup(
         groups,
         "memory_full",
-        "1 if the replica is stalled, or leads and refuses values.",
+        "1 if the replica leads and refuses values.",
         group -> group.stalled() || group.refusing() ? 1 : 0);
   }
 

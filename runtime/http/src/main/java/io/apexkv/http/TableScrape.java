@@ -15,6 +15,10 @@ record TableScrape(TableReport report) {
         NodeScrape.counterOf("spilled_bytes", "What spills have written.", report.spilledBytes()),
         NodeScrape.counterOf("merged_bytes", "What merges have written.", report.mergedBytes()),
         gauge("cache_bytes", "Memory of the cache for tables.", report.cacheBytes()),
+        gauge(
+            "overflow_bytes",
+            "Memory beyond --memory, for data that neither fits nor can be spilled.",
+            report.overflowBytes()),
         NodeScrape.counterOf("cache_hits", "Blocks that the cache had.", report.cacheHits()),
         NodeScrape.counterOf(
             "cache_misses", "Blocks that were read from the disk instead.", report.blockReads()));

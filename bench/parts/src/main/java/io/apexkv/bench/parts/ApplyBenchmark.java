@@ -50,7 +50,6 @@ public class ApplyBenchmark {
       new StateMachine(
           1,
           new MemoryEngine(slabs, MAX_VALUE_BYTES, 7),
-          slabs,
           new SessionTable(slabs, (session, evicted) -> {}),
           new Drafts(Placement.dealt(1)));
   private final ByteBuffer put = command(ClientCommand.PUT);

@@ -2,7 +2,6 @@ package io.apexkv.bench.parts;
 
 import io.apexkv.kernel.base.Prng;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -43,9 +42,7 @@ public class EngineBenchmark {
   public void fill() {
     for (int i = 0; i < keys; i++) {
       key.putLong(0, i);
-      if (put(VALUE_BYTES) != PutStatus.OK) {
-        throw new IllegalStateException("the memory is full");
-      }
+      put(VALUE_BYTES);
     }
   }
 
@@ -53,8 +50,8 @@ public class EngineBenchmark {
     key.putLong(0, prng.below(keys));
   }
 
-  private PutStatus put(int length) {
-    return engine.put(engine.hash(key, 0, 8), key, 0, 8, value, 0, length, ++index);
+  private void put(int length) {
+    engine.put(engine.hash(key, 0, 8), key, 0, 8, value, 0, length, ++index);
   }
 
   /** Finds a value. */
@@ -69,17 +66,17 @@ public class EngineBenchmark {
 
   /** Replaces a value by one as long. */
   @Benchmark
-  public PutStatus put() {
+  public void put() {
     nextKey();
-    return put(VALUE_BYTES);
+    put(VALUE_BYTES);
   }
 
   /** Replaces a value by one of another length, 16 to 256 bytes. */
   @Benchmark
-  public PutStatus putOfAnotherLength() {
+  public void putOfAnotherLength() {
     turn = (turn + 31) % (VALUE_BYTES - SHORTEST);
     int length = SHORTEST + turn;
     nextKey();
-    return put(length);
+    put(length);
   }
 }

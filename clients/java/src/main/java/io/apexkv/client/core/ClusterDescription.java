@@ -160,7 +160,8 @@ public record ClusterDescription(
    * @param commit index of the last entry that it knows committed
    * @param applied index of the last entry that it applied
    * @param lastIndex index of the last entry of its log
-   * @param stalled whether the node has no memory for the entry after {@code applied}
+   * @param stalled whether the node has no memory for the entry after {@code applied}; only older
+   *     programs say so
    * @param refusing whether it is the leader and refuses values because its memory is full
    * @param inDoubt whether a crash with unsafe durability may have taken entries that it has not
    *     got back yet

@@ -48,17 +48,8 @@ public interface GroupState {
   /** The last entry that this node's disk has. */
   long durableIndex();
 
-  /** Whether the state of an entry is what belongs into memory now, across groups. */
-  boolean mayLoad(long index);
-
   /** Whether the log leads on from the state after this entry, and nothing later was applied. */
   boolean mayBeginAt(long index, long term);
-
-  /** The state is void: a newer one, of another server, will be loaded in its place. */
-  void willBeReplaced();
-
-  /** There is no memory for the state that is to be loaded; it will be tried again. */
-  void stalled();
 
   /** The state of an entry was loaded; the entries behind it are applied from now on. */
   void loaded(long index);

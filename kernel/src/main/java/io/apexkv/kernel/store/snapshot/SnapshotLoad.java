@@ -3,7 +3,6 @@ package io.apexkv.kernel.store.snapshot;
 import io.apexkv.kernel.session.SavedSession;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.PutStatus;
 
 /** Makes a group's state what a snapshot holds, while the node runs. */
 final class SnapshotLoad {
@@ -15,8 +14,6 @@ final class SnapshotLoad {
   enum Progress {
     LOADING,
     LOADED,
-    /** There is no memory for the next session or item: the state is empty again. */
-    NO_ROOM,
     /** The file is not what was written: the state is empty again. */
     DAMAGED
   }
@@ -36,7 +33,7 @@ final class SnapshotLoad {
   /** Whether nothing is left of the state before. */
   private boolean isEmpty;
 
-  /** There was no room, or damage: what was loaded is removed again. */
+  /** There is damage: what was loaded is removed again. */
   private boolean isGivenUp;
 
   /** Whether all was read, and is not what the header says. */
@@ -79,16 +76,17 @@ final class SnapshotLoad {
     isWrong |= !problem.isEmpty();
     isGivenUp |= reader.isDamaged() || isWrong;
     awaitsMemory = false;
-    for (int left = STEP_BYTES; left > 0 && !isGivenUp && !awaitsMemory && hasNext(); ) {
+    for (int left = STEP_BYTES; left > 0 && !isGivenUp && hasNext(); ) {
+      awaitsMemory = tables.awaitsMemory();
+      if (awaitsMemory) {
+        break;
+      }
       int bytes = sessionBytesLeft > 0 ? loadSession() : loadItem();
-      awaitsMemory = bytes == 0 && tables.freesMemory();
-      isGivenUp = bytes == 0 && !awaitsMemory;
       reader.take(bytes);
       left -= bytes;
     }
     if (isGivenUp) {
-      Progress end = isWrong || reader.isDamaged() ? Progress.DAMAGED : Progress.NO_ROOM;
-      return isCleared() ? end : Progress.LOADING;
+      return isCleared() ? Progress.DAMAGED : Progress.LOADING;
     }
     reader.readOn();
     if (sessionBytesLeft + itemBytesLeft > 0 || reader.isReading()) {
@@ -133,23 +131,19 @@ final class SnapshotLoad {
     return sessionBytesLeft > 0 ? reader.hasSession() : itemBytesLeft > 0 && reader.hasItem();
   }
 
-  /** Returns the bytes of the session, 0 if it has no room. */
+  /** Returns the bytes of the session. */
   private int loadSession() {
-    if (!state.sessions().load(reader.buffer(), reader.offset())) {
-      return 0;
-    }
+    state.sessions().load(reader.buffer(), reader.offset());
     int bytes = (int) SavedSession.bytes(reader.buffer(), reader.offset());
     sessionBytesLeft -= bytes;
     return bytes;
   }
 
-  /** Returns the bytes of the item, 0 if it has no room. */
+  /** Returns the bytes of the item. */
   private int loadItem() {
     int item = reader.offset();
     int bytes = Items.bytes(reader.buffer(), item);
-    if (state.engine().load(reader.buffer(), item, bytes) != PutStatus.OK) {
-      return 0;
-    }
+    state.engine().load(reader.buffer(), item, bytes);
     digest += Items.digest(reader.buffer(), item);
     itemBytesLeft -= bytes;
     items++;

@@ -93,9 +93,6 @@ public final class Snapshots {
 
   private long retryAtNanos = TimerQueue.NONE;
 
-  /** When a load that found no memory is tried again. Others are saved meanwhile. */
-  private long loadAtNanos = TimerQueue.NONE;
-
   /** When saving counts as hanging, unless it takes another step. */
   private long hangsAtNanos = Long.MIN_VALUE;
 
@@ -274,9 +271,6 @@ public final class Snapshots {
     if (nowNanos >= retryAtNanos) {
       retryAtNanos = TimerQueue.NONE;
     }
-    if (nowNanos >= loadAtNanos) {
-      loadAtNanos = TimerQueue.NONE;
-    }
     if (savedOnRequest != NONE && save == null) {
       keep(nowNanos, savedOnRequest); // or a client could replace each one before others fetch it
       savedOnRequest = NONE;
@@ -288,7 +282,7 @@ public final class Snapshots {
     } else if (save != null) {
       goOnSaving(save, nowNanos);
     } else if (!isBusy()) {
-      if (!unloaded.isEmpty() && loadAtNanos == TimerQueue.NONE) {
+      if (!unloaded.isEmpty()) {
         beginLoading(); // it needs no room on the disk, and lets the log forget
       } else if (!waitsForRoom() && (!unloaded.isEmpty() || !beginDeleting())) {
         beginSaving(nowNanos);
@@ -319,7 +313,7 @@ public final class Snapshots {
 
   /** When {@link #flush} has something to do though nothing happens until then. */
   public long nextDeadlineNanos(long nowNanos) {
-    return hasMore ? nowNanos : Math.min(retryAtNanos, loadAtNanos);
+    return hasMore ? nowNanos : retryAtNanos;
   }
 
   // Snapshots of other servers.
@@ -360,7 +354,6 @@ public final class Snapshots {
       if (state.group() == header.group()) {
         unloaded.remove(state); // it may wait for an older one
         unloaded.add(state);
-        state.willBeReplaced();
       }
     }
     hasMore = true;
@@ -394,9 +387,7 @@ public final class Snapshots {
     demand.forget(group);
     wal.uncovered(group, firstIndex - 1);
     for (GroupState state : groups) {
-      if (state.group() == group) {
-        state.willBeReplaced();
-      }
+      if (state.group() == group) {}
     }
     hasMore = true;
   }
@@ -474,7 +465,7 @@ public final class Snapshots {
   private void beginLoading() {
     for (GroupState state : unloaded) {
       SnapshotHeader header = files.newest(state.group());
-      if (header != null && state.mayLoad(header.index())) {
+      if (header != null) {
         long group = state.group();
         if (files.newestBytes(group) < SnapshotWriter.fileBytes(header.payloadBytes())) {
           String name = Long.toHexString(files.newestFile(group).id());
@@ -507,13 +498,6 @@ public final class Snapshots {
         load = null;
         hasMore = true;
         unloadable(job.state(), Math.max(0, reader.damagedAt()), job.damage());
-      }
-      case NO_ROOM -> {
-        load = null;
-        unloaded.remove(job.state());
-        unloaded.addLast(job.state()); // others may find room meanwhile
-        job.state().stalled();
-        loadAtNanos = nowNanos + RETRY_NANOS;
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.apexkv.kernel.store.snapshot;
 
+import io.apexkv.kernel.store.Slabs;
+
 /** Keeps the tables that the snapshots of a node name, and hears what becomes of these. */
 public interface TableKeeper {
   /** For a node without tables. */
@@ -17,8 +19,8 @@ public interface TableKeeper {
   /** The group has no replica here, and no snapshot is left of it. */
   default void discarded(long group) {}
 
-  /** See {@link MemoryRelief#comes}. */
-  default boolean freesMemory() {
+  /** See {@link Slabs#awaitsRelief}. */
+  default boolean awaitsMemory() {
     return false;
   }
 }

@@ -6,8 +6,6 @@ import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.LazyTicket;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.Records;
-import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
 import java.nio.ByteBuffer;
@@ -22,7 +20,6 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   private final Runnable blocked;
   private final Pins pins;
   private final ColdExpiry expiry;
-  private final Slabs slabs;
   private final ValueRef item = new ValueRef();
 
   /** Counts the looks without waiting, so that only the present one's answer is taken. */
@@ -30,9 +27,8 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
 
   private Presence presence = Presence.UNKNOWN;
 
-  ColdAccess(TieredEngine engine, Slabs slabs, Readers readers, Tickets tickets, Runnable blocked) {
+  ColdAccess(TieredEngine engine, Readers readers, Tickets tickets, Runnable blocked) {
     this.engine = engine;
-    this.slabs = slabs;
     tables = engine.tables();
     this.readers = readers;
     this.tickets = tickets;
@@ -159,27 +155,6 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
     }
     RenewableWalk.Wanted wanted = new RenewableWalk.Wanted(lease, fromMillis, toMillis);
     return new RenewableWalk(engine, this, readers, tickets, wanted);
-  }
-
-  @Override
-  public boolean hasRoom(int slotBytes, int tombstoneBytes) {
-    if (tombstoneBytes == 0) {
-      return memtable.hasRoom(slotBytes);
-    }
-    long slot =
-        memtable.hasRoom(tombstoneBytes)
-            ? slabs.take(tombstoneBytes, tombstoneBytes)
-            : Records.NONE;
-    boolean hasRoom = slot != Records.NONE && memtable.hasRoom(slotBytes);
-    if (slot != Records.NONE) {
-      slabs.free(slot);
-    }
-    return hasRoom;
-  }
-
-  @Override
-  public void lendSlot(long slot) {
-    engine.lendSlot(slot);
   }
 
   @Override

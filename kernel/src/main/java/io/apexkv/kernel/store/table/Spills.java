@@ -204,10 +204,11 @@ final class Spills implements MemoryRelief {
   }
 
   private boolean isDue() {
+    boolean isCrowded = shares.isTight() || memoryBytes > shares.memtableBytes();
     return spillableBytes > spilling.memtableBytes()
-        || (spilling.mode() == Spilling.Mode.ALWAYS
-            && spillableBytes >= shares.poolBytes() / 16
-            && (shares.isTight() || memoryBytes > shares.memtableBytes()));
+        || (spillableBytes >= shares.poolBytes() / 16
+            && (slabs.overflowBytes() > 0
+                || (spilling.mode() == Spilling.Mode.ALWAYS && isCrowded)));
   }
 
   private @Nullable TieredGroup largest() {
@@ -246,7 +247,7 @@ final class Spills implements MemoryRelief {
 
   @Override
   public boolean comes() {
-    return ask(1);
+    return ask(shares.poolBytes() / 32);
   }
 
   @Override
@@ -260,7 +261,7 @@ final class Spills implements MemoryRelief {
     long wantedBytes = Math.min(16L * bytes + 4 * MemoryPools.PAGE_BYTES, tools.chunkBytes());
     long freeBytes = slabs.bytesAboveReserve();
     if (freeBytes >= wantedBytes || freeBytes >= shares.poolBytes() / 8) {
-      return hasTables && freeBytes - bytes < slabs.expectedBytes();
+      return hasTables && freeBytes - bytes < slabs.unloadedBytes();
     }
     boolean isScattered = hasTables || dataBytes < shares.poolBytes() / 4 * 3;
     return (spilling.mode() == Spilling.Mode.ALWAYS || isScattered)

@@ -1,6 +1,5 @@
 package io.apexkv.kernel.store.table;
 
-import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.ForwardingEngine;
@@ -8,10 +7,7 @@ import io.apexkv.kernel.store.ItemSink;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.KeySpan;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.PutStatus;
-import io.apexkv.kernel.store.Records;
 import io.apexkv.kernel.store.RunsSummary;
-import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.TierRules;
 import io.apexkv.kernel.store.ValueRef;
 import java.nio.ByteBuffer;
@@ -24,7 +20,6 @@ import java.nio.ByteBuffer;
  */
 final class TieredEngine extends ForwardingEngine {
   private final MemoryEngine memtable;
-  private final Slabs slabs;
   private final GroupTables tables;
   private final TierRules rules;
   private final Tickets tickets = new Tickets();
@@ -40,7 +35,6 @@ final class TieredEngine extends ForwardingEngine {
   private boolean isSpilling;
   private boolean isDropped;
   private boolean isFrozen;
-  private long lentSlot = Records.NONE;
 
   /** The rows that a sweep has still to give, from the position on. */
   private ByteBuffer owedRows = KeySpan.OPEN;
@@ -58,16 +52,14 @@ final class TieredEngine extends ForwardingEngine {
   TieredEngine(
       MemoryEngine memtable,
       TierRules rules,
-      Slabs slabs,
       GroupTables tables,
       Readers readers,
       Runnable blocked) {
     super(memtable);
     this.memtable = memtable;
-    this.slabs = slabs;
     this.tables = tables;
     this.rules = rules;
-    cold = new ColdAccess(this, slabs, readers, tickets, blocked);
+    cold = new ColdAccess(this, readers, tickets, blocked);
   }
 
   @Override
@@ -103,7 +95,7 @@ final class TieredEngine extends ForwardingEngine {
   // Changes.
 
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -113,51 +105,46 @@ final class TieredEngine extends ForwardingEngine {
       int valueLength,
       long index) {
     if (!isTiered) {
-      return memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      return;
     }
     int oldBytes = bytesOf(hash, key, keyOffset, keyLength);
     long created = oldBytes == 0 ? index : item.created();
-    PutStatus status =
-        memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
-    if (status == PutStatus.OK && memtable.get(hash, key, keyOffset, keyLength, item)) {
-      Items.setHistory(item.buffer(), item.item(), created, index);
-      count(oldBytes, item.itemBytes());
-    }
-    return status;
+    memtable.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    memtable.get(hash, key, keyOffset, keyLength, item);
+    Items.setHistory(item.buffer(), item.item(), created, index);
+    count(oldBytes, item.itemBytes());
   }
 
   @Override
-  public void store(long slot, long hash, ByteBuffer buffer, int at) {
+  public void store(long hash, ByteBuffer buffer, int at) {
     if (isTiered) {
       int oldBytes = bytesOf(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at));
       count(oldBytes, Items.bytes(buffer, at));
     }
-    memtable.store(slot, hash, buffer, at);
+    memtable.store(hash, buffer, at);
   }
 
-  /** A cold key needs room. */
   @Override
   public void overwrite(long hash, ByteBuffer buffer, int at) {
     if (isTiered
         && cold.isCold(hash, buffer, at + Items.HEADER_BYTES, Items.keyLength(buffer, at))) {
-      memtable.store(take(Items.slotBytes(buffer, at)), hash, buffer, at);
+      memtable.store(hash, buffer, at);
     } else {
       memtable.overwrite(hash, buffer, at);
     }
   }
 
-  /** A cold key needs room. */
   @Override
   public void replaceExpiry(
       long hash, ByteBuffer key, int keyOffset, int keyLength, long expiresAtMillis) {
     if (isTiered && cold.isCold(hash, key, keyOffset, keyLength)) {
       cold.pins().get(key, keyOffset, keyLength, item);
-      memtable.store(take(item.slotBytes()), hash, item.buffer(), item.item());
+      memtable.store(hash, item.buffer(), item.item());
     }
     memtable.replaceExpiry(hash, key, keyOffset, keyLength, expiresAtMillis);
   }
 
-  /** A cold key needs room for an empty value, or a slot that was lent. */
   @Override
   public boolean delete(long hash, ByteBuffer key, int keyOffset, int keyLength) {
     if (!isTiered) {
@@ -168,34 +155,17 @@ final class TieredEngine extends ForwardingEngine {
       count(oldBytes, 0);
       remove(hash, key, keyOffset, keyLength);
     }
-    if (lentSlot != Records.NONE) {
-      slabs.free(lentSlot);
-      lentSlot = Records.NONE;
-    }
     return oldBytes > 0;
   }
 
   private void remove(long hash, ByteBuffer key, int keyOffset, int keyLength) {
     if (cold.isCold(hash, key, keyOffset, keyLength)) {
-      ValueRef made = tombstone.of(key, keyOffset, keyLength);
-      long slot = lentSlot == Records.NONE ? take(made.itemBytes()) : lentSlot;
-      lentSlot = Records.NONE;
-      memtable.store(slot, hash, made.buffer(), 0);
+      memtable.store(hash, tombstone.of(key, keyOffset, keyLength).buffer(), 0);
     } else if (!rules.staysInMemory(key, keyOffset, keyLength)) {
       memtable.bury(hash, key, keyOffset, keyLength);
     } else {
       memtable.delete(hash, key, keyOffset, keyLength);
     }
-  }
-
-  private long take(int bytes) {
-    long slot = slabs.take(bytes, bytes);
-    Check.that(slot != Records.NONE, "a cold key changes only if there is room for it");
-    return slot;
-  }
-
-  void lendSlot(long slot) {
-    lentSlot = slot;
   }
 
   /** Bytes of a key's item, at which {@link #item} points then; 0 if it is absent. */
@@ -275,19 +245,18 @@ final class TieredEngine extends ForwardingEngine {
 
   /** A summary has counted all items behind it. Without one, they may still spill meanwhile. */
   @Override
-  public PutStatus load(ByteBuffer buffer, int offset, int length) {
+  public void load(ByteBuffer buffer, int offset, int length) {
     if (Items.isRow(buffer, offset)) {
       loadRow(buffer, offset, length);
-      return PutStatus.OK;
+      return;
     }
     if (loadedRows == null && size() == 0) {
       tables.loads(Runs.none());
     }
-    PutStatus status = memtable.load(buffer, offset, length);
-    if (status == PutStatus.OK && isTiered && loadedRows == null) {
+    memtable.load(buffer, offset, length);
+    if (isTiered && loadedRows == null) {
       count(0, length);
     }
-    return status;
   }
 
   private void loadRow(ByteBuffer buffer, int offset, int length) {

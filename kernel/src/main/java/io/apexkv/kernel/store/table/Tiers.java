@@ -69,6 +69,7 @@ public final class Tiers implements TableKeeper {
 
   private long lookedNanos = Long.MIN_VALUE;
   private boolean hasNews;
+  private boolean overflows;
 
   public Tiers(
       Config config,
@@ -141,8 +142,7 @@ public final class Tiers implements TableKeeper {
   public Engine engine(long group, MemoryEngine memtable, TierRules rules) {
     GroupTables tables = files.of(group);
     TieredEngine engine =
-        new TieredEngine(
-            memtable, rules, slabs, tables, readers, () -> damages.stateBlocked(group));
+        new TieredEngine(memtable, rules, tables, readers, () -> damages.stateBlocked(group));
     TieredGroup earlier = find(group);
     if (earlier == null) {
       groups.add(new TieredGroup(engine));
@@ -224,13 +224,20 @@ public final class Tiers implements TableKeeper {
     return hasFiles ? Math.max(clock.nowNanos(), lookedNanos + IDLE_NANOS) : Long.MAX_VALUE;
   }
 
-  /**
-   * Whether leaders should hear that this node's memory is short, which it is if nothing spills.
-   */
+  /** Whether leaders should hear that this node's memory is short, and no spill will help. */
   public boolean isShort() {
     return spills.refusesValues()
         || (slabs.isShort()
             && !spills.canFree(slabs.missingBytes() + config.memory().chunkBytes()));
+  }
+
+  /**
+   * Whether the node holds more than its memory, and no spill will end that. It lasts until the
+   * reserve is half free again, so that it does not come and go with each entry.
+   */
+  public boolean overflows() {
+    overflows = overflows ? slabs.isShort() : slabs.isOverdrawn() && isShort();
+    return overflows;
   }
 
   // Snapshots.
@@ -256,8 +263,8 @@ public final class Tiers implements TableKeeper {
   }
 
   @Override
-  public boolean freesMemory() {
-    return spills.comes();
+  public boolean awaitsMemory() {
+    return slabs.awaitsRelief();
   }
 
   // Damage.
@@ -359,6 +366,7 @@ public final class Tiers implements TableKeeper {
         merges.writtenBytes(),
         shares.cacheBytes(),
         shares.cache().hits(),
-        reads.blockReads());
+        reads.blockReads(),
+        slabs.overflowBytes());
   }
 }

@@ -207,6 +207,11 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
           if (report.tables().tables() > 0) {
             lines.add(noun + " " + node + " has " + inTables(report.tables()));
           }
+          if (report.tables().overflowBytes() > 0) {
+            lines.add(
+                "%s %d holds %s beyond its memory; if that grows, raise its --memory"
+                    .formatted(noun, node, Amounts.bytes(report.tables().overflowBytes())));
+          }
           if (report.repaired() > 0) {
             lines.add(
                 "%s %d has repaired %s since its start; if that goes on, replace its disk"
@@ -263,6 +268,7 @@ public record RepairSurvey(SortedMap<Integer, RepairReport> reports) {
         .add("spilledBytes", report.tables().spilledBytes())
         .add("mergedBytes", report.tables().mergedBytes())
         .add("cacheBytes", report.tables().cacheBytes())
+        .add("overflowBytes", report.tables().overflowBytes())
         .add("damagesFound", report.found())
         .add("damagesRepaired", report.repaired())
         .add("damages", report.damages().stream().map(RepairSurvey::facts).toList())

@@ -4,6 +4,7 @@ import io.apexkv.kernel.Memory;
 import io.apexkv.kernel.base.Check;
 import io.apexkv.kernel.base.Nullable;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,19 +36,27 @@ public final class DirectMemory implements Memory {
   private int unallocated;
 
   private int taken;
+  private final Overflow overflow;
 
   private @Nullable CompletableFuture<ByteBuffer> nextRegion;
 
+  /** Memory whose overflow has no files. */
+  public DirectMemory(int chunkBytes, long budgetBytes) {
+    this(chunkBytes, budgetBytes, null);
+  }
+
   /**
    * @param chunkBytes size of a chunk: a power of two, at least 64 KiB
-   * @param budgetBytes the most that is ever allocated; a rest smaller than a chunk is not used
+   * @param budgetBytes the most that {@link #take} gives; a rest smaller than a chunk is not used
+   * @param folder for the files of the {@link Overflow}
    */
-  public DirectMemory(int chunkBytes, long budgetBytes) {
+  public DirectMemory(int chunkBytes, long budgetBytes, @Nullable Path folder) {
     if (Integer.bitCount(chunkBytes) != 1 || chunkBytes < 64 << 10) {
       throw new IllegalArgumentException(
           "a chunk is a power of two of at least 65536 bytes, but got " + chunkBytes);
     }
     this.chunkBytes = chunkBytes;
+    overflow = new Overflow(chunkBytes, folder);
     this.unallocated = Math.toIntExact(budgetBytes / chunkBytes);
   }
 
@@ -108,6 +117,16 @@ public final class DirectMemory implements Memory {
     Check.that(chunk.capacity() == chunkBytes, "only chunks are given back", chunk.capacity());
     free.addLast(chunk);
     taken--;
+  }
+
+  @Override
+  public ByteBuffer takeOverflow() {
+    return overflow.take();
+  }
+
+  @Override
+  public void giveOverflow(ByteBuffer chunk) {
+    overflow.give(chunk);
   }
 
   /** Bytes of the chunks that were taken and not given back. */

@@ -241,7 +241,8 @@ public final class Node {
         superblock.cluster(),
         superblock.groups(),
         MemoryFileSystem.describe(directory.mode(), directory.path()),
-        superblock.has(Superblock.JOINED));
+        superblock.has(Superblock.JOINED),
+        directory.path());
   }
 
   /**
@@ -251,11 +252,16 @@ public final class Node {
    */
   public static void rehearse(NodeSettings settings, ClusterId cluster, int groups)
       throws StartRefused {
-    setup(settings, cluster, groups, "", false);
+    setup(settings, cluster, groups, "", false, null);
   }
 
   private static Setup setup(
-      NodeSettings settings, ClusterId cluster, int groups, String diskMode, boolean joined)
+      NodeSettings settings,
+      ClusterId cluster,
+      int groups,
+      String diskMode,
+      boolean joined,
+      @Nullable Path folder)
       throws StartRefused {
     int members = settings.members().size();
     int leastChunks = MemoryPools.leastChunks(groups, members, settings.limits(), CHUNK_BYTES);
@@ -283,7 +289,8 @@ public final class Node {
           "Give it that or more. The default is 64m.");
     }
     try {
-      DirectMemory memory = new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes);
+      DirectMemory memory =
+          new DirectMemory(CHUNK_BYTES, settings.memoryBytes() + peersBytes, folder);
       Config config =
           new Config(
               cluster,

@@ -68,8 +68,8 @@ public final class TraceLog implements RuntimeHost.Traces {
       case DISK_GOES_ON -> say(Level.INFO, event, group, "logBytes", first, "millis", second);
       case SESSION_REFUSED -> say(Level.DEBUG, event, group, "sessions", first, "index", second);
       case MEMORY_FULL -> say(Level.DEBUG, event, group, "bytes", first, "pendingBytes", second);
-      case REPLICA_STALLED -> say(Level.WARN, event, group, "applied", first, "", second);
-      case REPLICA_GOES_ON -> say(Level.INFO, event, group, "applied", first, "", second);
+      case MEMORY_OVERFLOWS -> say(Level.WARN, event, group, "overflowBytes", first, "", 0);
+      case MEMORY_FITS -> say(Level.INFO, event, group, "overflowBytes", first, "", 0);
       case SNAPSHOT_WRITTEN -> say(Level.INFO, event, group, "index", first, "bytes", second);
       case SNAPSHOT_LOADED -> say(Level.INFO, event, group, "index", first, "bytes", second);
       case FETCH_ABANDONED -> say(Level.WARN, event, group, "peer", first, "bytes", second);

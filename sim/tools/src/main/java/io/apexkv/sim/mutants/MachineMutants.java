@@ -78,8 +78,8 @@ final class MachineMutants {
           List.of(
               new Edit(
                   "io.apexkv.kernel.raft.Reluctance",
-                  "return stalled || disk.hangs();",
-                  "return stalled;")),
+                  "if (stopping || disk.hangs()) {",
+                  "if (stopping) {")),
           Set.of(FaultFamily.DISK),
           Checker.CONVERGENCE);
 

@@ -67,9 +67,9 @@ final class ReadMutants {
               List.of(
                   new Edit(
                       "io.apexkv.kernel.raft.Group",
-                      "readIndex.answered(from, readRound);\n      replication.heardMemory",
+                      "readIndex.answered(from, readRound);\n      from.memoryLevel",
                       "readIndex.answered(from, readIndex.sentRound());\n"
-                          + "      replication.heardMemory")),
+                          + "      from.memoryLevel")),
               Set.of(PARTITION, PAUSE, NOISE),
               Checker.LINEARIZABLE)
           .alsoIn("late-answers-confirm-no-read");

@@ -182,6 +182,18 @@ final class TableMutants {
           Set.of(FaultFamily.values()),
           Checker.FORGOTTEN);
 
+  private static final Mutant OVERFLOW_FOR_SPILLS =
+      new Mutant(
+          254,
+          "overflow-for-spills",
+          "A node takes overflow for all that does not fit, though it could spill.",
+          "Overflow is only for what no spill can free (memory-and-log.md, Overflow).",
+          List.of(
+              new Edit(TABLE + "Spills", "isAllowed = isAtLevel2 &&", "isAllowed = false &&"),
+              new Edit("io.apexkv.kernel.replica.Gate", "? memoryObstacle(growth) :", "? null :")),
+          Set.of(),
+          Checker.TABLES);
+
   static final List<Mutant> ALL =
       List.of(
           CHANGE_KEEPS_MARK,
@@ -197,7 +209,8 @@ final class TableMutants {
           LEASE_MISSES_COLD_KEYS,
           COPIES_NOT_LISTED,
           COLD_COPY_ABSENT,
-          COUNTS_NOT_LOADED);
+          COUNTS_NOT_LOADED,
+          OVERFLOW_FOR_SPILLS);
 
   private TableMutants() {}
 }

@@ -40,6 +40,6 @@ class ChosenKeysTest {
     SeedRunner runner =
         new MutantLoader(new MutantCompiler(Sources.packaged()).compile(bug)).runner();
     SeedResult found = runner.run(SEED, Set.of(), Set.of());
-    assertTrue(found.message().contains("only if there is room"), found::message);
+    assertTrue(found.message().contains("a page is full"), found::message);
   }
 }

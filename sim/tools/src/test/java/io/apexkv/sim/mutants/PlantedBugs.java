@@ -1,5 +1,6 @@
 package io.apexkv.sim.mutants;
 
+import io.apexkv.kernel.Trace;
 import java.util.List;
 
 /**
@@ -136,15 +137,17 @@ final class PlantedBugs {
   // Memory that is full.
 
   private static final String GATE = KERNEL + "replica.Gate";
-  private static final String PROMISE = "promises.reserve(room, transaction)";
+  private static final String ROOM = "return slabs.hasRoomFor(growth) ?";
 
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
-      onceFull("!(full && Room.keyLength(room) != 0) && (" + PROMISE + " || !(full = true))");
+      onceFull(
+          "!(full && growth.kind() == Growth.Kind.VALUE) && (slabs.hasRoomFor(growth) || !(full ="
+              + " true))");
 
   /** So nothing ever makes room. */
   static final List<Edit> DELETES_NOTHING_ONCE_FULL =
-      onceFull("!full && !(full = !" + PROMISE + ")");
+      onceFull("!full && !(full = !slabs.hasRoomFor(growth))");
 
   /** For two seconds after each refusal; when clients rest it serves again. */
   static final List<Edit> SERVES_NOBODY_WHILE_FULL =
@@ -158,7 +161,7 @@ final class PlantedBugs {
               boolean wasFull() { return clock.nowNanos() < fullUntilNanos; }
               boolean rests() { fullUntilNanos = clock.nowNanos() + 2_000_000_000L; return false; }
               """),
-          new Edit(GATE, PROMISE, "!wasFull() && (" + PROMISE + " || rests())"),
+          new Edit(GATE, ROOM, "return !wasFull() && (slabs.hasRoomFor(growth) || rests()) ?"),
           new Edit(
               KERNEL + "replica.GroupReads",
               "    int slot = keep(",
@@ -177,8 +180,8 @@ final class PlantedBugs {
       List.of(
           new Edit(
               KERNEL + "store.HashTable",
-              "if (!divisible && pageCount[page] < TablePage.FULL) {",
-              "if (!divisible) {"),
+              "overflow(page, hash, slabs.allocatePage());",
+              "throw new io.apexkv.kernel.base.InvariantViolation(\"a page is full\");"),
           new Edit(
               KERNEL + "store.MemoryEngine",
               "this(slabs, maxValueBytes, SipHash.of(secret), secret);",
@@ -262,40 +265,30 @@ final class PlantedBugs {
   static final List<Edit> ONE_FULL_DISK_IS_ENOUGH =
       edit("raft.Replication", "return hasRoom ? List.of() : full;", "return full;");
 
-  /** What the kernel did before replicas could stall. */
-  static final List<Edit> SPENDS_THE_RESERVE_ON_ONE_SLAB =
-      edit("store.Slabs", "return larger;", "return sizeClass;");
-
-  static final List<Edit> TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY =
-      List.of(
-          SPENDS_THE_RESERVE_ON_ONE_SLAB.getFirst(),
-          new Edit(
-              KERNEL + "store.Slabs",
-              "sizeClass < classes.count(); sizeClass++) {\n      int order",
-              "sizeClass <= SizeClasses.classOf(bytes); sizeClass++) {\n      int order"));
-
-  /** With a store that doesn't help itself: as it is, it hides the bug. */
-  static final List<Edit> PROMISE_ENDS_TOO_SOON =
-      List.of(
-          TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY.getFirst(),
-          TAKES_SLOTS_OF_ITS_OWN_SIZE_ONLY.getLast(),
-          new Edit(
-              KERNEL + "replica.Applier",
-              "    touchNext();",
-              "    touchNext();\n    writes.applying(index);"));
-
-  static final List<Edit> HALTS_WITHOUT_MEMORY =
+  static final List<Edit> HAS_NO_OVERFLOW =
       edit(
-          "node.Kernel",
-          "    hasMore = serve();",
-          """
-              hasMore = serve();
-              for (int group = 1; group <= config.groups(); group++) {
-                if (view(group).isStalled()) {
-                  news.halt(HaltReason.OUT_OF_MEMORY, "a committed entry found no memory");
-                }
-              }\
-          """);
+          "store.Blocks",
+          "memory.takeOverflow()",
+          "java.util.Objects.<ByteBuffer>requireNonNull(null, \"a committed entry found no"
+              + " memory\")");
+
+  /** Each leader accepts all that is free, as if it were alone. */
+  static final List<Edit> LEAVES_NO_RESERVE =
+      List.of(
+          HAS_NO_OVERFLOW.getFirst(),
+          new Edit(
+              KERNEL + "MemoryPools", "(long) (reserveChunks + sharedChunks) * chunkBytes;", "0;"));
+
+  static final List<Edit> COUNTS_ONLY_WHAT_IS_APPLIED =
+      List.of(
+          HAS_NO_OVERFLOW.getFirst(),
+          new Edit(KERNEL + "store.Slabs", " - acceptedBytes - ", " - "));
+
+  static final List<Edit> STORES_NOTHING_BEYOND_ITS_MEMORY =
+      edit(
+          "store.MemoryEngine",
+          "    checkLengths(keyLength, valueLength);",
+          "    if (slabs.isOverdrawn()) { return; }");
 
   static final List<Edit> ONLY_NEW_VOTERS_CAMPAIGN =
       List.of(new Edit(KERNEL + "raft.Standing", "newest > log.commitIndex()", "false"));
@@ -309,53 +302,6 @@ final class PlantedBugs {
               KERNEL + "node.RollbackGuard",
               "map.isGone(peer) || (known != null && known.isGone)",
               "false"));
-
-  /** Each leader promises all that is free, as if it were alone; and who finds no memory halts. */
-  static final List<Edit> EACH_PROMISES_THE_SAME_SLOTS =
-      List.of(
-          HALTS_WITHOUT_MEMORY.getFirst(),
-          new Edit(
-              KERNEL + "MemoryPools", "(long) (reserveChunks + sharedChunks) * chunkBytes;", "0;"));
-
-  static final List<Edit> SKIPS_WHAT_FINDS_NO_MEMORY =
-      edit(
-          "replica.Applier",
-          "    stalled = outcome == Outcome.NO_ROOM;",
-          """
-              stalled = outcome == Outcome.NO_ROOM;
-              if (stalled) {
-                applied = index;
-                group.applied(index);
-                entryRun.next();
-                return true;
-              }\
-          """);
-
-  /** A session takes a command for done before it is known that its value has room. */
-  static final List<Edit> REMEMBERS_BEFORE_IT_WAITS =
-      edit(
-          "state.StateMachine",
-          "return operation.stores()\n        ? engine.hasRoom(operation.keyLength(),"
-              + " operation.valueLength())\n        : !needsTombstone ||"
-              + " engine.hasRoom(operation.keyLength(), 0);",
-          """
-              boolean room =
-                  !operation.stores()
-                      || engine.hasRoom(operation.keyLength(), operation.valueLength());
-              if (!room
-                  && askedSession != 0
-                  && sessions.admit(askedSession, askedNumber, askedLowest) == SessionTable.NEW) {
-                sessions.remember(askedSession, askedNumber, ClientAnswer.OK, 0);
-              }
-              return room;\
-          """);
-
-  /** What the kernel did until seed 95 was looked at. */
-  static final List<Edit> REPLAYS_GROUPS_SIDE_BY_SIDE =
-      edit(
-          "replica.ReplayOrder",
-          "    return first == null || !has(place) ? Long.MAX_VALUE : first[place];",
-          "    return Long.MAX_VALUE;");
 
   /** What the kernel did until seed 6921 was looked at. */
   static final List<Edit> APPLIES_WHATEVER_IT_READ_BACK =
@@ -372,6 +318,6 @@ final class PlantedBugs {
   private static List<Edit> onceFull(String takes) {
     return List.of(
         new Edit(GATE, "  private final long group;", "private final long group; boolean full;"),
-        new Edit(GATE, PROMISE, takes));
+        new Edit(GATE, ROOM, "return " + takes + " ?"));
   }
 }

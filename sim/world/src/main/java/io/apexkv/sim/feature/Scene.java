@@ -229,8 +229,8 @@ public final class Scene {
   }
 
   /**
-   * Whether room in a small memory was refused. A large one is never full, only promised away until
-   * a log has been applied.
+   * Whether room in a small memory was refused. A large one is never full, only for as long as its
+   * snapshots are loaded.
    */
   public boolean isMemoryFull() {
     return plan().cluster().hasFewChunks() && world.traced(Trace.MEMORY_FULL) > 0;

@@ -61,14 +61,14 @@ public enum RarePath implements Mark {
   SESSION_REFUSED(
       "a group had its maximum of sessions and none was idle, so it refused a new one",
       Needs.HOARDERS),
-  REPLICA_STALLED(
-      "a replica has no memory for the next committed entry: it votes and keeps the log, but"
-          + " applies nothing more",
+  MEMORY_OVERFLOWS(
+      "a node holds more than its memory and can't spill: it applies all the same, but avoids"
+          + " leading",
       Needs.PEERS.and(Needs.any(FaultKind.UNEVEN_MEMORY)),
       10),
-  REPLICA_GOES_ON(
-      "a stalled replica has memory again without a restart, and applies the entries that waited",
-      Needs.SEVERAL_GROUPS.and(Needs.any(FaultKind.UNEVEN_MEMORY)),
+  MEMORY_FITS(
+      "a node that overflowed fits into its memory again without a restart",
+      Needs.PEERS.and(Needs.any(FaultKind.UNEVEN_MEMORY)),
       100),
   BUSY("a request was refused because a limit was reached", Needs.SMALL_PENDING),
   PEER_LAGS("a leader limited its writes for a slow peer", Needs.PEERS, Integer.MAX_VALUE),

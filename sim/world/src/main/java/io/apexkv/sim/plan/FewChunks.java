@@ -7,7 +7,7 @@ import io.apexkv.kernel.base.Prng;
 /**
  * A cluster with little more than the minimum memory, and clients whose values do not fit. Many
  * values are long, and many requests are under way at once. They would use up the headroom if the
- * kernel promised it to them.
+ * kernel accepted them all.
  */
 final class FewChunks {
 

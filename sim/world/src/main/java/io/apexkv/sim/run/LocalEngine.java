@@ -7,7 +7,6 @@ import io.apexkv.kernel.store.ColdItems;
 import io.apexkv.kernel.store.Engine;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.sim.disk.TableImage;
 import io.apexkv.sim.world.StoredWrite;
@@ -40,7 +39,7 @@ final class LocalEngine extends ForwardingEngine {
   }
 
   @Override
-  public PutStatus put(
+  public void put(
       long hash,
       ByteBuffer key,
       int keyOffset,
@@ -49,12 +48,10 @@ final class LocalEngine extends ForwardingEngine {
       int valueOffset,
       int valueLength,
       long index) {
-    PutStatus status =
-        engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+    engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
     if (engine.get(hash, key, keyOffset, keyLength, item)) {
       tell(listener);
     }
-    return status;
   }
 
   /** See {@link io.apexkv.sim.world.Subject#writes}. */

@@ -8,7 +8,6 @@ import io.apexkv.kernel.store.EngineFactory;
 import io.apexkv.kernel.store.ForwardingEngine;
 import io.apexkv.kernel.store.Items;
 import io.apexkv.kernel.store.MemoryEngine;
-import io.apexkv.kernel.store.PutStatus;
 import io.apexkv.kernel.store.Slabs;
 import io.apexkv.kernel.store.ValueRef;
 import io.apexkv.kernel.wire.HiddenKeys;
@@ -101,7 +100,7 @@ final class ObservedEngines implements EngineFactory {
     }
 
     @Override
-    public PutStatus put(
+    public void put(
         long hash,
         ByteBuffer key,
         int keyOffset,
@@ -110,12 +109,10 @@ final class ObservedEngines implements EngineFactory {
         int valueOffset,
         int valueLength,
         long index) {
-      PutStatus status =
-          engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
+      engine.put(hash, key, keyOffset, keyLength, value, valueOffset, valueLength, index);
       if (listener != null && engine.get(hash, key, keyOffset, keyLength, item)) {
         tell(true);
       }
-      return status;
     }
 
     @Override
@@ -127,7 +124,7 @@ final class ObservedEngines implements EngineFactory {
     }
 
     @Override
-    public void store(long slot, long hash, ByteBuffer buffer, int offset) {
+    public void store(long hash, ByteBuffer buffer, int offset) {
       int key = offset + Items.HEADER_BYTES;
       int keyLength = Items.keyLength(buffer, offset);
       boolean wasPresent = listener != null && engine.get(hash, buffer, key, keyLength, item);
@@ -135,7 +132,7 @@ final class ObservedEngines implements EngineFactory {
       if (wasPresent && item.created() != Items.created(buffer, offset)) {
         tell(false);
       }
-      engine.store(slot, hash, buffer, offset);
+      engine.store(hash, buffer, offset);
       item.set(buffer, offset);
       if (item.changed() != oldVersion) {
         tell(true);

@@ -45,7 +45,7 @@ final class ConditionReader {
           yield new Condition.HasReplica(on(words), false);
         }
         words.must("event");
-        yield new Condition.NeverReported(EVENT.read(words), on(words));
+        yield new Condition.NeverReported(event(words), on(words));
       }
       case "role" -> {
         NodeSelector who = who(words);
@@ -69,7 +69,7 @@ final class ConditionReader {
       case "commit" -> new Condition.Commit(who(words), orMore(words), NUMBER.read(words));
       case "up" -> new Condition.Runs(who(words), true);
       case "down" -> new Condition.Runs(who(words), false);
-      case "event" -> new Condition.Reported(EVENT.read(words), on(words));
+      case "event" -> new Condition.Reported(event(words), on(words));
       case "voters" -> {
         NodeSelector who = who(words);
         words.must("=");
@@ -133,5 +133,13 @@ final class ConditionReader {
       throw words.wrongNext(TERMS);
     }
     return terms;
+  }
+
+  /** Scenarios of a release may have the names that two events had there. */
+  private static Trace event(WordReader words) {
+    if (words.take("replica-stalled")) {
+      return Trace.MEMORY_OVERFLOWS;
+    }
+    return words.take("replica-goes-on") ? Trace.MEMORY_FITS : EVENT.read(words);
   }
 }

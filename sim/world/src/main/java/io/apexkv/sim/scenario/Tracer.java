@@ -140,8 +140,8 @@ final class Tracer implements WorldObserver {
       case DISK_HAS_ROOM -> "has another log segment";
       case DISK_HANGS -> "has a disk that has not ended a write for " + second + " ms";
       case DISK_GOES_ON -> "has a disk that works again, after " + second + " ms";
-      case REPLICA_STALLED -> "has no memory for the entry behind " + first + " and waits";
-      case REPLICA_GOES_ON -> "has memory again and applies what comes behind " + first;
+      case MEMORY_OVERFLOWS -> "holds more than its memory, with " + first + " bytes of overflow";
+      case MEMORY_FITS -> "fits into its memory again";
       case SNAPSHOT_WRITTEN -> "has a snapshot of index " + first;
       case SNAPSHOT_LOADED -> "has loaded its snapshot of index " + first;
       case FETCH_RESUMED -> "asks node " + first + " again for the rest of a snapshot";

@@ -22,6 +22,9 @@ final class SimMemory implements Memory {
     private final int chunkBytes;
     private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
 
+    /** The most that any kernel has held beyond its budget. */
+    int mostOverflowChunks;
+
     Pool(int chunkBytes) {
       this.chunkBytes = chunkBytes;
     }
@@ -32,6 +35,7 @@ final class SimMemory implements Memory {
   private final Pool pool;
   private int budgetChunks;
   private final List<ByteBuffer> taken = new ArrayList<>();
+  private final List<ByteBuffer> overflow = new ArrayList<>();
 
   SimMemory(Pool pool, int budgetChunks) {
     this.pool = pool;
@@ -55,25 +59,41 @@ final class SimMemory implements Memory {
 
   @Override
   public @Nullable ByteBuffer take() {
-    if (available() == 0) {
-      return null;
-    }
+    return available() == 0 ? null : takeInto(taken);
+  }
+
+  @Override
+  public ByteBuffer takeOverflow() {
+    pool.mostOverflowChunks = Math.max(pool.mostOverflowChunks, overflow.size() + 1);
+    return takeInto(overflow);
+  }
+
+  private ByteBuffer takeInto(List<ByteBuffer> held) {
     ByteBuffer chunk = pool.free.pollLast();
     if (chunk == null) {
       chunk = ByteBuffer.allocate(pool.chunkBytes);
       chunk.put(0, POISON);
     }
-    taken.add(chunk);
+    held.add(chunk);
     return chunk;
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // two chunks with equal content are two chunks
   public void give(ByteBuffer chunk) {
-    for (int i = taken.size() - 1; i >= 0; i--) {
-      if (taken.get(i) == chunk) {
-        taken.set(i, taken.get(taken.size() - 1));
-        taken.remove(taken.size() - 1);
+    giveFrom(taken, chunk);
+  }
+
+  @Override
+  public void giveOverflow(ByteBuffer chunk) {
+    giveFrom(overflow, chunk);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // two chunks with equal content are two chunks
+  private void giveFrom(List<ByteBuffer> held, ByteBuffer chunk) {
+    for (int i = held.size() - 1; i >= 0; i--) {
+      if (held.get(i) == chunk) {
+        held.set(i, held.getLast());
+        held.removeLast();
         putBack(chunk);
         return;
       }
@@ -83,10 +103,10 @@ final class SimMemory implements Memory {
 
   /** The kernel is dead: everything comes back. */
   void reclaim() {
-    for (int i = 0; i < taken.size(); i++) {
-      putBack(taken.get(i));
-    }
+    taken.forEach(this::putBack);
     taken.clear();
+    overflow.forEach(this::putBack);
+    overflow.clear();
   }
 
   private void putBack(ByteBuffer chunk) {

@@ -378,4 +378,9 @@ public final class World {
     clients.processEnded(node.id());
     observerOf(node).died(node);
   }
+
+  /** The most chunks that any kernel has held beyond its budget. */
+  public int mostOverflowChunks() {
+    return memoryPool.mostOverflowChunks;
+  }
 }

@@ -95,7 +95,8 @@ class RunTest {
         "cold-reads-of-one-key",
         "small-state-has-more-tables",
         "many-runs-fill-a-disk",
-        "fetch-keeps-merged-tables"
+        "fetch-keeps-merged-tables",
+        "scrub-outruns-a-follower"
       })
   void tablesKeepEveryPromise(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
@@ -197,7 +198,7 @@ class RunTest {
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"stall-after-a-refounding", "stall-after-uneven-memory"})
-  void aSnapshotLeadsAReplicaPastItsStall(String name) {
+  void aReplicaPassesAnEntryAtWhichItsDataDoesNotFit(String name) {
     assertNull(run(SavedPlans.read(name)).failure());
   }
 

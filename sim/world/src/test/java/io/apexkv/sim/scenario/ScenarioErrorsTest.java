@@ -125,7 +125,7 @@ class ScenarioErrorsTest {
             + " pre-candidate, candidate, leader, quorum-lost, truncated, log-read-back, conflict,"
             + " session-opened, session-expired, duplicate-answered, log-full, busy, frame-dropped,"
             + " drained, memory-full, disk-full, disk-has-room, disk-hangs, disk-goes-on,"
-            + " replica-stalled, replica-goes-on, session-refused, snapshot-written,"
+            + " memory-overflows, memory-fits, session-refused, snapshot-written,"
             + " snapshot-loaded, snapshot-damaged, snapshot-without-room, fetch-resumed,"
             + " snapshot-fetched, log-given-up, peer-outdated, stranger, in-doubt, doubt-ended,"
             + " fetch-abandoned, hands-over, hand-over-failed, leader-disconnected, configuration,"

@@ -86,8 +86,20 @@ public final class TableFeature implements Feature, WorldObserver {
 
   @Override
   public void settle() {
+    int overflowChunks = world.mostOverflowChunks();
+    if (canAlwaysSpill() && overflowChunks > scene.plan().cluster().memoryChunks() / 2) {
+      throw new Violation(
+          NAME, "a node that can spill held " + overflowChunks + " chunks beyond its memory");
+    }
     long timeoutNanos = scene.plan().cluster().timing().electionTimeoutNanos();
     scene.await(TIDY_TIMEOUTS * timeoutNanos, STEP_NANOS, this::untidy);
+  }
+
+  /** Below level 2, and on a full disk, overflow is what a node has to do. */
+  private boolean canAlwaysSpill() {
+    return scene.plan().faults().stream()
+        .noneMatch(
+            fault -> fault.kind() == FaultKind.DISK_FULL || fault.kind() == FaultKind.UPGRADE);
   }
 
   private @Nullable Violation untidy() {
