@@ -43,12 +43,13 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       VerifyWritesCommand.class,
       CompareCommand.class,
+      ColdBenchCommand.class,
       QuorumBenchCommand.class,
       PartsCommand.class,
       WatchBenchCommand.class,
       YcsbCommand.class
     },
-    synopsisSubcommandLabel = "[verify | compare | quorum | parts | watch | ycsb]",
+    synopsisSubcommandLabel = "[verify | compare | cold | quorum | parts | watch | ycsb]",
     commandListHeading = "%nCommands:%n",
     exitCodeList = {
       "0:Every request was answered correctly.",
@@ -69,6 +70,7 @@ import picocli.CommandLine.Parameters;
       "  ./apex bench --servers 127.0.0.1:7001 --json",
       "  ./apex bench put-64 --seconds 60 --verify",
       "  ./apex bench compare",
+      "  ./apex bench cold",
       "  ./apex bench quorum",
       "  ./apex bench parts",
       "  ./apex bench watch",

@@ -75,6 +75,16 @@ public final class ScratchCluster implements AutoCloseable {
     return cluster().pid(node);
   }
 
+  /** Kills a node as kill -9 does. */
+  public void kill(int node) {
+    cluster().kill(node);
+  }
+
+  /** Starts a node that was killed. */
+  public void start(int node) throws IOException {
+    cluster().start(node);
+  }
+
   /** The data directory of a node. */
   public Path data(int node) {
     return cluster().data(node);

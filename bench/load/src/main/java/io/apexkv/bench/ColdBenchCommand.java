@@ -1,0 +1,206 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.rivals.Fio;
+import io.apexkv.cli.command.ApexCommand;
+import io.apexkv.cli.command.ByteSize;
+import io.apexkv.cli.command.ExitCodes;
+import io.apexkv.cli.command.OptionRange;
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.text.ProgressLine;
+import io.apexkv.cli.text.Screen;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code apex bench cold}: what data beyond memory costs. */
+@Command(
+    name = "cold",
+    description = {
+      "Measures nodes that have eight times their memory in tables: GETs against the disk, a"
+          + " restart, p99 of hot keys beside spills and merges, and how fast a node catches up.",
+      "It starts its own nodes and removes them afterwards. Two figures need fio. To compare with"
+          + " RocksDB and etcd: apex bench compare --memory SIZE."
+    },
+    exitCodeList = {
+      "0:Every request was answered correctly. An aim that is missed does not count.",
+      "1:A request failed.",
+      ExitCodes.WRONG_USE_TEXT,
+      ExitCodes.BUG_TEXT
+    },
+    footer = {"  ./apex bench cold", "  ./apex bench cold --memory 1g --rounds 5 --json"})
+final class ColdBenchCommand extends ApexCommand {
+
+  private static final int TIMES_MEMORY = 8;
+  private static final int VALUE_BYTES = 1024;
+  private static final int HOT_KEYS = 1000;
+  private static final int HOT_GETS_PER_SECOND = 2000;
+  private static final int PUTS_PER_SECOND_IN_A_FETCH = 500;
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final double MIB = 1 << 20;
+
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      defaultValue = "128m",
+      converter = ByteSize.class,
+      description = "Memory of each node. Default: ${DEFAULT-VALUE}.")
+  private long memoryBytes;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "10",
+      description = "Length of a turn with a load. Default: ${DEFAULT-VALUE}.")
+  private int seconds;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Turns of each side. The median counts. Default: ${DEFAULT-VALUE}.")
+  private int rounds;
+
+  @Option(names = "--json", description = "Print one JSON object instead of a table.")
+  private boolean json;
+
+  @Mixin private ServerDirectory directory;
+
+  private final List<ColdFigure> figures = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException {
+    OptionRange.require("--rounds", rounds, 1, 1000);
+    OptionRange.require("--seconds", seconds, 1, 86_400);
+    Path place = directory.make();
+    long neededBytes = 8 * dataBytes();
+    if (memoryBytes > 64L << 30 || Files.getFileStore(place).getUsableSpace() < neededBytes) {
+      throw new UserMistake(
+          "--memory is too large: at most 64g, and '"
+              + place
+              + "' must have 64 times as much room.",
+          "Give less --memory, or another --dir.");
+    }
+    Screen screen = Screen.of(spec);
+    screen.err().println(Machine.now().words());
+    try (ProgressLine progress = new ProgressLine(screen)) {
+      Consumer<String> said = new BenchCommand.Said(progress);
+      measureOneNode(place, said);
+      measureFetch(place, said);
+    }
+    if (Fio.in(place, 0).isEmpty()) {
+      screen.err().println("This machine has no fio, so two figures are skipped.");
+    }
+    if (json) {
+      screen.sayUnchanged(ColdFigure.json(figures));
+    } else {
+      ColdFigure.table(figures, screen.colour()).forEach(screen::sayUnchanged);
+    }
+    return ExitCodes.OK;
+  }
+
+  private long dataBytes() {
+    return TIMES_MEMORY * memoryBytes;
+  }
+
+  private int keys() {
+    return (int) (dataBytes() / VALUE_BYTES);
+  }
+
+  private Load load(int keys, int readPercent, long rate) {
+    return new Load(
+        8,
+        32,
+        keys,
+        VALUE_BYTES,
+        readPercent,
+        0,
+        false,
+        rate,
+        1,
+        SECOND_NANOS,
+        seconds * SECOND_NANOS);
+  }
+
+  private void measureOneNode(Path place, Consumer<String> said) throws IOException {
+    try (ColdCluster large = new ColdCluster(place, 1, memoryBytes, said);
+        ColdCluster small = new ColdCluster(place, 1, memoryBytes, said)) {
+      Load gets = load(keys(), 100, 0);
+      large.fill(gets);
+      small.fill(gets.on(keys() / TIMES_MEMORY));
+      Fio fio = Fio.in(large.directory(), dataBytes()).orElse(null);
+      if (fio != null) {
+        figures.add(
+            ColdFigure.Pair.inTurns(
+                    rounds,
+                    () -> large.measure("cold GET", gets).perSecond(),
+                    () -> fio.readsPerSecond(gets.nanos()))
+                .atLeast(0.6, "cold GET", "fio", "/s"));
+      }
+      long putsPerSecond =
+          (long) Math.max(1, large.measure("cold PUT", load(keys(), 0, 0)).perSecond() / 3);
+      figures.add(
+          ColdFigure.Pair.inTurns(
+                  rounds,
+                  () -> hotMillis(large, load(keys(), 0, putsPerSecond)),
+                  () -> hotMillis(large, load(HOT_KEYS, 0, putsPerSecond)))
+              .atMost(2, "hot p99 in merges", "without", "ms"));
+      small.measure("PUT", load(keys() / TIMES_MEMORY, 0, 0));
+      figures.add(
+          ColdFigure.Pair.inTurns(rounds, large::restartSeconds, small::restartSeconds)
+              .atMost(1.2, "restart", "with an eighth", "s"));
+    }
+  }
+
+  /** The p99 of GETs of a few keys, while another load writes. */
+  private double hotMillis(ColdCluster cluster, Load puts) throws IOException {
+    Load gets = load(HOT_KEYS, 100, HOT_GETS_PER_SECOND);
+    return beside(
+        cluster,
+        puts.during(0, gets.warmUpNanos() + gets.nanos() + SECOND_NANOS),
+        () -> cluster.measure("hot GET", gets).corrected().getValueAtPercentile(99) / 1e6);
+  }
+
+  private static double beside(ColdCluster cluster, Load puts, ColdFigure.Turn turn)
+      throws IOException {
+    Beside beside = cluster.start("PUT", puts);
+    double result;
+    String trouble;
+    try {
+      result = turn.take();
+    } finally {
+      trouble = beside.stop().trouble();
+    }
+    if (trouble != null) {
+      throw new IOException("a PUT beside the measurement failed: " + trouble);
+    }
+    return result;
+  }
+
+  /** A node is down while the others get the data. Only once, because each turn needs new data. */
+  private void measureFetch(Path place, Consumer<String> said) throws IOException {
+    if (Fio.in(place, 0).isEmpty()) {
+      return;
+    }
+    try (ColdCluster cluster = new ColdCluster(place, 3, memoryBytes, said)) {
+      Fio fio = Fio.in(cluster.directory(), dataBytes()).orElseThrow();
+      int node = cluster.killFollower();
+      Load puts = load(keys(), 0, PUTS_PER_SECOND_IN_A_FETCH);
+      cluster.fill(puts);
+      double took =
+          beside(cluster, puts.during(0, SECOND_NANOS), () -> cluster.catchUpSeconds(node));
+      double fetchedMib = cluster.tables(node).bytes() / MIB;
+      figures.add(
+          ColdFigure.Pair.inTurns(
+                  rounds, () -> fetchedMib / took, () -> fio.writtenBytesPerSecond() / MIB)
+              .atLeast(0.5, "start and fetch", "fio", "MiB/s"));
+    }
+  }
+}

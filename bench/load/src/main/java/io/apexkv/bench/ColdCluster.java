@@ -1,0 +1,155 @@
+package io.apexkv.bench;
+
+import io.apexkv.bench.load.Load;
+import io.apexkv.bench.load.LoadRun;
+import io.apexkv.bench.load.Measurement;
+import io.apexkv.cli.status.ClusterView;
+import io.apexkv.cli.status.RepairSurvey;
+import io.apexkv.cli.text.Amounts;
+import io.apexkv.cli.trial.ScratchCluster;
+import io.apexkv.client.core.ClusterDescription.GroupStatus;
+import io.apexkv.kernel.RepairReport;
+import io.apexkv.kernel.TableReport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** A cluster of {@code apex bench cold}, with the default settings but for its memory. */
+final class ColdCluster implements AutoCloseable {
+
+  private static final double SECOND = 1e9;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(20);
+
+  private final ScratchCluster cluster;
+  private final Consumer<String> progress;
+
+  ColdCluster(Path directory, int nodes, long memoryBytes, Consumer<String> progress)
+      throws IOException {
+    this.progress = progress;
+    progress.accept("starting " + Amounts.count(nodes, "node"));
+    cluster = ScratchCluster.start(directory, nodes, Map.of("memory", Long.toString(memoryBytes)));
+  }
+
+  Path directory() {
+    return cluster.directory();
+  }
+
+  /** Writes every key of a load. */
+  void fill(Load load) throws IOException {
+    String failed = new Preparation().before(load, this::target, progress);
+    if (failed != null) {
+      throw new IOException("the keys could not be written: " + failed);
+    }
+  }
+
+  /**
+   * Runs a load.
+   *
+   * @throws IOException if a request fails
+   */
+  Measurement measure(String name, Load load) throws IOException {
+    Measurement measured = LoadRun.measure(target(), name, load, progress);
+    if (measured.errors() > 0 || measured.operations() == 0) {
+      throw new IOException(name + ": " + measured.trouble());
+    }
+    return measured;
+  }
+
+  /** Repeats a load until it is stopped. */
+  Beside start(String name, Load load) {
+    return Beside.start(
+        new Beside.Work() {
+          @Override
+          public String name() {
+            return name;
+          }
+
+          @Override
+          public void once(BooleanSupplier isStopped) throws IOException {
+            String error = LoadRun.measure(target(), name, load, _ -> {}).firstError();
+            if (error != null) {
+              throw new IOException(error);
+            }
+          }
+
+          @Override
+          public String end(long nanos) {
+            return name;
+          }
+        });
+  }
+
+  private ApexTarget target() {
+    return ApexTarget.await(cluster.addresses(), null, LoadProtocol.BINARY, null);
+  }
+
+  /** Kills a node that does not lead; returns its number. */
+  int killFollower() {
+    int follower =
+        ApexTarget.view(cluster.addresses()).leaderOf(1) % cluster.addresses().size() + 1;
+    cluster.kill(follower);
+    return follower;
+  }
+
+  /** Kills the only node; returns the seconds until it has its whole state again, and leads. */
+  double restartSeconds() throws IOException {
+    long applied = applied(1);
+    cluster.kill(1);
+    return secondsToReach(1, () -> applied + 1);
+  }
+
+  /** Starts a node; returns the seconds until it has all that the leader had a moment before. */
+  double catchUpSeconds(int node) throws IOException {
+    int leader = ApexTarget.view(cluster.addresses()).leaderOf(1);
+    return secondsToReach(node, () -> Math.max(1, applied(leader)));
+  }
+
+  private double secondsToReach(int node, LongSupplier index) throws IOException {
+    progress.accept("starting node " + node);
+    long beganNanos = System.nanoTime();
+    cluster.start(node);
+    while (index.getAsLong() > applied(node)) {
+      if (System.nanoTime() - beganNanos > PATIENCE_NANOS) {
+        throw new IOException("node " + node + " has not caught up in 20 minutes");
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    return (System.nanoTime() - beganNanos) / SECOND;
+  }
+
+  /** The last entry that a node has applied; 0 if it does not answer. */
+  private long applied(int node) {
+    ClusterView view = ClusterView.of(List.of(cluster.addresses().get(node - 1)));
+    return view == null
+        ? 0
+        : view.serving().stream()
+            .filter(told -> told.node() == node)
+            .flatMap(told -> told.groups().stream())
+            .filter(group -> group.group() == 1)
+            .mapToLong(GroupStatus::applied)
+            .findFirst()
+            .orElse(0);
+  }
+
+  /** What a node says of its tables. */
+  TableReport tables(int node) throws IOException {
+    RepairReport report =
+        RepairSurvey.take(Map.of(node, cluster.addresses().get(node - 1))).reports().get(node);
+    if (report == null) {
+      throw new IOException("node " + node + " does not answer");
+    }
+    return report.tables();
+  }
+
+  @Override
+  public void close() throws IOException {
+    cluster.close();
+  }
+}
