@@ -25,8 +25,7 @@ public record GroupReport(
     LastCampaign campaign,
     Configuration configuration) {
 
-  /** There is no memory for the next entry. */
-  /** Only older programs report it: no memory for the next entry. */
+  /** There is no memory for the next entry. Only older programs report it. */
   public static final int STALLED = 1;
 
   /** The state is being loaded from a snapshot. */
