@@ -265,6 +265,11 @@ public final class Group {
     return replication.majorityIsShortOfMemory();
   }
 
+  /** See {@link Leadership#inheritedBytes}. */
+  public long inheritedBytes() {
+    return leadership.inheritedBytes();
+  }
+
   /** Whether the log has a CHECK behind an index. */
   public boolean hasCheckBehind(long index) {
     return log.lastCheckIndex() > index;

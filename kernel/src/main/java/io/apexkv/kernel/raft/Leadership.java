@@ -155,4 +155,9 @@ final class Leadership {
   boolean isUpToDate() {
     return standing.isLeader() && log.appliedIndex() >= firstIndexOfTerm;
   }
+
+  /** Bytes of what earlier terms have left to apply; {@link Long#MAX_VALUE} if nobody knows. */
+  long inheritedBytes() {
+    return log.unappliedBytes(firstIndexOfTerm - 1);
+  }
 }

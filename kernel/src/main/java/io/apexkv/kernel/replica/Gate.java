@@ -181,7 +181,13 @@ public final class Gate {
     if (growth.kind() != Growth.Kind.UPKEEP && raft.majorityIsShort()) {
       return Verdict.MAJORITY_SHORT;
     }
-    return slabs.hasRoomFor(growth) ? null : Verdict.NO_MEMORY;
+    return hasRoomFor(growth) ? null : Verdict.NO_MEMORY;
+  }
+
+  /** A new leader may have a long log to apply. It does not count if keys go to the disk. */
+  private boolean hasRoomFor(Growth growth) {
+    boolean counts = !raft.leadsUpToDate() && !slabs.relief().isInUse();
+    return slabs.hasRoomFor(growth, counts ? raft.inheritedBytes() : 0);
   }
 
   private @Nullable Verdict logObstacle(boolean isLong) {

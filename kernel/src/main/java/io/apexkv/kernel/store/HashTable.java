@@ -69,7 +69,7 @@ final class HashTable {
   /** By depth: how many pages have it; the directory is as deep as the deepest page. */
   private final int[] pagesOfDepth = new int[MAX_DEPTH + 1];
 
-  /** An empty table without any page; the first insertion makes one. */
+  /** An empty table without any page; the first insertion or {@link #prepare} makes one. */
   HashTable(Slabs slabs) {
     this.slabs = slabs;
   }
@@ -128,12 +128,16 @@ final class HashTable {
     TablePage.setAddress(slabs.buffer(page), Blocks.offset(page), slotOf(location), address);
   }
 
-  /** Adds an entry. The first page then stays until {@link #freeLastPage}. */
-  void insert(long hash, long address) {
+  /** Makes the first page, which then stays until {@link #freeLastPage}. */
+  void prepare() {
     if (pageNumbers == 0) {
       directory[0] = addPage(slabs.allocatePage(), 0);
       pagesOfDepth[0] = 1;
     }
+  }
+
+  void insert(long hash, long address) {
+    prepare();
     if (pageCount[pageOf(hash)] >= TablePage.SPLIT_AT) {
       relieve(pageOf(hash), hash);
     }

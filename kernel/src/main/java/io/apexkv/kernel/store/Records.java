@@ -20,10 +20,11 @@ public final class Records {
   private final HashTable table;
   private int size;
 
-  /** No records. */
+  /** No records, and a page for their table: so the first one needs none when memory is full. */
   public Records(Slabs slabs) {
     this.slabs = slabs;
     this.table = new HashTable(slabs);
+    table.prepare();
   }
 
   /** How many there are. */

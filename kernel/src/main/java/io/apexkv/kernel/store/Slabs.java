@@ -164,7 +164,7 @@ public final class Slabs {
   }
 
   private static long withOverhead(int bytes) {
-    return bytes == 0 ? 0 : bytes + bytes / 8L + ENTRY_BYTES;
+    return bytes == 0 ? 0 : bytes + bytes / 16L + ENTRY_BYTES;
   }
 
   /** Snapshots of so many bytes are still to be loaded. */
@@ -181,6 +181,11 @@ public final class Slabs {
    * frees is of use even if no block becomes free.
    */
   public boolean hasRoomFor(Growth growth) {
+    return hasRoomFor(growth, 0);
+  }
+
+  /** The same if so many bytes of entries are applied before it. */
+  public boolean hasRoomFor(Growth growth, long earlierBytes) {
     if (growth.kind() == Growth.Kind.UPKEEP) {
       return true;
     }
@@ -192,7 +197,8 @@ public final class Slabs {
             : Blocks.BLOCK_BYTES << classes.slabOrder(sizeClass);
     long neededBytes = unloadedBytes + Math.max(growth.bytes(), leastBytes);
     long usableBytes = growth.kind() == Growth.Kind.HELP ? reservedBytes / 2 : 0;
-    return !isOverdrawn() && bytesAboveReserve() + usableBytes + spareBytes >= neededBytes;
+    return !isOverdrawn()
+        && bytesAboveReserve() + usableBytes + spareBytes - neededBytes >= earlierBytes;
   }
 
   /** Bytes of free blocks, less accepted entries and the reserve; negative if that is in use. */

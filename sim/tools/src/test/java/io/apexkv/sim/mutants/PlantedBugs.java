@@ -1,5 +1,6 @@
 package io.apexkv.sim.mutants;
 
+import io.apexkv.kernel.Trace;
 import java.util.List;
 
 /**
@@ -136,17 +137,17 @@ final class PlantedBugs {
   // Memory that is full.
 
   private static final String GATE = KERNEL + "replica.Gate";
-  private static final String ROOM = "return slabs.hasRoomFor(growth) ?";
+  private static final String ROOM = "return hasRoomFor(growth) ?";
 
   /** Who refused one write has no room for values any more, whatever is deleted. */
   static final List<Edit> NEVER_TAKES_A_WRITE_AGAIN =
       onceFull(
-          "!(full && growth.kind() == Growth.Kind.VALUE) && (slabs.hasRoomFor(growth) || !(full ="
+          "!(full && growth.kind() == Growth.Kind.VALUE) && (hasRoomFor(growth) || !(full ="
               + " true))");
 
   /** So nothing ever makes room. */
   static final List<Edit> DELETES_NOTHING_ONCE_FULL =
-      onceFull("!full && !(full = !slabs.hasRoomFor(growth))");
+      onceFull("!full && !(full = !hasRoomFor(growth))");
 
   /** For two seconds after each refusal; when clients rest it serves again. */
   static final List<Edit> SERVES_NOBODY_WHILE_FULL =
@@ -160,7 +161,7 @@ final class PlantedBugs {
               boolean wasFull() { return clock.nowNanos() < fullUntilNanos; }
               boolean rests() { fullUntilNanos = clock.nowNanos() + 2_000_000_000L; return false; }
               """),
-          new Edit(GATE, ROOM, "return !wasFull() && (slabs.hasRoomFor(growth) || rests()) ?"),
+          new Edit(GATE, ROOM, "return !wasFull() && (hasRoomFor(growth) || rests()) ?"),
           new Edit(
               KERNEL + "replica.GroupReads",
               "    int slot = keep(",
