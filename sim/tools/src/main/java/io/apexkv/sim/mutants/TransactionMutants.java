@@ -43,7 +43,9 @@ final class TransactionMutants {
               new Edit(
                   TRANSACTIONS,
                   "    if (session != 0) {\n",
-                  "if (count > items) { slabs.free(slots[items]); } else if (session != 0) {\n")),
+                  "if (session != 0 &&"
+                      + " io.apexkv.kernel.session.KeptResults.slotBytes(draft.resultsLength()) =="
+                      + " 0) {\n")),
           Set.of(),
           Checker.SERIALIZABLE);
 
