@@ -152,11 +152,19 @@ final class ColdBenchCommand extends ApexCommand {
                   () -> hotMillis(large, load(keys(), 0, putsPerSecond)),
                   () -> hotMillis(large, load(HOT_KEYS, 0, putsPerSecond)))
               .atMost(2, "hot p99 in merges", "without", "ms"));
-      small.measure("PUT", load(keys() / TIMES_MEMORY, 0, 0));
       figures.add(
-          ColdFigure.Pair.inTurns(rounds, large::restartSeconds, small::restartSeconds)
+          ColdFigure.Pair.inTurns(
+                  rounds,
+                  () -> restartSeconds(large, keys()),
+                  () -> restartSeconds(small, keys() / TIMES_MEMORY))
               .atMost(1.2, "restart", "with an eighth", "s"));
     }
+  }
+
+  /** How much log a start applies depends on the moment of the kill, so each turn writes anew. */
+  private double restartSeconds(ColdCluster cluster, int keys) throws IOException {
+    cluster.measure("PUT", load(keys, 0, 0));
+    return cluster.restartSeconds();
   }
 
   /** The p99 of GETs of a few keys, while another load writes. */
@@ -195,7 +203,8 @@ final class ColdBenchCommand extends ApexCommand {
       Load puts = load(keys(), 0, PUTS_PER_SECOND_IN_A_FETCH);
       cluster.fill(puts);
       double took =
-          beside(cluster, puts.during(0, SECOND_NANOS), () -> cluster.catchUpSeconds(node));
+          beside(
+              cluster, puts.during(0, seconds * SECOND_NANOS), () -> cluster.catchUpSeconds(node));
       double fetchedMib = cluster.tables(node).bytes() / MIB;
       figures.add(
           ColdFigure.Pair.inTurns(

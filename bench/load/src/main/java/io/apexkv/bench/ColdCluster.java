@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 final class ColdCluster implements AutoCloseable {
 
   private static final double SECOND = 1e9;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(20);
 
   private final ScratchCluster cluster;

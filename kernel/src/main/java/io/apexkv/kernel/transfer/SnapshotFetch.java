@@ -206,7 +206,7 @@ final class SnapshotFetch {
       return false;
     }
     if (tables == null && rows.areWhole()) {
-      tables = new TableFetch(link, owner.tables(), pace, source(), fetched, rows.runs());
+      tables = new TableFetch(link, owner.tables(), source(), fetched, rows.runs());
     }
     switch (tables == null ? TableFetch.Progress.WHOLE : tables.flush(nowNanos)) {
       case FETCHING -> {}

@@ -145,12 +145,17 @@ final class SnapshotSource {
       }
       current = null;
       ArrayDeque<Request> next = waiting.isEmpty() ? waitingClients : waiting;
-      if (next.isEmpty() || !pace.allows(leftBytes(next.element()))) {
+      if (next.isEmpty() || !mayRead(next.element())) {
         return;
       }
       current = next.remove();
       read(current);
     }
+  }
+
+  /** Tables have no pace, as in a merge: the log's bytes would earn them far too little. */
+  private boolean mayRead(Request request) {
+    return SortedTable.isSequence(request.sequence()) || pace.allows(leftBytes(request));
   }
 
   /** Payload from the piece that is asked for to the end; 0 if the snapshot is gone. */
@@ -181,8 +186,9 @@ final class SnapshotSource {
     FileId file = table == null ? files.newestFile(request.group()) : table.file();
     long fileOffset = SnapshotWriter.fileOffset(request.offset());
     isReading = true;
-
-    pace.used(bytes);
+    if (table == null) {
+      pace.used(bytes);
+    }
     disk.read(
         file,
         fileOffset,

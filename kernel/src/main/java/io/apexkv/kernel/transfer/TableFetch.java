@@ -2,7 +2,6 @@ package io.apexkv.kernel.transfer;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.base.TimerQueue;
-import io.apexkv.kernel.store.snapshot.Pace;
 import io.apexkv.kernel.store.snapshot.SnapshotHeader;
 import io.apexkv.kernel.store.snapshot.SnapshotWriter;
 import io.apexkv.kernel.store.table.Runs;
@@ -27,7 +26,6 @@ final class TableFetch {
 
   private final Download.Link link;
   private final TableExchange tables;
-  private final Pace pace;
   private final int source;
   private final long group;
   private final long payloadBytes;
@@ -37,26 +35,17 @@ final class TableFetch {
   private int place;
 
   private @Nullable Download download;
-  private long leftBytes;
   private boolean isMakingFile;
   private boolean isEnding;
   private boolean hasFailed;
 
-  TableFetch(
-      Download.Link link,
-      TableExchange tables,
-      Pace pace,
-      int source,
-      SnapshotHeader of,
-      Runs runs) {
+  TableFetch(Download.Link link, TableExchange tables, int source, SnapshotHeader of, Runs runs) {
     this.link = link;
     this.tables = tables;
-    this.pace = pace;
     this.source = source;
     group = of.group();
     payloadBytes = of.payloadBytes();
     this.runs = runs;
-    leftBytes = runs.fileBytes();
   }
 
   Runs runs() {
@@ -67,7 +56,7 @@ final class TableFetch {
     tables.expect(group, runs);
     while (download == null && !hasFailed && place < runs.tables().size()) {
       if (tables.has(table())) {
-        next();
+        place++;
       } else {
         begin(nowNanos);
       }
@@ -80,11 +69,6 @@ final class TableFetch {
 
   private SortedTable table() {
     return runs.tables().get(place);
-  }
-
-  private void next() {
-    leftBytes -= table().fileBytes();
-    place++;
   }
 
   private void begin(long nowNanos) {
@@ -109,8 +93,8 @@ final class TableFetch {
       writer.endWithoutHeader(crc -> arrived());
     }
     hasFailed |= !isMakingFile && writer.lacksRoom();
-    if (!isMakingFile && !hasFailed && writer.canWrite() && pace.allows(leftBytes)) {
-      pace.used(writer.write());
+    if (!isMakingFile && !hasFailed && writer.canWrite()) {
+      writer.write();
     }
     if (!isMakingFile && !isEnding) {
       present.ask(nowNanos);
@@ -121,7 +105,7 @@ final class TableFetch {
     tables.end(table(), true);
     download = null;
     isEnding = false;
-    next();
+    place++;
   }
 
   /** A piece came, or word that there are no more; the body is valid. */
