@@ -36,6 +36,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
     </dependency>
@@ -57,6 +61,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>io/apexkv/server/access/Fuzzer*</include>
                 <include>io/apexkv/server/node/KeyValueClient*</include>
                 <include>io/apexkv/server/node/Opened*</include>
                 <include>io/apexkv/server/node/RunningNode*</include>

@@ -23,7 +23,7 @@ class GreetingTest {
   private static final String NEW = "0b".repeat(32) + "\n";
   private static final String NONE = "00".repeat(32) + "\n";
 
-  private static Claim claim(int node) {
+  static Claim claim(int node) {
     return new Claim(
         node,
         BOOT,
