@@ -1,5 +1,7 @@
 package io.apexkv.http;
 
+import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.access.Caller;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
@@ -31,6 +34,10 @@ final class HttpConnection {
 
   private final Thread thread = Thread.ofVirtual().name("http").unstarted(this::run);
 
+  /** It has no name until its handshake has ended. */
+  private volatile Caller caller;
+
+  private boolean hasLoggedIn;
   private volatile boolean isIdle = true;
   private volatile long answerDeadlineNanos = NO_DEADLINE;
 
@@ -38,6 +45,11 @@ final class HttpConnection {
     this.listener = listener;
     this.accepted = socket;
     this.socket = socket;
+    caller = Caller.at(socket.getInetAddress());
+  }
+
+  Caller caller() {
+    return caller;
   }
 
   void start() {
@@ -79,7 +91,13 @@ final class HttpConnection {
     if (first == ServerTls.FIRST_BYTE) {
       answerDeadlineNanos = System.nanoTime() + FOR_HANDSHAKE.toNanos();
       SSLSocket secured = listener.tls.accepting(accepted);
-      secured.startHandshake();
+      try {
+        secured.startHandshake();
+      } catch (SSLException failed) {
+        auditRefusal("its TLS handshake failed: " + failed.getMessage());
+        throw failed;
+      }
+      caller = listener.tls.caller(caller.address(), secured.getSession());
       answerDeadlineNanos = NO_DEADLINE;
       socket = secured;
       return secured.getInputStream();
@@ -95,14 +113,23 @@ final class HttpConnection {
     SSLSession session = socket instanceof SSLSocket secured ? secured.getSession() : null;
     Optional<String> lack = listener.tls.refusalOfClient(session);
     if (lack.isPresent()) {
+      auditRefusal(lack.get());
       throw new HttpRefusal(403, "REFUSED", "You are not let in: " + lack.get() + ".");
     }
     listener.tls.admitted(session);
+    if (!hasLoggedIn) {
+      hasLoggedIn = true;
+      listener.audit.login(caller, AuditEvent.Door.HTTP);
+    }
+  }
+
+  void auditRefusal(String reason) {
+    listener.audit.refusal(caller, AuditEvent.Door.HTTP, reason);
   }
 
   /** Returns whether another request may follow. */
   private boolean answer(RequestReader reader) throws IOException {
-    try (Quota.Claim large = listener.largeHeads.claim()) {
+    try (Quota.Claim large = listener.largeHeads.claim(this)) {
       HttpCall call = new HttpCall(this, reader.read(large));
       call.inviteBody();
       listener.handler.handle(call);

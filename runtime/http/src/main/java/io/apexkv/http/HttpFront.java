@@ -73,6 +73,7 @@ public final class HttpFront implements AutoCloseable {
         new HttpListener(
             address,
             node.settings().tls(),
+            node.settings().audit(),
             connections,
             forAnswer,
             call -> routes.get().handle(call)),

@@ -1,14 +1,14 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.Shares;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
  * Accepts connections, and gives each a virtual thread.
  *
  * <p>It never turns a new connection away, because that may be a health check. If all places are
- * taken, it closes the connection that has gone longest without a request. Only a connection that
- * is {@linkplain #keep kept} is safe from that, and the routes keep fewer than there are places.
+ * taken, the caller with most connections loses the one that has gone longest without a request.
+ * Only a connection that is {@linkplain #keep kept} is safe from that, and the routes keep fewer
+ * than there are places.
  */
 final class HttpListener implements AutoCloseable {
 
@@ -36,6 +37,7 @@ final class HttpListener implements AutoCloseable {
   final Handler handler;
   final Duration forAnswer;
   final ServerTls tls;
+  final Audit audit;
   final Quota largeHeads = new Quota(128, "requests with large headers");
 
   private final ServerSocket socket = new ServerSocket();
@@ -43,8 +45,8 @@ final class HttpListener implements AutoCloseable {
   private final Semaphore places;
   private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
 
-  /** Those that may be closed to make room, the next one first. Guarded by this. */
-  private final SequencedSet<HttpConnection> spare = new LinkedHashSet<>();
+  /** Those that may be closed to make room. Guarded by this. */
+  private final Shares<HttpConnection> spare = new Shares<>();
 
   private final Thread acceptor;
   private final Thread patrol;
@@ -56,6 +58,7 @@ final class HttpListener implements AutoCloseable {
   HttpListener(
       InetSocketAddress address,
       ServerTls tls,
+      Audit audit,
       int mostConnections,
       Duration forAnswer,
       Handler handler)
@@ -63,6 +66,7 @@ final class HttpListener implements AutoCloseable {
     this.mostConnections = mostConnections;
     this.forAnswer = forAnswer;
     this.tls = tls;
+    this.audit = audit;
     this.handler = handler;
     places = new Semaphore(mostConnections);
     try {
@@ -122,12 +126,19 @@ final class HttpListener implements AutoCloseable {
   }
 
   private synchronized @Nullable HttpConnection takeOldest() {
-    return spare.isEmpty() ? null : spare.removeFirst();
+    HttpConnection oldest = spare.oldestOfLargest();
+    if (oldest != null) {
+      spare.remove(oldest);
+    }
+    return oldest;
   }
 
-  /** A request has begun or ended. So this connection is the last one to be closed for room. */
+  /**
+   * A request has begun or ended. So this connection is its caller's last one to be closed for
+   * room.
+   */
   synchronized void used(HttpConnection connection) {
-    spare.addLast(connection);
+    spare.add(connection.caller(), connection, 1);
   }
 
   /**

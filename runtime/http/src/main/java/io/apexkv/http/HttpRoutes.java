@@ -60,7 +60,7 @@ final class HttpRoutes {
     long beganNanos = System.nanoTime();
     boolean forKey = call.path().startsWith(KeyEndpoint.PREFIX);
     try {
-      guard.check(call);
+      guard(call);
       if (!FOR_EVERYBODY.contains(call.path())) {
         call.connection().requireAdmission();
       }
@@ -79,6 +79,15 @@ final class HttpRoutes {
     if (forKey) {
       long tookNanos = System.nanoTime() - beganNanos;
       metrics.get().keyAnswered(call.method(), call.status(), tookNanos);
+    }
+  }
+
+  private void guard(HttpCall call) throws HttpRefusal {
+    try {
+      guard.check(call);
+    } catch (HttpRefusal refusal) {
+      call.connection().auditRefusal(String.valueOf(refusal.getMessage()));
+      throw refusal;
     }
   }
 
@@ -130,7 +139,7 @@ final class HttpRoutes {
 
   private static Page within(Quota quota, Page page) {
     return call -> {
-      try (Quota.Claim claim = quota.claim()) {
+      try (Quota.Claim claim = quota.claim(call.connection())) {
         claim.take();
         page.answer(call);
       }

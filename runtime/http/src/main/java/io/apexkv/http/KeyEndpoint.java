@@ -56,7 +56,7 @@ final class KeyEndpoint {
 
   void answer(HttpCall call) throws IOException, HttpRefusal {
     byte[] key = call.keyAfter(PREFIX);
-    try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim()) {
+    try (Quota.Claim large = (call.isRead() ? largeReads : largeWrites).claim(call.connection())) {
       if (QueryString.namesQuorumKeyspace(call)) {
         answerInQuorumKeyspace(call, key, large);
       } else {
@@ -144,7 +144,7 @@ final class KeyEndpoint {
   private <T> @Nullable T readIfRoom(
       Quota places, ValueLookup<T> fetch, ToIntFunction<T> bytes, Quota.Claim large)
       throws HttpRefusal {
-    try (Quota.Claim read = places.claim()) {
+    try (Quota.Claim read = places.claim(large.connection())) {
       read.take();
       T found = fetch.get();
       return bytes.applyAsInt(found) <= SMALL_BYTES || large.tryTake() ? found : null;
@@ -216,7 +216,7 @@ final class KeyEndpoint {
     byte[] value = body(call, large);
     UnaryOperator<Transaction> put =
         it -> timeToLive == null ? it.put(key, value) : it.put(key, value, timeToLive);
-    setTag(call, write(key, condition, put).version());
+    setTag(call, write(call, key, condition, put).version());
     call.send(204);
   }
 
@@ -236,7 +236,7 @@ final class KeyEndpoint {
   private void delete(HttpCall call, byte[] key, Precondition condition)
       throws IOException, HttpRefusal {
     var _ = new QueryString(call); // it takes no parameters
-    if (!write(key, condition, it -> it.delete(key)).found()) {
+    if (!write(call, key, condition, it -> it.delete(key)).found()) {
       throw HttpRefusal.of(new Outcome.NotFound());
     }
     call.send(204);
@@ -244,10 +244,11 @@ final class KeyEndpoint {
 
   /** Runs one operation, atomically with the condition. */
   private OperationResult write(
-      byte[] key, Precondition condition, UnaryOperator<Transaction> operation) throws HttpRefusal {
+      HttpCall call, byte[] key, Precondition condition, UnaryOperator<Transaction> operation)
+      throws HttpRefusal {
     Transaction comparison = condition.asComparison(key);
     if (comparison == null) {
-      return writeAfterReading(key, condition, operation);
+      return writeAfterReading(call, key, condition, operation);
     }
     TransactionResult result = transact(operation.apply(comparison));
     if (!result.succeeded()) {
@@ -258,10 +259,11 @@ final class KeyEndpoint {
 
   /** For a condition that no transaction can express: it writes if the key stays as it was read. */
   private OperationResult writeAfterReading(
-      byte[] key, Precondition condition, UnaryOperator<Transaction> operation) throws HttpRefusal {
+      HttpCall call, byte[] key, Precondition condition, UnaryOperator<Transaction> operation)
+      throws HttpRefusal {
     long beganNanos = System.nanoTime();
     do {
-      long version = version(key);
+      long version = version(call, key);
       if (!condition.passesIfMatch(version) || !condition.passesIfNoneMatch(version)) {
         throw HttpRefusal.conditionFailed();
       }
@@ -278,8 +280,8 @@ final class KeyEndpoint {
         503, "BUSY", "Others changed the key each time that its version was checked. Try again.");
   }
 
-  private long version(byte[] key) throws HttpRefusal {
-    try (Quota.Claim read = reads.claim()) {
+  private long version(HttpCall call, byte[] key) throws HttpRefusal {
+    try (Quota.Claim read = reads.claim(call.connection())) {
       read.take();
       return switch (ask(client.get(), ClientRequest.getItem(key, ReadFrom.LEADER)).join()) {
         case Outcome.Item item -> item.version();

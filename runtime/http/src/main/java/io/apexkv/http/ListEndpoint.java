@@ -47,7 +47,7 @@ final class ListEndpoint {
     Scan scan = Scan.prefix(query.key("prefix")).from(query.key("from")).to(query.key("to"));
     scan = isBackwards ? scan.backwards() : scan;
     scan = keysOnly ? scan.keysOnly() : scan;
-    try (Quota.Claim claim = (isQuorum ? quorumLists : lists).claim()) {
+    try (Quota.Claim claim = (isQuorum ? quorumLists : lists).claim(call.connection())) {
       claim.take();
       FirstKeys first = new FirstKeys(isBackwards, limit);
       if (isQuorum) {

@@ -1,38 +1,107 @@
 package io.apexkv.http;
 
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.Shares;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Limits how many requests may do something at a time that takes much heap. */
+/**
+ * Limits how many requests may do something at a time that takes much heap. Callers that wait take
+ * turns. One that waits for a second closes a connection of the largest {@linkplain Shares share}.
+ */
 final class Quota {
 
   private static final int WAIT_SECONDS = 3;
 
-  private final Semaphore free;
   private final String limit;
 
+  // Guarded by this.
+  private int freePlaces;
+  private final Shares<Claim> holders = new Shares<>();
+  private final SequencedMap<Caller, SequencedSet<Claim>> waiting = new LinkedHashMap<>();
+
   Quota(int most, String what) {
-    free = new Semaphore(most, true);
+    freePlaces = most;
     limit = most + " " + what;
   }
 
   /** A claim that holds nothing yet. */
-  Claim claim() {
-    return claim(1);
+  Claim claim(HttpConnection connection) {
+    return claim(connection, 1);
   }
 
-  /** The same for a request that counts as several. */
-  Claim claim(int places) {
-    return new Claim(places);
+  /** The same for a request that counts as several. It must not wait. */
+  Claim claim(HttpConnection connection, int places) {
+    return new Claim(connection, places);
+  }
+
+  private synchronized boolean grant(Claim claim) {
+    if (!claim.held && claim.places <= freePlaces) {
+      freePlaces -= claim.places;
+      holders.add(claim.caller, claim, claim.places);
+      claim.held = true;
+    }
+    return claim.held;
+  }
+
+  private synchronized boolean grantOrQueue(Claim claim) {
+    if (!grant(claim)) {
+      waiting.computeIfAbsent(claim.caller, _ -> new LinkedHashSet<>()).add(claim);
+    }
+    return claim.held;
+  }
+
+  private synchronized void leaveQueue(Claim claim) {
+    SequencedSet<Claim> queue = waiting.get(claim.caller);
+    if (queue != null && queue.remove(claim) && queue.isEmpty()) {
+      waiting.remove(claim.caller);
+    }
+  }
+
+  private synchronized void release(Claim claim) {
+    claim.held = false;
+    freePlaces += claim.places;
+    holders.remove(claim);
+    while (!waiting.isEmpty() && grant(waiting.firstEntry().getValue().getFirst())) {
+      Map.Entry<Caller, SequencedSet<Claim>> served = waiting.pollFirstEntry();
+      served.getValue().removeFirst().turn.release();
+      if (!served.getValue().isEmpty()) {
+        waiting.putLast(served.getKey(), served.getValue());
+      }
+    }
+  }
+
+  private synchronized @Nullable HttpConnection yieldingTo(Claim claim) {
+    Claim other = claim.held ? null : holders.yieldingTo(claim.caller, claim.places);
+    if (other == null) {
+      return null;
+    }
+    holders.remove(other); // so that nobody chooses it again while it ends
+    return other.connection;
   }
 
   /** Of one request. Closing it gives back what it holds. */
   final class Claim implements AutoCloseable {
+    private final HttpConnection connection;
+    private final Caller caller;
     private final int places;
-    private boolean held;
+    private final Semaphore turn = new Semaphore(0);
+    private volatile boolean held;
 
-    private Claim(int places) {
+    private Claim(HttpConnection connection, int places) {
+      this.connection = connection;
       this.places = places;
+      caller = connection.caller();
+    }
+
+    HttpConnection connection() {
+      return connection;
     }
 
     boolean isHeld() {
@@ -40,20 +109,39 @@ final class Quota {
     }
 
     boolean tryTake() {
-      held = held || free.tryAcquire(places);
-      return held;
+      return grant(this);
+    }
+
+    /** A connection that has to be closed for this claim; null if none has to. */
+    @Nullable
+    HttpConnection rival() {
+      return yieldingTo(this);
     }
 
     void take() throws HttpRefusal {
-      try {
-        held = held || free.tryAcquire(places, WAIT_SECONDS, TimeUnit.SECONDS);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
+      if (!grantOrQueue(this)) {
+        awaitTurn();
       }
       takeAtOnce();
     }
 
-    void takeAtOnce() throws HttpRefusal {
+    private void awaitTurn() {
+      try {
+        int seconds = 0;
+        while (!turn.tryAcquire(1, TimeUnit.SECONDS) && ++seconds < WAIT_SECONDS) {
+          HttpConnection rival = rival();
+          if (rival != null) {
+            rival.abort();
+          }
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      } finally {
+        leaveQueue(this);
+      }
+    }
+
+    private void takeAtOnce() throws HttpRefusal {
       if (!tryTake()) {
         throw new HttpRefusal(
             503,
@@ -67,8 +155,7 @@ final class Quota {
     @Override
     public void close() {
       if (held) {
-        held = false;
-        free.release(places);
+        release(this);
       }
     }
   }

@@ -79,10 +79,10 @@ final class WatchEndpoint {
     WatchRequest request = request(call);
     int groups = groups(call);
     int places = Math.ceilDiv(groups, GROUPS_A_NARROW_PLACE);
-    try (Quota.Claim widePlace = wide.claim();
-        Quota.Claim narrowPlaces = narrow.claim(places)) {
+    try (Quota.Claim widePlace = wide.claim(call.connection());
+        Quota.Claim narrowPlaces = narrow.claim(call.connection(), places)) {
       while (!widePlace.tryTake() && !narrowPlaces.tryTake()) {
-        endDesertedWatch();
+        watchToEnd(widePlace, narrowPlaces).abortAndWait();
       }
       if (!widePlace.isHeld()) {
         request =
@@ -113,16 +113,23 @@ final class WatchEndpoint {
     connection.whenClientEnds(() -> hasEnded.replace(connection, true));
   }
 
-  /** Most readers that have closed their side have left. But netcat does so too, and reads on. */
-  private void endDesertedWatch() throws IOException, HttpRefusal {
+  /** The watch that has to end, so that a new one has room. */
+  private HttpConnection watchToEnd(Quota.Claim widePlace, Quota.Claim narrowPlaces)
+      throws HttpRefusal {
+    // Most readers that have closed their side have left. But netcat does so too, and reads on.
     for (HttpConnection connection : List.copyOf(hasEnded.keySet())) {
       if (hasEnded.remove(connection, true)) {
-        connection.abortAndWait();
-        return;
+        return connection;
       }
     }
-    throw new HttpRefusal(
-        503, "BUSY", "This node has no room for more watches. Try again, or ask another node.");
+    return Optional.ofNullable(narrowPlaces.rival())
+        .or(() -> Optional.ofNullable(widePlace.rival()))
+        .orElseThrow(
+            () ->
+                new HttpRefusal(
+                    503,
+                    "BUSY",
+                    "This node has no room for more watches. Try again, or ask another node."));
   }
 
   private Watch open(WatchRequest request) throws HttpRefusal {

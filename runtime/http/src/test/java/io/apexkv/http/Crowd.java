@@ -15,9 +15,16 @@ final class Crowd implements AutoCloseable {
 
   final List<Socket> sockets = new ArrayList<>();
   private final int port;
+  private final InetAddress from;
 
   Crowd(HttpFront front) {
+    this(front, "127.0.0.1");
+  }
+
+  /** They call from this address. */
+  Crowd(HttpFront front, String from) {
     port = front.port();
+    this.from = InetAddress.ofLiteral(from);
   }
 
   /** Opens one more, which takes little of an answer before it is read. */
@@ -26,6 +33,7 @@ final class Crowd implements AutoCloseable {
     sockets.add(socket);
     socket.setReceiveBufferSize(4096);
     socket.setSoTimeout(30_000);
+    socket.bind(new InetSocketAddress(from, 0));
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     send(socket, sent);
     return socket;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apexkv.client.ApexClient;
 import io.apexkv.client.core.Outcome;
 import io.apexkv.kernel.ClusterId;
+import io.apexkv.server.access.Audit;
 import io.apexkv.server.meter.NodeMeters;
 import io.apexkv.server.node.RunningNode;
 import io.apexkv.server.tls.ServerTls;
@@ -331,7 +332,12 @@ class HttpFrontTest {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (HttpListener listener =
         new HttpListener(
-            address, ServerTls.NONE, 1, Duration.ofMinutes(1), HttpRefusal.of(outcome)::answer)) {
+            address,
+            ServerTls.NONE,
+            Audit.NONE,
+            1,
+            Duration.ofMinutes(1),
+            HttpRefusal.of(outcome)::answer)) {
       return RawAnswer.to(listener.port(), "GET / HTTP/1.0\r\n\r\n");
     }
   }

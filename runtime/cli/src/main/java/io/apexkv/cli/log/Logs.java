@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Logs {
 
-  private static final int OLDER_PARTS = 4;
-
   private static final int QUEUED_LINES = 8192;
   private static final int FLUSH_MILLIS = 2_000;
 
@@ -80,7 +78,7 @@ public final class Logs {
       LoggerContext context, Path file, long bytes) {
     RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
     appender.setFile(file.toString());
-    OlderParts older = new OlderParts(file, OLDER_PARTS, bytes / (OLDER_PARTS + 1));
+    OlderParts older = OlderParts.within(file, bytes);
     older.setContext(context);
     older.setParent(appender);
     older.start();

@@ -19,35 +19,45 @@ import java.nio.file.StandardCopyOption;
  */
 final class OlderParts extends RollingPolicyBase implements TriggeringPolicy<ILoggingEvent> {
 
+  private static final int MOST = 4;
+
   private final Path file;
-  private final int most;
+
   private final long fullBytes;
 
-  /**
-   * @param most parts beside the file itself
-   * @param fullBytes at which the file is full
-   */
-  OlderParts(Path file, int most, long fullBytes) {
+  private OlderParts(Path file, long fullBytes) {
     this.file = file;
-    this.most = most;
     this.fullBytes = fullBytes;
+  }
+
+  /** For a file that takes at most so many bytes with its parts. */
+  static OlderParts within(Path file, long bytes) {
+    return new OlderParts(file, bytes / (MOST + 1));
+  }
+
+  boolean isFull() {
+    return file.toFile().length() >= fullBytes;
   }
 
   @Override
   public boolean isTriggeringEvent(File active, ILoggingEvent line) {
-    return active.length() >= fullBytes;
+    return isFull();
   }
 
   @Override
   public void rollover() {
     try {
-      for (int part = most; part > 0; part--) {
-        if (Files.exists(part(part - 1))) {
-          Files.move(part(part - 1), part(part), StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
+      shift();
     } catch (IOException refused) {
       throw new RolloverFailure("the log goes on in the full file", refused);
+    }
+  }
+
+  void shift() throws IOException {
+    for (int part = MOST; part > 0; part--) {
+      if (Files.exists(part(part - 1))) {
+        Files.move(part(part - 1), part(part), StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 

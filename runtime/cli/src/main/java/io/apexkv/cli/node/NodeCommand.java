@@ -181,6 +181,7 @@ public final class NodeCommand extends ApexCommand {
   @Mixin private NodeOptions options;
   @Mixin private DowntimeOption skipDowntime;
   @Mixin private RecordOptions recording;
+  @Mixin private AuditOption audit;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -218,8 +219,8 @@ public final class NodeCommand extends ApexCommand {
       first.run();
     }
     List<Member> joinedWith = JoinFiles.servers(directory());
-    NodeSettings settings =
-        settings(joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config), keys, tls);
+    List<Member> members = joinedWith.isEmpty() ? founders(config) : adopt(joinedWith, config);
+    NodeSettings settings = audit.applyTo(settings(members, keys, tls), options.logFileBytes());
     HttpStart http = new HttpStart(options.http(), settings);
     writePid();
     Optional<MutantInFront> mutant = MutantInFront.find();
@@ -242,6 +243,7 @@ public final class NodeCommand extends ApexCommand {
     new OwnAddress(settings, isAsJoined).announce();
     Ending ending = running.run();
     front.ifPresent(HttpFront::close);
+    audit.close();
     int code = exitCode(ending);
     explain(ending, code);
     shutdown.ended(code);

@@ -164,6 +164,7 @@ public final class NodeStarter {
     }
     if (cluster.isSecure()) {
       command.addAll(LocalTls.prepare(files));
+      command.addAll(List.of("--audit-log", files.log(node).resolveSibling("audit").toString()));
     }
     command.addAll(NodeOptions.arguments(cluster.nodeOptions()));
     command.addAll(recording.arguments(node));

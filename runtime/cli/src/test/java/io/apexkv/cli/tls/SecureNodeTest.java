@@ -14,6 +14,9 @@ import io.apexkv.http.HttpSettings;
 import io.apexkv.http.NodeDialer;
 import io.apexkv.http.ServedNode;
 import io.apexkv.kernel.Member;
+import io.apexkv.kernel.wire.ClientCommand;
+import io.apexkv.server.access.AuditEvent;
+import io.apexkv.server.loop.RawSocketClient;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.node.NodeSettings;
 import io.apexkv.server.node.RunningNode;
@@ -24,6 +27,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,8 +36,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -53,6 +60,8 @@ class SecureNodeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String PING = "*1\r\n$4\r\nPING\r\n";
 
+  private static final Queue<AuditEvent> AUDITED = new ConcurrentLinkedQueue<>();
+
   @TempDir static Path temporary;
   private static Keys keys;
   private static Keys foreign;
@@ -71,7 +80,8 @@ class SecureNodeTest {
     NodeSettings settings =
         RunningNode.formatted(temporary.resolve("data"), 1, members, 1)
             .withKeys(keys.cluster())
-            .withTls(tls);
+            .withTls(tls)
+            .withAudit(AUDITED::add);
     node = RunningNode.start(settings);
     http =
         HttpFront.open(
@@ -272,6 +282,76 @@ class SecureNodeTest {
         socket.close();
       }
     }
+  }
+
+  @Test
+  void aFloodOfHandshakesDoesNotEndAnotherCallersHandshake() throws IOException {
+    byte[] hello = clientHello();
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      Socket other = new Socket();
+      sockets.add(other);
+      other.bind(new InetSocketAddress("127.0.0.2", 0));
+      other.connect(new InetSocketAddress("127.0.0.1", Address.parse(address).port()));
+      other.getOutputStream().write(hello, 0, 9);
+      for (int i = 0; i < 600; i++) { // more than may be under way
+        sockets.add(NodeDialer.PLAIN.socket(address, PATIENCE));
+        sockets.getLast().getOutputStream().write(hello, 0, 9);
+      }
+      assertServes();
+      other.getOutputStream().write(hello, 9, hello.length - 9);
+      assertEquals(ServerTls.FIRST_BYTE, other.getInputStream().read());
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void theAuditHearsOfLoginsRefusalsAndAdministration() throws IOException {
+    NodeDialer client = NodeDialer.of(keys.ofClient());
+    AUDITED.clear();
+    exchange(client, "FLUSHALL\r\nSET secret marked\r\n");
+    exchange(
+        client,
+        frame(ClientCommand.SCRUB, 1, 0)
+            + frame(ClientCommand.CHANGE_MAP, 2, 3)
+            + frame(ClientCommand.SAVE_SNAPSHOT, 3, 16));
+    get(client, "/v1/kv/secret");
+    get(NodeDialer.PLAIN, "/v1/kv/secret");
+    exchange(NodeDialer.of(keys.showing(null)), PING);
+    exchange(client, "\0");
+
+    String heard =
+        AUDITED.stream()
+            .map(
+                one ->
+                    String.join(
+                        "|",
+                        one.kind() + " " + one.door(),
+                        one.caller().name(),
+                        one.what(),
+                        one.outcome()))
+            .collect(Collectors.joining("\n"));
+    for (String expected :
+        List.of(
+            "LOGIN CLIENT|CN=client||",
+            "ADMIN CLIENT|CN=client|FLUSHALL|asked",
+            "ADMIN CLIENT|CN=client|SCRUB|ok",
+            "ADMIN CLIENT|CN=client|CHANGE_MAP malformed|MALFORMED: ",
+            "BACKUP CLIENT|CN=client||",
+            "LOGIN HTTP|CN=client||",
+            "REFUSAL HTTP||this node requires TLS|",
+            "REFUSAL CLIENT||this node requires a client certificate|",
+            "REFUSAL SERVER|CN=client|a server must prove")) {
+      assertHas(expected, heard);
+    }
+    assertFalse(heard.contains("marked") || heard.contains("secret"), heard);
+  }
+
+  private static String frame(int command, int sequence, int payloadBytes) {
+    return new String(RawSocketClient.frame(command, sequence, new byte[payloadBytes]), ISO_8859_1);
   }
 
   @Test

@@ -78,6 +78,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
   private String farewellSentence = "";
   private long finishingNanos;
 
+  /** Null until its first command for the audit log. */
+  private @Nullable CommandAudit audit;
+
   Client(long id, Link link, Codec codec, Clients clients, NetBounds bounds) {
     this.id = id;
     this.link = link;
@@ -168,9 +171,24 @@ final class Client implements ConnectionRole, Codec.RequestSink {
     if (owed > 0 || (ClientFrame.flags(frame, offset) & ClientFrame.FLAG_REDIRECT) != 0) {
       lateAtNanos = NEVER; // it does not wait for each answer, or knows answers by their numbers
     }
+    if (CommandAudit.concerns(ClientFrame.command(frame, offset))) {
+      audit().request(frame, offset, length);
+    }
     owed++;
     clients.request(id, frame, offset, length);
     full = !window.isOpen(owed);
+  }
+
+  @Override
+  public void administers(String command) {
+    audit().asked(command);
+  }
+
+  private CommandAudit audit() {
+    if (audit == null) {
+      audit = new CommandAudit(clients.audit(), link.caller());
+    }
+    return audit;
   }
 
   /** Of the codec: the client is told why after all answers, and its connection closes. */
@@ -259,6 +277,9 @@ final class Client implements ConnectionRole, Codec.RequestSink {
 
   /** Effect: one whole answer. */
   void reply(ByteBuffer frame, int offset, int length) {
+    if (audit != null) {
+      audit.answer(frame, offset, length);
+    }
     if (owed > 0 && lateAtNanos != NEVER && clients.nowNanos() - lateAtNanos >= 0) {
       closeWhenWritten();
       return;

@@ -4,6 +4,8 @@ import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.LongMap;
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.wire.ErrorWord;
+import io.apexkv.server.access.Audit;
+import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.protocol.Codec;
 import io.apexkv.server.protocol.Protocols;
 import java.nio.ByteBuffer;
@@ -125,6 +127,10 @@ final class Clients {
     left -= Math.max(1, bounds.batchRequests() / MOST_OWN_STEPS);
   }
 
+  Audit audit() {
+    return transport.audit();
+  }
+
   long nowNanos() {
     return transport.nowNanos();
   }
@@ -152,6 +158,7 @@ final class Clients {
       return;
     }
     transport.tls().admitted(link.session());
+    audit().login(link.caller(), AuditEvent.Door.CLIENT);
     Client client = new Client(++lastId, link, codec, this, bounds);
     byId.put(client.id, client);
     link.become(client);
@@ -162,6 +169,7 @@ final class Clients {
   /** Closes a connection that is no client and was told why. */
   void refuse(Link link, String reason, long nowNanos) {
     LOG.atInfo().addKeyValue("remote", link.remote()).log("refused a connection: {}", reason);
+    audit().refusal(link.caller(), AuditEvent.Door.CLIENT, reason);
     Lingering.begin(link, bounds, nowNanos);
   }
 

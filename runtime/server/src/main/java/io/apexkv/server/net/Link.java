@@ -2,8 +2,10 @@ package io.apexkv.server.net;
 
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.Caller;
 import io.apexkv.server.protocol.Codec;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -28,8 +30,8 @@ final class Link implements Codec.ByteSink {
   /** Null for plain text. */
   private @Nullable TlsStream tls;
 
-  /** Its place among the TLS handshakes of callers. */
-  private final LongestFirst.Member<Link> handshake = new LongestFirst.Member<>(this);
+  /** It has no name until its handshake has ended. */
+  private Caller caller;
 
   /** Of a peer's connection, on which the {@link Pulse} writes too. */
   private @Nullable PulseLine pulse;
@@ -66,7 +68,9 @@ final class Link implements Codec.ByteSink {
       SocketChannel channel,
       SelectionKey key,
       BufferPool pool,
+      InetAddress other,
       long now) {
+    caller = Caller.at(other);
     this.transport = transport;
     this.channel = channel;
     this.key = key;
@@ -89,6 +93,20 @@ final class Link implements Codec.ByteSink {
     transport.places().stand(this);
   }
 
+  Caller caller() {
+    return caller;
+  }
+
+  /** Takes the name that the other side has proved. */
+  void identify() {
+    caller = transport.tls().caller(caller.address(), session());
+  }
+
+  /** It is another server's, or is closed. */
+  void leavePlace() {
+    transport.places().leave(this);
+  }
+
   boolean hasPlace() {
     return transport.places().isSeated(this);
   }
@@ -101,7 +119,7 @@ final class Link implements Codec.ByteSink {
   /** What has come in is the beginning of a TLS handshake. */
   void acceptTls(SSLEngine engine) {
     TlsStream stream = useTls(engine, transport.clientBuffers());
-    transport.handshakes().admit(handshake);
+    transport.handshakes().admit(this);
     try {
       stream.takeOver(in);
       followTls(stream);
@@ -149,7 +167,9 @@ final class Link implements Codec.ByteSink {
 
   /** The caller is welcome, so newer handshakes no longer close it. */
   void leaveHandshakes() {
-    handshake.leave();
+    if (tls != null) {
+      transport.handshakes().leave(this);
+    }
   }
 
   boolean hasTls() {
@@ -376,8 +396,8 @@ final class Link implements Codec.ByteSink {
       return;
     }
     closed = true;
-    place.leave();
-    handshake.leave();
+    leavePlace();
+    leaveHandshakes();
     releaseBuffers();
     key.cancel();
     try {

@@ -36,8 +36,11 @@ final class Newcomer implements ConnectionRole {
       sinceNanos = nowNanos;
       link.acceptTls(tls.accepting());
     }
-    if (link.session() != null && tls.refusalOfClient(link.session()).isEmpty()) {
-      link.leaveHandshakes();
+    if (link.session() != null) {
+      link.identify();
+      if (tls.refusalOfClient(link.session()).isEmpty()) {
+        link.leaveHandshakes();
+      }
     }
     String problem = link.tlsProblem();
     if (problem != null) {

@@ -100,7 +100,7 @@ final class PeerLink implements ConnectionRole {
   /** The other side's greeting was right: from now on the kernel sends, within a credit. */
   void up(Peer other, Inputs kernel, long bootId, long nowNanos) {
     if (peer == null) {
-      link.place.leave();
+      link.leavePlace();
     }
     peer = other;
     state = State.UP;

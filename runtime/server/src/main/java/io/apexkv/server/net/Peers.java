@@ -11,6 +11,7 @@ import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.wire.Hello;
 import io.apexkv.kernel.wire.Layout;
 import io.apexkv.kernel.wire.Refusal;
+import io.apexkv.server.access.AuditEvent;
 import io.apexkv.server.tls.TlsMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -121,6 +122,7 @@ final class Peers {
   /** Nothing of what the caller has sent is parsed, and it does not learn the cluster's id. */
   private void refuseUnread(Link link, String sentence, long nowNanos) {
     LOG.atWarn().addKeyValue("remote", link.remote()).log("refused a peer: {}", sentence);
+    auditRefusal(link, sentence);
     link.send(frame, 0, new Refusal(Refusal.SENDER, sentence).put(frame, 0, NOBODY, self, 0, crc));
     Lingering.begin(link, bounds, nowNanos);
   }
@@ -259,6 +261,7 @@ final class Peers {
           .addKeyValue("remote", role.link().remote())
           .addKeyValue("sender", role.greeting().peer())
           .log("refused a peer: {}", sentence);
+      auditRefusal(role.link(), sentence);
       return;
     }
     if (dialled.isGone) {
@@ -277,6 +280,16 @@ final class Peers {
         .addKeyValue("peerBoot", BootId.counter(itsBootId))
         .addKeyValue("remote", role.link().remote())
         .log(role.link().hasTls() ? "peer connected with TLS" : "peer connected");
+    role.link().identify();
+    transport
+        .audit()
+        .add(
+            new AuditEvent(
+                AuditEvent.Kind.LOGIN,
+                role.link().caller(),
+                AuditEvent.Door.SERVER,
+                "node " + other.node,
+                ""));
     role.up(other, kernel, itsBootId, nowNanos);
   }
 
@@ -325,6 +338,11 @@ final class Peers {
         .addKeyValue("sender", Hello.node(hello, offset))
         .addKeyValue("code", refusal.code())
         .log("refused a peer: {}", refusal.sentence());
+    auditRefusal(link, refusal.sentence());
+  }
+
+  private void auditRefusal(Link link, String sentence) {
+    transport.audit().refusal(link.caller(), AuditEvent.Door.SERVER, sentence);
   }
 
   private void refuse(

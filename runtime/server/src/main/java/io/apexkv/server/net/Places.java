@@ -1,5 +1,6 @@
 package io.apexkv.server.net;
 
+import io.apexkv.server.access.Shares;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,7 +10,8 @@ import org.slf4j.LoggerFactory;
  * new connection is still accepted for a short time and <em>stands</em>: it may be another server,
  * and a client must be told that there is no place. Only a few may stand at a time.
  *
- * <p>A client that is idle keeps its place until another one needs it.
+ * <p>A client that is idle keeps its place until another one needs it. So does a caller that has
+ * more than its {@linkplain Shares share}.
  */
 final class Places {
 
@@ -25,8 +27,10 @@ final class Places {
   /** Ordered by when something last came in. */
   private final LongestFirst<Link> seated = new LongestFirst<>();
 
-  /** Ordered by when they came, or lost their place. */
-  private final LongestFirst<Link> standing = new LongestFirst<>();
+  /** The same ones by their callers. */
+  private final Shares<Link> seats = new Shares<>();
+
+  private final Shares<Link> standing = new Shares<>();
 
   Places(NetBounds bounds) {
     this.mostSeated = bounds.connections();
@@ -35,13 +39,13 @@ final class Places {
   }
 
   /**
-   * Somebody calls: if many stand, those go who came first.
+   * Somebody calls: if many stand, the caller with most of them loses its oldest.
    *
    * @return how many may be accepted now, at least 1
    */
   int makeAcceptable() {
     while (standing.size() > mostStanding / 2) {
-      closeStanding(Objects.requireNonNull(standing.first()));
+      closeStanding(Objects.requireNonNull(standing.oldestOfLargest()));
     }
     return mostSeated - seated.size() + mostStanding - standing.size();
   }
@@ -58,7 +62,7 @@ final class Places {
   /** Somebody was accepted. */
   void arrive(Link link) {
     if (seated.size() < mostSeated) {
-      seated.toEnd(link.place);
+      sit(link);
     } else {
       stand(link);
     }
@@ -66,9 +70,23 @@ final class Places {
 
   /** It needs no place any more, only time to hear why. */
   void stand(Link link) {
-    if (!link.place.isIn(standing)) {
-      standing.toEnd(link.place);
+    if (!standing.has(link) && !link.isClosed()) {
+      leave(link);
+      standing.add(link.caller(), link, 1);
     }
+  }
+
+  /** It neither sits nor stands any more. */
+  void leave(Link link) {
+    link.place.leave();
+    seats.remove(link);
+    standing.remove(link);
+  }
+
+  private void sit(Link link) {
+    standing.remove(link);
+    seated.toEnd(link.place);
+    seats.add(link.caller(), link, 1);
   }
 
   /** Something came in. */
@@ -84,18 +102,26 @@ final class Places {
 
   /**
    * A client needs a place, unless it has one already. If none is free, the client that has been
-   * idle for longest gives up its own.
+   * idle for longest gives up its own, or else the caller with the largest share.
    *
-   * @return false if nobody has been idle for long enough
+   * @return false if nobody has to give way
    */
   boolean seat(Link link, long nowNanos) {
-    if (isSeated(link)) {
-      return true;
+    boolean hasPlace =
+        isSeated(link) || seated.size() < mostSeated || freePlace(nowNanos) || displaceFor(link);
+    if (hasPlace) {
+      sit(link); // its caller may have a name by now
     }
-    if (seated.size() >= mostSeated && !freePlace(nowNanos)) {
+    return hasPlace;
+  }
+
+  private boolean displaceFor(Link link) {
+    Link other = seats.yieldingTo(link.caller(), 1);
+    if (other == null) {
       return false;
     }
-    seated.toEnd(link.place);
+    leave(other);
+    other.fail("another client needs its place, and this caller has the most connections");
     return true;
   }
 
@@ -128,7 +154,7 @@ final class Places {
       seated.toEnd(link.place);
       return false;
     }
-    link.place.leave();
+    leave(link);
     link.fail(reason + ", and this one was idle for longest");
     return true;
   }

@@ -8,10 +8,12 @@ import io.apexkv.kernel.base.Nullable;
 import io.apexkv.kernel.map.ClusterMap;
 import io.apexkv.kernel.map.ServerRow;
 import io.apexkv.kernel.wire.Layout;
+import io.apexkv.server.access.Audit;
 import io.apexkv.server.protocol.Protocols;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -73,6 +75,8 @@ public final class ServerTransport implements AutoCloseable {
 
   private ServerTls tls = ServerTls.NONE;
 
+  private Audit audit = Audit.NONE;
+
   /** Null without TLS. */
   private @Nullable Handshakes handshakes;
 
@@ -129,6 +133,11 @@ public final class ServerTransport implements AutoCloseable {
       handshakes = new Handshakes(this::wake, threadName);
       handshakes.start();
     }
+  }
+
+  /** Reports callers and their commands there. Call it before the loop runs. */
+  public void useAudit(Audit log) {
+    audit = log;
   }
 
   /** Serves a UDP port too, and closes it at the end. Call it before the loop runs. */
@@ -331,6 +340,10 @@ public final class ServerTransport implements AutoCloseable {
     return tls;
   }
 
+  Audit audit() {
+    return audit;
+  }
+
   Handshakes handshakes() {
     return Objects.requireNonNull(handshakes, "only a node with TLS has handshakes");
   }
@@ -374,7 +387,7 @@ public final class ServerTransport implements AutoCloseable {
         channel.configureBlocking(false);
         SocketOptions.ofPeer(channel);
         channel.connect(to);
-        return register(channel, SelectionKey.OP_CONNECT, peerBuffers);
+        return register(channel, SelectionKey.OP_CONNECT, peerBuffers, to.getAddress());
       } catch (IOException refused) {
         channel.close();
         return null;
@@ -385,9 +398,10 @@ public final class ServerTransport implements AutoCloseable {
     }
   }
 
-  private Link register(SocketChannel channel, int interest, BufferPool pool) throws IOException {
+  private Link register(SocketChannel channel, int interest, BufferPool pool, InetAddress other)
+      throws IOException {
     SelectionKey key = channel.register(selector, interest);
-    Link link = new Link(this, channel, key, pool, nowNanos);
+    Link link = new Link(this, channel, key, pool, other, nowNanos);
     key.attach(link);
     return link;
   }
@@ -444,7 +458,8 @@ public final class ServerTransport implements AutoCloseable {
     try {
       channel.configureBlocking(false);
       SocketOptions.ofNewcomer(channel);
-      Link link = register(channel, SelectionKey.OP_READ, clientBuffers);
+      InetAddress other = ((InetSocketAddress) channel.getRemoteAddress()).getAddress();
+      Link link = register(channel, SelectionKey.OP_READ, clientBuffers, other);
       link.become(new Newcomer(link, clients, peers, tls, bounds, nowNanos));
       places.arrive(link);
     } catch (IOException gone) {

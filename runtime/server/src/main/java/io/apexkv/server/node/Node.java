@@ -182,6 +182,7 @@ public final class Node {
             layout(config),
             clock.nowNanos());
     transport.useKeys(settings.keys());
+    transport.useAudit(settings.audit());
     transport.useTls(settings.tls(), "tls-" + config.node());
     gossip.addTo(transport);
     DiskCounters counters = new DiskCounters();

@@ -8,6 +8,7 @@ import io.apexkv.kernel.Member;
 import io.apexkv.kernel.Spilling;
 import io.apexkv.kernel.Timing;
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.Audit;
 import io.apexkv.server.net.ClusterKeys;
 import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.protocol.RedisAtomicity;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param redisAtomicity what its Redis port does with keys of several partitions
  * @param tls whom it lets in, and how
  * @param spilling when keys leave its memory
+ * @param audit hears who calls it
  */
 public record NodeSettings(
     int node,
@@ -54,7 +56,8 @@ public record NodeSettings(
     Compatibility compatibility,
     RedisAtomicity redisAtomicity,
     ServerTls tls,
-    Spilling spilling) {
+    Spilling spilling,
+    Audit audit) {
 
   /** Memory of a node that is not told otherwise. */
   public static final long DEFAULT_MEMORY_BYTES = 1L << 30;
@@ -90,7 +93,8 @@ public record NodeSettings(
         Compatibility.DEFAULT,
         RedisAtomicity.WHOLE,
         ServerTls.NONE,
-        Spilling.ALWAYS);
+        Spilling.ALWAYS,
+        Audit.NONE);
   }
 
   /** The same, which must belong to a cluster. */
@@ -147,6 +151,11 @@ public record NodeSettings(
     return but(copy -> copy.spilling = other);
   }
 
+  /** The same with an audit log. */
+  public NodeSettings withAudit(Audit other) {
+    return but(copy -> copy.audit = other);
+  }
+
   private NodeSettings but(Consumer<Copy> change) {
     Copy copy = new Copy();
     change.accept(copy);
@@ -169,7 +178,8 @@ public record NodeSettings(
         copy.compatibility,
         copy.redisAtomicity,
         copy.tls,
-        copy.spilling);
+        copy.spilling,
+        copy.audit);
   }
 
   /** The components that a {@code with} method can change. */
@@ -186,5 +196,6 @@ public record NodeSettings(
     RedisAtomicity redisAtomicity = redisAtomicity();
     ServerTls tls = tls();
     Spilling spilling = spilling();
+    Audit audit = audit();
   }
 }

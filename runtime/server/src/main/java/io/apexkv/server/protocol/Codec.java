@@ -112,6 +112,9 @@ public interface Codec {
       return false;
     }
 
+    /** A command that concerns the whole cluster begins, though its requests do not show that. */
+    default void administers(String command) {}
+
     /** Closes the connection at once, without a word. The reason goes to the log. */
     void drop(String reason);
   }

@@ -25,6 +25,7 @@ final class KeyFlushing implements Errand {
       throw RedisError.syntax();
     }
     talk.hold(PAGE_BYTES);
+    talk.sink().administers("FLUSHALL");
     this.talk = talk;
     this.walk = new KeyWalk(talk);
   }

@@ -1,8 +1,10 @@
 package io.apexkv.server.tls;
 
 import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.access.Caller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -195,6 +197,17 @@ public final class ServerTls {
     } catch (CertificateException expired) {
       return Optional.of("the client certificate has expired");
     }
+  }
+
+  /** Who has called from an address. A certificate that nobody has checked gives no name. */
+  public Caller caller(InetAddress address, @Nullable SSLSession session) {
+    if (session != null && hasClusterKey(session)) {
+      return new Caller(address, Caller.CLUSTER_KEY);
+    }
+    X509Certificate shown = session == null || !checksClients ? null : certificateOf(session);
+    return shown == null
+        ? Caller.at(address)
+        : new Caller(address, shown.getSubjectX500Principal().getName());
   }
 
   /** Counts a client that was let in. */

@@ -12,6 +12,7 @@ import io.apexkv.server.net.NetBounds;
 import io.apexkv.server.node.Opened;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -235,6 +236,49 @@ class CrowdTest {
     assertServed(connect(node));
     assertTrue(isClosed(idle));
     assertServed(busy);
+  }
+
+  private RawSocketClient connectFromElsewhere(ToyNode node) throws IOException {
+    return opened.add(new RawSocketClient(node.port, 0, InetAddress.ofLiteral("127.0.0.2")));
+  }
+
+  @Test
+  void aCallerWithAllPlacesGivesHalfToAnother() throws Exception {
+    ToyNode node = start(ToyNode.BOUNDS.withPlaces(4, 8));
+    List<RawSocketClient> greedy = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      greedy.add(connect(node));
+      assertServed(greedy.getLast());
+    }
+
+    for (int i = 0; i < 2; i++) {
+      assertServed(connectFromElsewhere(node));
+      assertTrue(isClosed(greedy.removeLast()));
+    }
+
+    for (RawSocketClient more : List.of(connectFromElsewhere(node), connect(node))) {
+      more.send(RawSocketClient.ping(1));
+      assertEquals(ClientAnswer.ERROR, more.read().code());
+    }
+    for (RawSocketClient older : greedy) {
+      assertServed(older);
+    }
+  }
+
+  @Test
+  void aStormOfOneCallerDoesNotCloseAnotherThatHasSaidNothingYet() throws Exception {
+    ToyNode node = start(ToyNode.BOUNDS.withPlaces(2, 8));
+    assertServed(connect(node));
+    assertServed(connect(node));
+    RawSocketClient slow = connectFromElsewhere(node);
+
+    List<RawSocketClient> storm = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      storm.add(connect(node));
+    }
+    assertTrue(isClosed(storm.getFirst()));
+
+    assertServed(slow);
   }
 
   @Test

@@ -33,7 +33,13 @@ public final class RawSocketClient implements AutoCloseable {
    * @param receiveBytes of the system's buffer, or 0 for the usual
    */
   RawSocketClient(int port, int receiveBytes) throws IOException {
+    this(port, receiveBytes, InetAddress.getLoopbackAddress());
+  }
+
+  /** Calls from another address of the loopback network. */
+  RawSocketClient(int port, int receiveBytes, InetAddress from) throws IOException {
     socket = new Socket();
+    socket.bind(new InetSocketAddress(from, 0));
     if (receiveBytes > 0) {
       socket.setReceiveBufferSize(receiveBytes);
     }

@@ -1,0 +1,50 @@
+package io.apexkv.cli.node;
+
+import io.apexkv.cli.command.UserMistake;
+import io.apexkv.cli.log.AuditFile;
+import io.apexkv.kernel.base.Nullable;
+import io.apexkv.server.node.NodeSettings;
+import io.apexkv.sim.cli.shell.FileProblem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** The option for a node's audit log, and the log while it is open. */
+final class AuditOption {
+  @Option(
+      names = "--audit-log",
+      paramLabel = "FILE",
+      description =
+          "Writes logins, refusals and administration to this file, as JSON lines. --log-file-size"
+              + " bounds it too.")
+  private @Nullable Path file;
+
+  private @Nullable AuditFile opened;
+
+  /**
+   * Opens the log, if there is to be one.
+   *
+   * @throws UserMistake if it can't be written
+   */
+  NodeSettings applyTo(NodeSettings settings, long bytes) {
+    if (file == null) {
+      return settings;
+    }
+    try {
+      opened = AuditFile.open(file, bytes, settings.node());
+      return settings.withAudit(opened);
+    } catch (IOException refused) {
+      throw new UserMistake(
+          "--audit-log is '" + file + "', which can't be written: " + FileProblem.of(refused) + ".",
+          "Give a file in a directory that exists, and where you may write.");
+    }
+  }
+
+  /** Writes the last lines. */
+  void close() throws InterruptedException {
+    if (opened != null) {
+      opened.closeWithin(Duration.ofSeconds(2));
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.apexkv.server.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.net.InetAddress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SharesTest {
+  private static final Caller GREEDY = new Caller(InetAddress.getLoopbackAddress(), "CN=greedy");
+  private static final Caller MODEST = new Caller(InetAddress.getLoopbackAddress(), "CN=modest");
+
+  private final Shares<String> shares = new Shares<>();
+
+  @Test
+  void theLargestShareGivesWayUntilBothAreEven() {
+    List.of("a", "b", "c", "d", "e").forEach(holder -> shares.add(GREEDY, holder, 1));
+    assertNull(shares.yieldingTo(GREEDY, 1));
+    for (String expected : List.of("e", "d")) {
+      assertEquals(expected, shares.yieldingTo(MODEST, 1));
+      shares.add(MODEST, expected, 1);
+    }
+    assertNull(shares.yieldingTo(MODEST, 1));
+    assertNull(shares.yieldingTo(GREEDY, 1));
+    assertEquals(5, shares.size());
+  }
+
+  @Test
+  void aHolderOfManyPlacesCountsAsMany() {
+    shares.add(GREEDY, "a", 10);
+    assertNull(shares.yieldingTo(MODEST, 1), "nobody loses its last one");
+    shares.add(GREEDY, "b", 10);
+    assertEquals("b", shares.yieldingTo(MODEST, 10));
+    assertNull(shares.yieldingTo(MODEST, 11));
+  }
+
+  @Test
+  void amongEqualSharesTheOldestGoes() {
+    shares.add(MODEST, "a", 1);
+    shares.add(GREEDY, "b", 1);
+    assertEquals("a", shares.oldestOfLargest());
+    shares.add(GREEDY, "c", 1);
+    assertEquals("b", shares.oldestOfLargest());
+    List.of("a", "b", "c").forEach(shares::remove);
+    assertNull(shares.oldestOfLargest());
+    assertEquals(0, shares.placesOf(GREEDY));
+  }
+}
