@@ -20,7 +20,6 @@ final class Replication {
   private final RaftListener listener;
   private final SnapshotTransfer transfer;
   private final int appendBytes;
-  private final long electionTimeoutNanos;
 
   /** A part of what a full disk keeps for deletions. */
   private final int mostLagBytes;
@@ -33,7 +32,7 @@ final class Replication {
     listener = node.listener();
     transfer = node.transfer();
     appendBytes = node.config().limits().appendBytes();
-    electionTimeoutNanos = node.config().timing().electionTimeoutNanos();
+
     mostLagBytes = node.config().limits().walSegmentBytes() / 16;
   }
 

@@ -51,7 +51,6 @@ public final class Gate {
 
   private static final long HAS_ROOM = Long.MAX_VALUE;
 
-  private final Config config;
   private final KernelClock clock;
   private final Lifecycle life;
   private final Group raft;
@@ -70,7 +69,7 @@ public final class Gate {
 
   Gate(Config config, KernelClock clock, Lifecycle life, Group raft, Budgets budgets, Slabs slabs) {
     this.slabs = slabs;
-    this.config = config;
+
     this.clock = clock;
     this.life = life;
     this.raft = raft;

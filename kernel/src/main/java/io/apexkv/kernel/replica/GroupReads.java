@@ -17,7 +17,7 @@ import java.util.Comparator;
 public final class GroupReads implements Applier.Reads {
 
   private final Applier applier;
-  private final Gate gate;
+
   private final ExpiryTicks ticks;
   private final PendingWrites writes;
   private final PendingReads reads;
@@ -33,7 +33,6 @@ public final class GroupReads implements Applier.Reads {
 
   GroupReads(
       Applier applier,
-      Gate gate,
       ExpiryTicks ticks,
       PendingWrites writes,
       PendingReads reads,
@@ -41,7 +40,7 @@ public final class GroupReads implements Applier.Reads {
       Admission admission,
       Answers answers) {
     this.applier = applier;
-    this.gate = gate;
+
     this.ticks = ticks;
     this.writes = writes;
     this.reads = reads;

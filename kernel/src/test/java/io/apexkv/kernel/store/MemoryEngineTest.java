@@ -177,7 +177,7 @@ class MemoryEngineTest {
     byte[] key = new byte[4096];
     MemoryEngine largest = new MemoryEngine(slabs, fits, 0);
     put(largest, key, new byte[fits]);
-    assertEquals(fits, get(largest, key).length);
+    assertArrayEquals(new byte[fits], get(largest, key));
     IllegalArgumentException refusal =
         assertThrows(IllegalArgumentException.class, () -> new MemoryEngine(slabs, fits + 1, 0));
     assertEquals(

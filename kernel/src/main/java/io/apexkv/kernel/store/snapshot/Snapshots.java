@@ -278,7 +278,7 @@ public final class Snapshots {
     hasMore = false;
     hasNewFile = false;
     if (load != null) {
-      goOnLoading(load, nowNanos);
+      goOnLoading(load);
     } else if (save != null) {
       goOnSaving(save, nowNanos);
     } else if (!isBusy()) {
@@ -480,7 +480,7 @@ public final class Snapshots {
     }
   }
 
-  private void goOnLoading(SnapshotLoad job, long nowNanos) {
+  private void goOnLoading(SnapshotLoad job) {
     SnapshotHeader header = job.header();
     if (!header.equals(files.newest(header.group()))) {
       load = null; // a newer one arrived

@@ -161,11 +161,12 @@ final class PlantedBugs {
               boolean rests() { fullUntilNanos = clock.nowNanos() + 2_000_000_000L; return false; }
               """),
           new Edit(GATE, ROOM, "return !wasFull() && (hasRoomFor(growth) || rests()) ?"),
+          new Edit(KERNEL + "replica.ExpiryTicks", "private final Gate gate;", "final Gate gate;"),
           new Edit(
               KERNEL + "replica.GroupReads",
               "    int slot = keep(",
               """
-                  if (gate.wasFull()) {
+                  if (ticks.gate.wasFull()) {
                     answers.error(request, "BUSY: memory was full");
                     return;
                   }
