@@ -27,6 +27,9 @@ final class TablePage {
   /** The most entries a page holds; one slot stays empty, so that every search ends. */
   static final int FULL = SLOTS - 1;
 
+  /** How many more entries a page with {@link #SPLIT_AT} of them can take. */
+  static final int SPARE = FULL - SPLIT_AT;
+
   private static final int SLOT_BYTES = 16;
   private static final int MASK = SLOTS - 1;
 

@@ -20,6 +20,7 @@ public class RequestFuzzTest {
           NodeSettings.of(1, "127.0.0.1", 7001, List.of(), Path.of("unused")));
 
   /** Nothing throws but a refusal, or the end of the connection. */
+  @SuppressWarnings("NullAway") // nothing is answered, and no head waits for a place
   public static void fuzzerTestOneInput(byte[] input) {
     try (Socket unconnected = new Socket()) {
       RequestReader reader = new RequestReader(unconnected, new ByteArrayInputStream(input));
