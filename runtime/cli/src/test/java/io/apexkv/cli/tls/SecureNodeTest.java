@@ -291,8 +291,9 @@ class SecureNodeTest {
     try {
       Socket other = new Socket();
       sockets.add(other);
-      other.bind(new InetSocketAddress("127.0.0.2", 0));
-      other.connect(new InetSocketAddress("127.0.0.1", Address.parse(address).port()));
+      other.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), 0));
+      other.connect(
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), Address.parse(address).port()));
       other.getOutputStream().write(hello, 0, 9);
       for (int i = 0; i < 600; i++) { // more than may be under way
         sockets.add(NodeDialer.PLAIN.socket(address, PATIENCE));
