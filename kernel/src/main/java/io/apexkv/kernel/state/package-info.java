@@ -5,8 +5,7 @@
  * <ul>
  *   <li>An {@code EntryMachine} prepares and applies entries. {@code StateMachine} is that of
  *       partitions and of group 0, and {@code RegisterMachine} that of the local group.
- *   <li>{@code LogEntry} and {@code TransactionEntry} have the formats of entries, and {@code Room}
- *       what one may need.
+ *   <li>{@code LogEntry} and {@code TransactionEntry} have the formats of entries.
  *   <li>{@code Transactions} applies a {@code Draft} at once. A {@code LongTransaction} takes
  *       several flushes.
  *   <li>{@code DueKeys}, {@code LeaseKeys}, {@code FreshTime} and {@code DoubtfulNumbers} change
