@@ -84,13 +84,14 @@
 
 (defn start-node!
   "[:started pid] or [:running pid]"
-  [{:keys [nodes classes-first node-java-home nemesis-faults election-timeout] :as test} node joined?]
+  [{:keys [nodes classes-first node-java-home nemesis-faults election-timeout cold] :as test} node joined?]
   (script! (scripts/start (hosts/node-environment {:java-home      node-java-home
                                                    :classes-first? (some? classes-first)
                                                    :clock?         (contains? nemesis-faults :clock)})
                           (hosts/node-arguments {:id               (hosts/node-id nodes node)
                                                  :addresses        (map (partial client/address test) nodes)
                                                  :joined?          joined?
+                                                 :cold?            cold
                                                  :election-timeout election-timeout}))))
 
 (defn describe

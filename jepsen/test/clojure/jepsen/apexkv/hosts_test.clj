@@ -30,6 +30,11 @@
   (is (= ["--election-timeout" 400]
          (take-last 2 (hosts/node-arguments {:id 1, :addresses addresses, :election-timeout 400})))))
 
+(deftest only-a-cold-node-spills-early
+  (let [spills? #(some #{"--spill-at"} (hosts/node-arguments {:id 1, :addresses addresses, :cold? %}))]
+    (is (spills? true))
+    (is (not (spills? nil)))))
+
 (deftest a-server-that-joined-is-not-started-as-a-founder
   (let [options #(set (filter #{"--id" "--peers"} (hosts/node-arguments {:id 1, :addresses addresses, :joined? %})))]
     (is (= #{"--id" "--peers"} (options false)))
