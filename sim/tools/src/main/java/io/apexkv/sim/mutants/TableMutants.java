@@ -73,15 +73,17 @@ final class TableMutants {
       new Mutant(
           245,
           "table-not-synced",
-          "A table is used, and named by a snapshot, without a sync.",
+          "A partition's table is used, and named by a snapshot, without a sync.",
           "A table is durable before it counts (tables.md, Spills).",
           List.of(
               new Edit(
                   STORE + "snapshot.SnapshotWriter",
                   "disk.sync(file, synced);",
-                  "if (file.kind() == FileId.Kind.TABLE) {"
-                      + " disk.write(file, 0, chunk(0), 0, Sectors.BLOCK_BYTES, false, synced); }"
-                      + " else { disk.sync(file, synced); }")),
+                  "if (file.kind() == FileId.Kind.TABLE &&"
+                      + " io.apexkv.kernel.store.table.SortedTable.group(file) !="
+                      + " io.apexkv.kernel.Config.LOCAL_GROUP) { disk.write(file, 0, chunk(0), 0,"
+                      + " Sectors.BLOCK_BYTES, false, synced); } else { disk.sync(file, synced);"
+                      + " }")),
           Set.of(FaultFamily.values()),
           Checker.SNAPSHOT_IMAGE);
 
