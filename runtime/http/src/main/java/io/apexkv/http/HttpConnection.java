@@ -1,7 +1,7 @@
 package io.apexkv.http;
 
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.RemoteCaller;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ final class HttpConnection {
   private final Thread thread = Thread.ofVirtual().name("http").unstarted(this::run);
 
   /** It has no name until its handshake has ended. */
-  private volatile Caller caller;
+  private volatile RemoteCaller caller;
 
   private boolean hasLoggedIn;
   private volatile boolean isIdle = true;
@@ -45,10 +45,10 @@ final class HttpConnection {
     this.listener = listener;
     this.accepted = socket;
     this.socket = socket;
-    caller = Caller.at(socket.getInetAddress());
+    caller = RemoteCaller.at(socket.getInetAddress());
   }
 
-  Caller caller() {
+  RemoteCaller caller() {
     return caller;
   }
 

@@ -2,7 +2,7 @@ package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
 import io.apexkv.server.access.Audit;
-import io.apexkv.server.access.Shares;
+import io.apexkv.server.access.CallerShares;
 import io.apexkv.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ final class HttpListener implements AutoCloseable {
   private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
 
   /** Those that may be closed to make room. Guarded by this. */
-  private final Shares<HttpConnection> spare = new Shares<>();
+  private final CallerShares<HttpConnection> spare = new CallerShares<>();
 
   private final Thread acceptor;
   private final Thread patrol;

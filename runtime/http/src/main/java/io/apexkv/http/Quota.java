@@ -1,8 +1,8 @@
 package io.apexkv.http;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.access.Caller;
-import io.apexkv.server.access.Shares;
+import io.apexkv.server.access.CallerShares;
+import io.apexkv.server.access.RemoteCaller;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits how many requests may do something at a time that takes much heap. Callers that wait take
- * turns. One that waits for a second closes a connection of the largest {@linkplain Shares share}.
+ * turns. One that waits for a second closes a connection of the largest {@linkplain CallerShares
+ * share}.
  */
 final class Quota {
 
@@ -23,8 +24,8 @@ final class Quota {
 
   // Guarded by this.
   private int freePlaces;
-  private final Shares<Claim> holders = new Shares<>();
-  private final SequencedMap<Caller, SequencedSet<Claim>> waiting = new LinkedHashMap<>();
+  private final CallerShares<Claim> holders = new CallerShares<>();
+  private final SequencedMap<RemoteCaller, SequencedSet<Claim>> waiting = new LinkedHashMap<>();
 
   Quota(int most, String what) {
     freePlaces = most;
@@ -69,7 +70,7 @@ final class Quota {
     freePlaces += claim.places;
     holders.remove(claim);
     while (!waiting.isEmpty() && grant(waiting.firstEntry().getValue().getFirst())) {
-      Map.Entry<Caller, SequencedSet<Claim>> served = waiting.pollFirstEntry();
+      Map.Entry<RemoteCaller, SequencedSet<Claim>> served = waiting.pollFirstEntry();
       served.getValue().removeFirst().turn.release();
       if (!served.getValue().isEmpty()) {
         waiting.putLast(served.getKey(), served.getValue());
@@ -89,7 +90,7 @@ final class Quota {
   /** Of one request. Closing it gives back what it holds. */
   final class Claim implements AutoCloseable {
     private final HttpConnection connection;
-    private final Caller caller;
+    private final RemoteCaller caller;
     private final int places;
     private final Semaphore turn = new Semaphore(0);
     private volatile boolean held;

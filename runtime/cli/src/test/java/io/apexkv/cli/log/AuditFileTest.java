@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.RemoteCaller;
 import java.io.File;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditFileTest {
-  private static final Caller APP = new Caller(InetAddress.getLoopbackAddress(), "CN=app");
+  private static final RemoteCaller APP =
+      new RemoteCaller(InetAddress.getLoopbackAddress(), "CN=app");
   private static final AuditEvent SCRUB =
       new AuditEvent(AuditEvent.Kind.ADMIN, APP, AuditEvent.Door.CLIENT, "SCRUB", "ok");
 

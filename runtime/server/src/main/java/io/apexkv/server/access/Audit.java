@@ -9,12 +9,12 @@ public interface Audit {
   void add(AuditEvent event);
 
   /** A caller is let in. */
-  default void login(Caller caller, AuditEvent.Door door) {
+  default void login(RemoteCaller caller, AuditEvent.Door door) {
     add(new AuditEvent(AuditEvent.Kind.LOGIN, caller, door, "", ""));
   }
 
   /** A caller is not let in. */
-  default void refusal(Caller caller, AuditEvent.Door door, String reason) {
+  default void refusal(RemoteCaller caller, AuditEvent.Door door, String reason) {
     add(new AuditEvent(AuditEvent.Kind.REFUSAL, caller, door, reason, ""));
   }
 }

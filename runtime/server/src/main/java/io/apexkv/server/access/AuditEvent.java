@@ -7,7 +7,7 @@ package io.apexkv.server.access;
  * @param what the command, or the reason of a refusal; may be empty
  * @param outcome of a command; else empty
  */
-public record AuditEvent(Kind kind, Caller caller, Door door, String what, String outcome) {
+public record AuditEvent(Kind kind, RemoteCaller caller, Door door, String what, String outcome) {
   /** The outcome of a command that has just come. */
   public static final String ASKED = "asked";
 

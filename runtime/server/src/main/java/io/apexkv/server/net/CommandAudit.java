@@ -8,7 +8,7 @@ import io.apexkv.kernel.wire.ClientCommand;
 import io.apexkv.kernel.wire.ClientFrame;
 import io.apexkv.server.access.Audit;
 import io.apexkv.server.access.AuditEvent;
-import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.RemoteCaller;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -17,12 +17,12 @@ import java.util.Map;
 /** Reports the commands of one connection that administer the cluster, and their answers. */
 final class CommandAudit {
   private final Audit audit;
-  private final Caller caller;
+  private final RemoteCaller caller;
 
   /** By sequence: commands that have no answer yet. */
   private final Map<Integer, String> open = new HashMap<>();
 
-  CommandAudit(Audit audit, Caller caller) {
+  CommandAudit(Audit audit, RemoteCaller caller) {
     this.audit = audit;
     this.caller = caller;
   }

@@ -1,6 +1,6 @@
 package io.apexkv.server.net;
 
-import io.apexkv.server.access.Shares;
+import io.apexkv.server.access.CallerShares;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Queue;
@@ -26,7 +26,7 @@ final class Handshakes {
   final TlsScratch scratch = new TlsScratch();
 
   /** Of callers. Those that this node has dialled never give way. */
-  private final Shares<Link> underWay = new Shares<>();
+  private final CallerShares<Link> underWay = new CallerShares<>();
 
   private record Work(Link link, TlsStream stream, boolean isOneOfMany, long sequence) {}
 

@@ -2,7 +2,7 @@ package io.apexkv.server.net;
 
 import io.apexkv.kernel.Inputs;
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.RemoteCaller;
 import io.apexkv.server.protocol.Codec;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +31,7 @@ final class Link implements Codec.ByteSink {
   private @Nullable TlsStream tls;
 
   /** It has no name until its handshake has ended. */
-  private Caller caller;
+  private RemoteCaller caller;
 
   /** Of a peer's connection, on which the {@link Pulse} writes too. */
   private @Nullable PulseLine pulse;
@@ -70,7 +70,7 @@ final class Link implements Codec.ByteSink {
       BufferPool pool,
       InetAddress other,
       long now) {
-    caller = Caller.at(other);
+    caller = RemoteCaller.at(other);
     this.transport = transport;
     this.channel = channel;
     this.key = key;
@@ -93,7 +93,7 @@ final class Link implements Codec.ByteSink {
     transport.places().stand(this);
   }
 
-  Caller caller() {
+  RemoteCaller caller() {
     return caller;
   }
 

@@ -1,6 +1,6 @@
 package io.apexkv.server.net;
 
-import io.apexkv.server.access.Shares;
+import io.apexkv.server.access.CallerShares;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * and a client must be told that there is no place. Only a few may stand at a time.
  *
  * <p>A client that is idle keeps its place until another one needs it. So does a caller that has
- * more than its {@linkplain Shares share}.
+ * more than its {@linkplain CallerShares share}.
  */
 final class Places {
 
@@ -28,9 +28,9 @@ final class Places {
   private final LongestFirst<Link> seated = new LongestFirst<>();
 
   /** The same ones by their callers. */
-  private final Shares<Link> seats = new Shares<>();
+  private final CallerShares<Link> seats = new CallerShares<>();
 
-  private final Shares<Link> standing = new Shares<>();
+  private final CallerShares<Link> standing = new CallerShares<>();
 
   Places(NetBounds bounds) {
     this.mostSeated = bounds.connections();

@@ -1,7 +1,7 @@
 package io.apexkv.server.tls;
 
 import io.apexkv.kernel.base.Nullable;
-import io.apexkv.server.access.Caller;
+import io.apexkv.server.access.RemoteCaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -200,14 +200,14 @@ public final class ServerTls {
   }
 
   /** Who has called from an address. A certificate that nobody has checked gives no name. */
-  public Caller caller(InetAddress address, @Nullable SSLSession session) {
+  public RemoteCaller caller(InetAddress address, @Nullable SSLSession session) {
     if (session != null && hasClusterKey(session)) {
-      return new Caller(address, Caller.CLUSTER_KEY);
+      return new RemoteCaller(address, RemoteCaller.CLUSTER_KEY);
     }
     X509Certificate shown = session == null || !checksClients ? null : certificateOf(session);
     return shown == null
-        ? Caller.at(address)
-        : new Caller(address, shown.getSubjectX500Principal().getName());
+        ? RemoteCaller.at(address)
+        : new RemoteCaller(address, shown.getSubjectX500Principal().getName());
   }
 
   /** Counts a client that was let in. */

@@ -1,5 +1,6 @@
 package io.apexkv.sim.mutants;
 
+import io.apexkv.kernel.Trace;
 import java.util.List;
 
 /**

@@ -16,15 +16,15 @@ import java.util.TreeSet;
  *
  * @param <T> what holds places, such as a connection
  */
-public final class Shares<T> {
+public final class CallerShares<T> {
   private record Holding(long sequence, int places) {}
 
   private static final class Share<T> {
-    final Caller caller;
+    final RemoteCaller caller;
     final SequencedMap<T, Holding> holders = new LinkedHashMap<>();
     int places;
 
-    Share(Caller caller) {
+    Share(RemoteCaller caller) {
       this.caller = caller;
     }
 
@@ -34,7 +34,7 @@ public final class Shares<T> {
   }
 
   private final Map<T, Share<T>> byHolder = new HashMap<>();
-  private final Map<Caller, Share<T>> byCaller = new HashMap<>();
+  private final Map<RemoteCaller, Share<T>> byCaller = new HashMap<>();
 
   /** A share must be taken out of this set while it changes. */
   private final NavigableSet<Share<T>> largestFirst =
@@ -53,13 +53,13 @@ public final class Shares<T> {
     return byHolder.containsKey(holder);
   }
 
-  public int placesOf(Caller caller) {
+  public int placesOf(RemoteCaller caller) {
     Share<T> share = byCaller.get(caller);
     return share == null ? 0 : share.places;
   }
 
   /** Makes a holder the newest one of a caller. What it held before counts no more. */
-  public void add(Caller caller, T holder, int places) {
+  public void add(RemoteCaller caller, T holder, int places) {
     remove(holder);
     Share<T> share = byCaller.computeIfAbsent(caller, Share::new);
     if (!share.holders.isEmpty()) {
@@ -96,7 +96,7 @@ public final class Shares<T> {
    * Who gives way to a caller that wants more places: the newest holder of the largest share. Null
    * unless that share stays at least as large as the caller's becomes, so two never take turns.
    */
-  public @Nullable T yieldingTo(Caller caller, int places) {
+  public @Nullable T yieldingTo(RemoteCaller caller, int places) {
     if (largestFirst.isEmpty()) {
       return null;
     }

@@ -7,11 +7,13 @@ import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SharesTest {
-  private static final Caller GREEDY = new Caller(InetAddress.getLoopbackAddress(), "CN=greedy");
-  private static final Caller MODEST = new Caller(InetAddress.getLoopbackAddress(), "CN=modest");
+class CallerSharesTest {
+  private static final RemoteCaller GREEDY =
+      new RemoteCaller(InetAddress.getLoopbackAddress(), "CN=greedy");
+  private static final RemoteCaller MODEST =
+      new RemoteCaller(InetAddress.getLoopbackAddress(), "CN=modest");
 
-  private final Shares<String> shares = new Shares<>();
+  private final CallerShares<String> shares = new CallerShares<>();
 
   @Test
   void theLargestShareGivesWayUntilBothAreEven() {

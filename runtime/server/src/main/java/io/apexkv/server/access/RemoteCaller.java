@@ -7,12 +7,12 @@ import java.net.InetAddress;
  *
  * @param name the subject of its verified certificate, or {@link #CLUSTER_KEY}; empty without both
  */
-public record Caller(InetAddress address, String name) {
+public record RemoteCaller(InetAddress address, String name) {
   /** No subject of a certificate reads like this, because each has an equals sign. */
   public static final String CLUSTER_KEY = "cluster key";
 
   /** One that has proved nothing. */
-  public static Caller at(InetAddress address) {
-    return new Caller(address, "");
+  public static RemoteCaller at(InetAddress address) {
+    return new RemoteCaller(address, "");
   }
 }
