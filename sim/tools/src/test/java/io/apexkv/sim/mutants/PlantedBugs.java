@@ -1,6 +1,5 @@
 package io.apexkv.sim.mutants;
 
-import io.apexkv.kernel.Trace;
 import java.util.List;
 
 /**
