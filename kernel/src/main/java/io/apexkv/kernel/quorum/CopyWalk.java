@@ -85,7 +85,13 @@ final class CopyWalk {
     int walk = walks;
     isReading = true;
     KeySpan span = new KeySpan(from, KeySpan.OPEN, false);
-    cold.read(span, PAGE_KEYS, PAGE_BYTES, Long.MIN_VALUE, next -> take(walk, next));
+    cold.read(
+        span,
+        PAGE_KEYS,
+        PAGE_BYTES,
+        Long.MIN_VALUE,
+        /* withValues= */ true,
+        next -> take(walk, next));
   }
 
   private void take(int walk, @Nullable ColdPage next) {

@@ -234,7 +234,7 @@ public final class Gate {
       case TOO_MANY_VALUES -> "BUSY: too many values wait to be replicated";
       case NO_MEMORY ->
           growth.kind() == Growth.Kind.VALUE
-              ? "BUSY: the memory for values is used up, or promised to what is to be applied"
+              ? "BUSY: the memory for values is used up"
               : NewSessions.NO_MEMORY;
       case SPILLS_LAG -> "BUSY: writes come faster than the disk takes keys from memory; try again";
       case TOO_MANY_ENTRIES -> "BUSY: too many entries wait to be replicated";

@@ -89,7 +89,7 @@ final class Scans {
             KeySpan.copyOf(range.lower(), 0, range.lowerLength()),
             KeySpan.copyOf(range.upper(), 0, range.upperLength()),
             range.isBackwards());
-    cold.read(span, range.limit(), MOST_BYTES, logTimeMillis, reader);
+    cold.read(span, range.limit(), MOST_BYTES, logTimeMillis, range.wantsValues(), reader);
   }
 
   /** Answers with them. */

@@ -42,6 +42,7 @@ final class PageWalk implements ColdItems.PageReader {
           PAGE_KEYS,
           PAGE_BYTES,
           Long.MIN_VALUE,
+          /* withValues= */ true,
           this);
     }
     return hasItem ? Next.ITEM : isAtEnd ? Next.END : hasFailed ? Next.FAILED : Next.WAIT;

@@ -135,8 +135,15 @@ public interface ColdItems {
    * @param mostKeys and {@code mostBytes} say how much is wanted; the page ends with the key that
    *     reaches either
    * @param dueMillis keys that expire by then are left out
+   * @param withValues false if all values shall be empty
    */
-  void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader);
+  void read(
+      KeySpan span,
+      int mostKeys,
+      int mostBytes,
+      long dueMillis,
+      boolean withValues,
+      PageReader reader);
 
   /** For an entry that may wait for a page. */
   LazyTicket newTicket();

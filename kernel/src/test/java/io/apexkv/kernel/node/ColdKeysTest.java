@@ -125,6 +125,25 @@ final class ColdKeysTest {
   }
 
   @Test
+  void aPageWithoutValuesHasManyKeysButEndsAfterSomeBlocks() {
+    start(1, Configs.SMALL, new Spilling(Spilling.Mode.ALWAYS, 4 << 20));
+    for (int i = 0; i < 1600; i++) {
+      write("k" + (1000 + i), "v".repeat(3000));
+    }
+    cluster.await(() -> cluster.server(1).traced("SPILLED") > 0, "keys leave memory");
+    cluster.run(50);
+    long beganNanos = cluster.now;
+    client.send(
+        ClientCommand.SCAN, new Payload().u64(1).u8(0).u32(0).string("").string("").string(""));
+    int keys = client.frame().getInt(ClientFrame.HEADER_BYTES + 9);
+    assertTrue(keys > 200 && keys < ScanRange.MOST_KEYS, keys + " keys");
+    long diskRounds = (cluster.now - beganNanos) / MiniCluster.MILLI;
+    assertTrue(diskRounds < keys / 4, "its blocks are read together, but took " + diskRounds);
+    assertEquals(List.copyOf(model.keySet()), scan(0));
+    assertEquals(List.copyOf(model.keySet()).reversed(), scan(ScanRange.BACKWARDS));
+  }
+
+  @Test
   void aReadThatWaitsForTheDiskDelaysNoOther() {
     start(1, Configs.SMALL, EARLY);
     write("cold", "1");

@@ -45,8 +45,7 @@ final class FullMemoryTest {
   /** Writes that are under way at once, more than any headroom here holds. */
   private static final int FLOOD = 150;
 
-  private static final String FULL =
-      "BUSY: the memory for values is used up, or promised to what is to be applied";
+  private static final String FULL = "BUSY: the memory for values is used up";
 
   /** A group's row in a description; the last one ends it. */
   private static final int GROUP_BYTES = 48;

@@ -124,6 +124,30 @@ final class BlockReads {
     blockReads++;
   }
 
+  /** Brings a block into the cache, unless it is there or on its way. Its runs stay meanwhile. */
+  void prefetch(Runs runs, SortedTable table, int offset, int bytes) {
+    if (cache.find(table.sequence(), offset) != BlockCache.NONE
+        || shared.get(BlockCache.name(table.sequence(), offset)) != null) {
+      return;
+    }
+    runs.beginRead();
+    block(
+        table,
+        offset,
+        bytes,
+        new Waiter() {
+          @Override
+          public void arrived(ByteBuffer block, int at) {
+            runs.endRead();
+          }
+
+          @Override
+          public void failed() {
+            runs.endRead();
+          }
+        });
+  }
+
   /** Reads any piece of the payload, for this waiter alone. */
   void read(SortedTable table, int offset, int bytes, Waiter waiter) {
     piece(table, offset, bytes, waiter).isBlock = false;

@@ -168,8 +168,14 @@ final class ColdAccess implements ColdItems, ColdItems.Reader {
   }
 
   @Override
-  public void read(KeySpan span, int mostKeys, int mostBytes, long dueMillis, PageReader reader) {
-    PageList newest = new PageList(span, mostKeys, mostBytes, dueMillis);
+  public void read(
+      KeySpan span,
+      int mostKeys,
+      int mostBytes,
+      long dueMillis,
+      boolean withValues,
+      PageReader reader) {
+    PageList newest = new PageList(span, mostKeys, mostBytes, dueMillis, withValues);
     boolean hasItem =
         span.isBackwards()
             ? memtable.lastBefore(span.upper(), 0, span.upper().capacity(), item)

@@ -14,6 +14,7 @@ final class PageList {
   private final int mostKeys;
   private final int mostBytes;
   private final long dueMillis;
+  private final boolean withValues;
   private final Tombstone tombstone = new Tombstone();
   private KeySpan span;
   private int keys;
@@ -24,7 +25,8 @@ final class PageList {
   /**
    * @param dueMillis a key that expires by then counts as deleted, so it hides its older values
    */
-  PageList(KeySpan span, int mostKeys, int mostBytes, long dueMillis) {
+  PageList(KeySpan span, int mostKeys, int mostBytes, long dueMillis, boolean withValues) {
+    this.withValues = withValues;
     this.dueMillis = dueMillis;
     this.span = span;
     this.mostKeys = mostKeys;
@@ -33,7 +35,7 @@ final class PageList {
 
   /** An empty one as of the same time. */
   PageList another(KeySpan newSpan, int newMostKeys, int newMostBytes) {
-    return new PageList(newSpan, newMostKeys, newMostBytes, dueMillis);
+    return new PageList(newSpan, newMostKeys, newMostBytes, dueMillis, withValues);
   }
 
   /** The part of the span of which it has all items. */
@@ -63,12 +65,16 @@ final class PageList {
       return false;
     }
     lastAt = items.length();
-    items.add(item);
+    if (withValues || item.isTombstone()) {
+      items.add(item);
+    } else {
+      TableList.putHead(items, item);
+    }
     if (item.isTombstone()) {
       tombstoneBytes += item.itemBytes();
     } else {
       keys++;
-      keyBytes += item.itemBytes();
+      keyBytes += items.length() - lastAt;
     }
     return true;
   }

@@ -13,11 +13,20 @@ import java.util.function.Consumer;
  * Reads one page of a span. It copies the memtable's part at once, and then lays the runs over each
  * other, the oldest first. That one has most keys, so it shortens the span for all others. Only one
  * run is read at a time. If newer runs have deleted too many of these keys, another such
- * <em>pass</em> follows. After many of them the page ends short, so that others get their turn.
+ * <em>pass</em> follows. After many blocks or passes the page ends short, so that its answer is in
+ * time.
  */
 final class PageRead extends TableDescent {
   private static final int MOST_KEYS_OF_PASS = 4096;
   private static final int MOST_PASSES = 32;
+
+  /** No pass reads more blocks of items from one run, and none begins after so many. */
+  private static final int MOST_BLOCKS = 256;
+
+  /** A run's next blocks are asked for together: half as many as it has given, up to so many. */
+  private static final int MOST_BLOCKS_AHEAD = 16;
+
+  private final BlockReads reads;
 
   private final KeySpan whole;
   private final Runs runs;
@@ -29,6 +38,8 @@ final class PageRead extends TableDescent {
   private final ValueRef item = new ValueRef();
   private int mostKeys;
   private int passes;
+  private int blocksOfPage;
+  private int blocksOfRun;
 
   /** What the runs before the present one have made, and what that one has. */
   private PageList result;
@@ -55,6 +66,7 @@ final class PageRead extends TableDescent {
       ColdItems.PageReader reader,
       Consumer<Runnable> later) {
     super(reads);
+    this.reads = reads;
     this.runs = runs;
     this.whole = whole;
     this.newest = newest;
@@ -84,6 +96,7 @@ final class PageRead extends TableDescent {
     while (--run >= 0) {
       KeySpan span = result.span();
       ofRun = list(span);
+      blocksOfRun = 0;
       if (seek(span.isBackwards() ? span.upper() : span.lower())) {
         return;
       }
@@ -118,7 +131,21 @@ final class PageRead extends TableDescent {
     } else if (block + 1 < blocks.count()) {
       nextKey = blocks.key(block + 1);
     }
+    if (of == Level.SECTION) {
+      readAhead(blocks, block);
+    }
     return block;
+  }
+
+  private void readAhead(IndexBlock blocks, int present) {
+    int count =
+        Math.min(Math.min(blocksOfRun / 2, MOST_BLOCKS_AHEAD), MOST_BLOCKS - blocksOfRun - 1);
+    for (int i = 1; i <= count && !reads.isCrowded(); i++) {
+      int block = isBack() ? present - i : present + i;
+      if (block >= 0 && block < blocks.count()) {
+        reads.prefetch(runs, table(), blocks.offset(block), blocks.bytes(block));
+      }
+    }
   }
 
   @Override
@@ -138,8 +165,12 @@ final class PageRead extends TableDescent {
       item.set(buffer, offsets[isBack() ? count - 1 - i : i]);
       wantsMore = ofRun.offer(item);
     }
-    if (!wantsMore || nextKey == null || !isInSpan(nextKey) || !seek(nextKey)) {
-      result = list(ofRun.span()).merge(result, ofRun);
+    blocksOfPage++;
+    ByteBuffer more = wantsMore && nextKey != null && isInSpan(nextKey) ? nextKey : null;
+    boolean endsShort = more != null && ++blocksOfRun == MOST_BLOCKS;
+    if (more == null || endsShort || !seek(more)) {
+      KeySpan span = more != null && endsShort ? ofRun.span().until(more) : ofRun.span();
+      result = list(span).merge(result, ofRun);
       enterNextRun();
     }
   }
@@ -156,7 +187,7 @@ final class PageRead extends TableDescent {
     result = list(result.span()).merge(result, newest);
     ByteBuffer passed = result.span().end();
     boolean wantsMore = page.takeAll(result) && !passed.equals(newest.span().end());
-    if (wantsMore && ++passes < MOST_PASSES) {
+    if (wantsMore && ++passes < MOST_PASSES && blocksOfPage < MOST_BLOCKS) {
       mostKeys = Math.min(2 * mostKeys, MOST_KEYS_OF_PASS);
       result = list(newest.span().from(passed));
       later.accept(this::pass);
